@@ -42,7 +42,12 @@ class ActionModule(TransferringAction):
         """Run this host's step in the turn ``number``, print its outcome, and return the merged module results.
 
         If a host that the step depends on has failed, the action fails with ``left`` set and changes nothing, except in
-        the phase ``wait``.
+        the phase ``wait``. Otherwise, the modules receive what the plan does not contain: the passwords, the discovery
+        token that the turn's first host created, the restic settings, and newly signed certificates.
+
+        A ``QuorumError`` during the calls becomes a failed result. If an upgrade over several minor versions fails, a
+        line says how to continue. In check mode, a warning is added if a test restore ends because the host lacks an
+        etcd release.
         """
         plan = variables[arguments["plan"]]
         planned = plan["steps"][arguments["number"]]
@@ -81,7 +86,7 @@ class ActionModule(TransferringAction):
         return result
 
     def _signer(self, plan: HostPlan, variables: t.Mapping[str, t.Any]) -> Sign:
-        """Return a function that signs the host's certificates with the CAs in its TLS directory."""
+        """Return a function that signs the host's public keys with the CAs in the controller's TLS directory."""
         trusted = plan.spec["connections"]
         return make_signer(
             open_ca_directory(self._loader, self._templar, variables, plan.spec["tls_dir"]),
@@ -93,9 +98,10 @@ class ActionModule(TransferringAction):
         )
 
     def _failed(self, needed: t.Iterable[str], active: t.Container[str], variables: t.Mapping[str, t.Any]) -> list[str]:
-        """Return the ``needed`` hosts that have failed and therefore block this step.
+        """Return the ``needed`` hosts that are not ``active``, and therefore block this step.
 
-        Hosts that only stopped because another host failed are left out, unless there are no other failed hosts.
+        Hosts that only stopped because another host failed (their registered result has ``left``) are left out, unless
+        there are no other failed hosts.
         """
         failed = [host for host in needed if host not in active]
         results = {host: raw_variables(variables["hostvars"], host).get(_REGISTERED) or {} for host in failed}
@@ -104,9 +110,18 @@ class ActionModule(TransferringAction):
     def _call_all(
         self, calls: Calls, login: t.Mapping[str, str], variables: dict[str, t.Any], restic: t.Mapping[str, str]
     ) -> dict[str, t.Any]:
-        """Run the modules that ``calls`` yields until one fails, and send each result back to the generator.
+        """Run the modules that ``calls`` yields, with their file transfers, and send each result back to the generator.
 
-        Return the last result, merged with the changed flags, warnings and diffs of all results.
+        Stop when a module fails or the host is unreachable, and print any ``progress`` that a module returns. These
+        options are added:
+
+        * ``login``, for all modules except ``certificate_files`` and ``proxy``
+        * the nonce of this run's observation, for ``member`` and ``server``
+        * the time of the last observed change, for ``server``
+        * ``restic``, for ``snapshot`` and for calls whose source is restic
+
+        Return the last result, merged with the changed flags, warnings and diffs of all results and the most recent
+        ``snapshot``. After a download, ``fetched`` lists the paths on the controller and replaces ``copied``.
         """
         merged: dict[str, t.Any] = {"changed": False}
         result: dict[str, t.Any] = {}
@@ -146,9 +161,11 @@ def last_change(variables: t.Mapping[str, t.Any]) -> float:
 
 
 def active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], plan: str) -> set[str]:
-    """Return the subset of ``hosts`` that have not failed since the plan was made.
+    """Return the subset of ``hosts`` that are still in the play and have not failed since the plan was made.
 
     A failure counts even if a ``rescue`` block around the role has handled it.
+
+    :param plan: the name of the host variable with the plan, which records any failure that was rescued before it.
     """
     variables_by_host = {
         host: raw_variables(variables["hostvars"], host)
@@ -162,12 +179,14 @@ def active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], pl
 
 
 def step_timing(planned: t.Mapping[str, t.Any], active: t.Container[str], *, phase: str, last: bool) -> Timing:
-    """Return how a step waits for servers that need each other to become healthy.
+    """Return the ``Timing`` of a step, which controls how it waits for servers that need each other to become healthy.
 
-    The first wait returns after a few seconds. By then it is known which servers have failed, and whether enough
-    servers remain to become healthy.
+    If the turn needs a minimum number of servers (``enough``), any wait but the last returns after
+    ``_FIRST_WAIT_SECONDS``. By then it is known which servers have failed. The last wait does not return early. It
+    receives the turn's hosts that are not ``active`` as ``failed_peers``, but only if fewer than ``enough`` hosts
+    remain.
 
-    :param last: whether this is the final wait, which does not return early.
+    :param last: whether this is the last wait.
     """
     failed = tuple(host for host in planned["hosts"] if host not in active)
     too_few = len(planned["hosts"]) - len(failed) < planned["enough"]

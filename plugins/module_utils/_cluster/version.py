@@ -129,7 +129,10 @@ class VersionChange:
             raise _refused(line, error) from error
 
     def cancel_downgrade(self) -> list[str]:
-        """Cancel a downgrade in progress. Return a list that describes the action, or ``[]`` without a downgrade.
+        """Cancel the downgrade if an endpoint reports one in progress, and return a list that describes the action.
+
+        Return ``[]`` without a downgrade. The request goes to the healthy members in turn, or to all members if none is
+        healthy. This method ignores check mode, so the caller must not call it in check mode.
 
         :raises ClientError: no member accepted the call.
         """

@@ -41,7 +41,13 @@ class Action(ActionBase):
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
-        """Validate the options and return the result of ``act``, or a failed result if it raises ``QuorumError``."""
+        """Validate the options and return the result of ``act``, or a failed result if it raises ``QuorumError``.
+
+        Inside the collection's roles, the task fails before ``act`` if a fact has replaced a role variable. Progress
+        lines are printed while ``act`` runs. Control characters in the result's message and warnings are escaped.
+        Before ansible-core 2.19, a multi-line failure message is also printed, because Ansible would show it as one
+        line of JSON.
+        """
         super().run(tmp, task_vars)
         try:
             refuse_injected_facts(self._task, task_vars or {})
@@ -59,7 +65,10 @@ class Action(ActionBase):
     def call(self, module: str, options: Result, variables: Result) -> Result:
         """Run a module of this collection on the host, and return the documented part of its result.
 
-        :raises InvalidInput: the host's Python is too old to parse the module.
+        The host tool or its checksum is added to the options if the module needs either. Progress lines name the
+        module's activity during the call. A failure of the module is returned as a failed result, with one exception.
+
+        :raises InvalidInput: the module failed with a ``SyntaxError``, which means that the host's Python is too old.
         """
         options = {**options, **host_tool_options(module, options)}
         with self._progress.activity(lambda: describe_module_call(module, options)):
@@ -74,7 +83,12 @@ class Action(ActionBase):
         return result
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:
-        """Run a module, and repeat the call while the module asks for configuration files to be parsed."""
+        """Run a module, and repeat the call while the module asks the controller to parse configuration files.
+
+        Each call receives the settings that were parsed for this task so far. The last result is returned, without the
+        request, once the module asks for no new file or ``MAX_FILES`` files are parsed. Asynchronous calls, and modules
+        that do not read such files, run only once.
+        """
         execution = self._execution_options()
         # The result of an asynchronous call does not pass through here, so it must not contain a file.
         offers_parser = module in config_file_exchange.MODULES and not execution.get("wrap_async")
@@ -93,6 +107,7 @@ class Action(ActionBase):
 
     @functools.cached_property
     def _progress(self) -> ProgressReporter:
+        """The task's progress reporter, which is created on first use."""
         return ProgressReporter()
 
     @functools.cached_property
@@ -101,7 +116,7 @@ class Action(ActionBase):
         return {}
 
     def _execution_options(self) -> Result:
-        """Return further arguments for ``_execute_module``."""
+        """Return further keyword arguments for ``_execute_module``. The base class has none."""
         return {}
 
     def _options(self) -> Result:
@@ -124,14 +139,21 @@ class ModuleAction(Action):
     _supports_async = True
 
     def act(self, options: Result, variables: Result) -> Result:
+        """Run ``module`` on the host with the task's options, and return the documented part of its result."""
         return self.call(self.module, options, variables)
 
     def _execution_options(self) -> Result:
+        """Return ``wrap_async``, which is true if the task uses ``async`` and the connection has no native support."""
         return {"wrap_async": bool(self._task.async_val) and not self._connection.has_native_async}
 
 
 def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
-    """Return the options that give a module the host tool or its checksum, if this call of the module needs either."""
+    """Return the options that give a module the host tool or its checksum, if this call of the module needs either.
+
+    A Procfile deployment needs neither. Otherwise, ``server_info`` receives the checksum. The host tool's archive is
+    built for ``server`` with the state ``started`` (the default) outside the phase ``wait``, and for
+    ``backup_schedule`` with ``files``. For any other call, the result is empty.
+    """
     if options.get("deployment") == "procfile":
         return {}
     if module == "server_info":
@@ -143,7 +165,7 @@ def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
 
 
 def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return a copy of the options with ``moment`` converted to seconds since the epoch, if it is set.
+    """Return a copy of the options with ``moment``, if it is set, as a string of seconds since the epoch.
 
     The controller converts the time because the hosts may be in other time zones.
 

@@ -44,7 +44,11 @@ _ACTIVITIES = {
 
 
 def describe_module_call(module: str, options: t.Mapping[str, t.Any]) -> str:
-    """Return what a call of a module does, for a line of progress."""
+    """Return a phrase for a progress line that says what a module does, such as "stopping the server".
+
+    The phrase for the module and its option ``state`` wins over the phrase for the module. The default is "running
+    MODULE".
+    """
     return _ACTIVITIES.get(f"{module} {options.get('state')}") or _ACTIVITIES.get(module, f"running {module}")
 
 
@@ -52,12 +56,17 @@ class ProgressReporter:
     """Prints the current activity of a task whenever the task has been silent for ``MAX_SILENCE_SECONDS``."""
 
     def __init__(self) -> None:
+        """Start with a generic activity, and count the silence from now. Nothing is printed before ``watching``."""
         self._describe: t.Callable[[], str] = lambda: _UNKNOWN_ACTIVITY
         self._last_output_time = time.monotonic()
 
     @contextlib.contextmanager
     def watching(self, host: str) -> t.Iterator[None]:
-        """Watch the task of a host from a background thread, for the duration of the context."""
+        """Print progress lines from a background thread for the duration of the context.
+
+        After each ``MAX_SILENCE_SECONDS`` without a progress line, the thread prints the host, the current activity and
+        the time since the context began.
+        """
         began = self._last_output_time = time.monotonic()
         has_ended = threading.Event()
 
@@ -76,7 +85,10 @@ class ProgressReporter:
 
     @contextlib.contextmanager
     def activity(self, describe: t.Callable[[], str]) -> t.Iterator[None]:
-        """Describe the task with ``describe`` for the duration of the context. The background thread calls it."""
+        """Use ``describe`` for the text of progress lines during the context, and then restore the previous activity.
+
+        The background thread calls ``describe`` whenever a line is due.
+        """
         previous, self._describe = self._describe, describe
         try:
             yield
@@ -89,9 +101,11 @@ class ProgressReporter:
         show(text)
 
     def _seconds_until_due(self) -> float:
+        """Return the seconds until the silence reaches ``MAX_SILENCE_SECONDS``, which are negative after that time."""
         return self._last_output_time + MAX_SILENCE_SECONDS - time.monotonic()
 
     def _current_activity(self) -> str:
+        """Return the text of the current activity, or a generic text if describing it raises ``OSError``."""
         try:
             return self._describe()
         except OSError:  # the file that is being copied does not exist yet, or has been renamed

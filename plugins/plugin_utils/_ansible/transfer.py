@@ -46,17 +46,24 @@ class _RemoteDirectoryAction(Action):
 
     @property
     def _remote(self) -> RemoteFiles:
+        """A ``RemoteFiles`` that runs commands and transfers files over this task's connection."""
         return RemoteFiles(self)
 
     @contextlib.contextmanager
     def _place(self) -> t.Iterator[str]:
-        """Yield a temporary directory on the host, after removing the leftover directories of killed runs."""
+        """Yield a temporary directory on the host for the duration of the context.
+
+        The directory is first marked with this process's ID, and the leftover directories of killed runs are removed.
+        """
         with self._remote.temporary_directory() as directory:
             self._sweep(directory)
             yield directory
 
     def _sweep(self, directory: str) -> None:
-        """Mark a remote directory with this process's ID, and remove sibling directories whose processes have ended."""
+        """Mark a directory on the host with this process's ID, and remove the sibling directories of killed runs.
+
+        A sibling is removed only if its marker file names this controller and a process that no longer runs.
+        """
         quote = shlex.quote
         mark = quote(os.path.join(directory, process_mark(os.getpid())))
         others = quote(os.path.dirname(directory.rstrip("/")))
@@ -80,9 +87,16 @@ class TransferringAction(_RemoteDirectoryAction):
     ) -> dict[str, t.Any]:
         """Upload files to the host, run a module, download the files that it produces, and return its result.
 
+        Without ``upload`` and ``fetch``, only the module runs. In check mode, if a file to upload does not exist,
+        nothing runs and the result is ``changed``. Otherwise, the temporary files of killed runs are first removed from
+        the controller and the host. If the host has too little free space for an upload, the result is a failure and
+        the module does not run. A failure message of the module names the controller's file instead of the uploaded
+        copy.
+
         :param upload: maps a module option to a controller file. The option receives the path of the uploaded copy.
         :param fetch: maps a module option to a controller directory. The option receives a temporary directory on the
             host, and the files that the module lists in ``copied`` are downloaded from there.
+        :raises Refused: ``copied`` names a file that is not part of a snapshot.
         """
         if not upload and not fetch:
             return self.call(module, dict(options), variables)
@@ -119,9 +133,13 @@ class TransferringAction(_RemoteDirectoryAction):
         return 1024.0 * int(free[1]) if free else math.inf
 
     def _fetch(self, remote_directory: str, names: t.Sequence[str], directory: str) -> None:
-        """Copy a snapshot and its companion files to the controller. A complete earlier copy is never replaced.
+        """Download a snapshot and its companion files from ``remote_directory`` to ``directory`` on the controller.
 
-        :raises Refused: the host names a file that is not part of a snapshot.
+        The directory is created if necessary, Git is told to ignore the snapshots, and partial downloads of killed runs
+        are removed. The files of a snapshot are skipped if its ``.db.json`` file already exists, which marks a complete
+        copy. Each file appears atomically, with mode 0600.
+
+        :raises Refused: a name is not a plain ``.db``, ``.db.json`` or ``.db.ids`` file name. Nothing is copied then.
         """
         for name in names:
             if not _SNAPSHOT_FILE.fullmatch(str(name)):
@@ -150,13 +168,22 @@ class TransferringAction(_RemoteDirectoryAction):
 class CopyingAction(_RemoteDirectoryAction):
     """An action plugin that runs ``module``, and uploads a source from the controller when the module asks for it.
 
-    See ``_install.desired`` for the module's side.
+    See ``_deployment.releases.desired`` for the module's side.
     """
 
     module: str
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Run the module repeatedly, uploading each controller file that it asks for, and return its final result."""
+        """Run the module repeatedly, uploading each controller file that it asks for, and return its final result.
+
+        The module asks for one of the ``sources``, which is a file or a directory with release archives. The next call
+        receives the uploaded copy and the later sources in ``options``. If the controller lacks the file, the next call
+        receives only the later sources, and without any, the result is a failure. In check mode, an existing file is
+        not uploaded, and the result is ``changed`` with that ``source``. A failure message names the source instead of
+        the uploaded copy.
+
+        :raises Refused: the module asks for something that is not one of the remaining sources on the controller.
+        """
         remaining = [str(source) for source in TYPES["list"](options.get("sources") or [])]
         temporary, copy, source = "", "", ""
         with contextlib.ExitStack() as stack:
@@ -204,6 +231,7 @@ class CopyingAction(_RemoteDirectoryAction):
 
 
 def _describe_upload(path: str, size: int) -> str:
+    """Return a progress text that says how many of a file's ``size`` bytes the upload has read so far."""
     return f"copying {path}: {size_text(_read_offset(path))} of {size_text(size)} so far"
 
 
@@ -239,9 +267,10 @@ def _position_of_wanted(wanted: t.Any, sources: t.Sequence[str]) -> int:
 
 
 def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the relative paths that a release archive may have in a source directory.
+    """Return the relative paths that a release archive may have in a source directory: ``vVERSION/NAME`` and ``NAME``.
 
-    Only the architecture is taken from the host's request. The list is empty if that or the version is invalid.
+    The version is the option ``version``. Only the architecture is taken from the host's request, from the first of its
+    ``names``. The list is empty if the architecture or the version is invalid.
     """
     architecture = _ARCHITECTURE.search(str(next(iter(wanted.get("names") or ()), "")))
     version = Version.parse_or_none(str(options.get("version")))

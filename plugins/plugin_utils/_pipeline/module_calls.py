@@ -107,12 +107,22 @@ def take_turn(
 ) -> Calls:
     """Yield the module calls that carry out a step, in order. The caller sends back the result of each call.
 
-    In the phase ``wait``, only the calls that follow the start of the server are yielded. Check mode skips membership
-    changes, which the plan has already validated.
+    1. A ``certify`` step only creates the host's keys, and installs the certificates from ``sign``.
+    2. An operation, such as a backup, a stage of a restore or ``stop``, only runs its module. The exception is the
+       stage ``restore``, which continues in order to start the server.
+    3. A step with the option ``peer_urls`` reconnects the members at their new addresses.
+    4. The membership changes, decommissioning and other calls of ``_before_start`` follow. ``remove`` and ``destroy``
+       steps end here.
+    5. The module ``server`` applies the step's action, and waits for the server.
+    6. With ``step.promote``, the learner is promoted, unless the phase is ``start`` or the server is still awaited.
+
+    The phase ``wait`` skips the calls of 2 to 4. Check mode installs no certificates, and ends after an operation or a
+    reconnection. It also skips membership changes, which the plan has already validated.
 
     :param discovery: the environment variables that the discovery token adds to a bootstrap.
     :param secrets: the confidential environment variables for discovery.
     :param sign: issues the certificates for the host's public keys.
+    :raises Refused: the backup during an upgrade over several minor versions could not be verified.
     """
     if step.action == CERTIFY:
         created = yield Call("certificate_files", plan.certificate_files)
@@ -141,7 +151,11 @@ def take_turn(
 
 
 def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
-    """Yield the calls that start a server and wait for it while it makes progress. Return the last result."""
+    """Yield a call of the module ``server``, and further calls until it has finished. Return the last result.
+
+    A background job that copies the data to another disk is polled until it ends. Then, while the result says
+    ``waiting``, calls in the phase ``wait`` follow, unless ``timing.return_after`` asks for an early return.
+    """
     started = yield Call("server", options)
     while started.get("job"):  # its data is being copied to another disk
         started = yield Call("server", {**options, "return_after": _PROGRESS_INTERVAL_SECONDS, "job": started["job"]})
@@ -154,7 +168,9 @@ def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Resul
 def _run_operation(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Result]:
     """Yield the call for a step of an operation, and return its result.
 
-    A restore of keys may first need a call that creates the snapshot on the host.
+    If the step has the option ``provide``, as a restore of keys may, a call of ``restore`` first creates the snapshot
+    on the host. The operation then uses and discards that snapshot. If no snapshot was kept, the first call's result is
+    returned, and the operation does not run.
     """
     options = dict(step.options)
     if "provide" in options:
@@ -166,7 +182,20 @@ def _run_operation(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Resu
 
 
 def _make_operation_call(plan: HostPlan, step: Step) -> Call:
-    """Return the module call for a step of an operation such as a backup or a restore, with its file transfers."""
+    """Return the module call for a step of an operation such as a backup or a restore, with its file transfers.
+
+    A usage report, a restore of keys and a switchover receive the plan's connection options and the step's options, and
+    for a point in time also the instance's ``config_dir`` and ``service``. ``stop`` receives only the plan's server
+    options. Other steps receive the plan's operation options and the step's options.
+
+    ``plan.local`` is the path on the controller for these transfers:
+
+    * A backup is downloaded there, if the path is set.
+    * ``provide`` with the option ``copy_to`` downloads to the path's parent directory.
+    * A restore of keys uploads the snapshot, unless the step has the option ``snapshot`` or ``moment``.
+    * ``prepare`` uploads the snapshot, unless the step has the option ``snapshot``, ``keep`` or ``size``. With
+      ``former_ids_file``, the snapshot's ``.ids`` file is uploaded too.
+    """
     module, state = _OPERATIONS[step.action]
     if step.action in (USAGE, RESTORE_KEYS, SWITCHOVER):
         connection = {name: plan.member[name] for name in _CONNECTION_OPTIONS if name in plan.member}
@@ -187,7 +216,10 @@ def _make_operation_call(plan: HostPlan, step: Step) -> Call:
 
 
 def _make_lost_backup_call(plan: HostPlan) -> Call:
-    """Return the call that searches restic for backups of a lost cluster that a bootstrap would replace."""
+    """Return the call that searches restic for backups of a lost cluster that a bootstrap would replace.
+
+    The cluster is identified by its name, and by the names and addresses of the expected members.
+    """
     identity = {
         "addresses": [f"{bracketed(member['host']).lower()}:{member['port']}" for member in plan.expected],
         "members": [member["name"] for member in plan.expected],
@@ -204,9 +236,13 @@ def _make_reconnect_call(plan: HostPlan, step: Step) -> Call:
 
 
 def describe_outcome(cluster: str, step: Step, result: Result) -> str:
-    """Return the lines to show the user after a step, such as the path and revision of a snapshot.
+    """Return the lines to show the user after a step, or an empty string if there is nothing to show.
 
-    Only backups, restores and usage reports have such lines. For other steps, the result is an empty string.
+    * A backup shows the snapshot's revision, member, size, verification result and path, and its first downloaded file.
+    * ``provide`` and a restore of keys show the revision, time and verification result of the snapshot, if the result
+      has a snapshot.
+    * A usage report and a restore of keys show the module's message, unless the module failed.
+    * ``prepare`` shows the revision with which etcd starts.
     """
     snapshot = result.get("snapshot") or {}
     if step.action == BACKUP and snapshot:
@@ -228,6 +264,7 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
 def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:
     """Return a message that says where an upgrade over several minor versions has failed, and how to continue.
 
+    If the backup failed or the server was rolled back, the message adds that the cluster stays at its previous version.
     The result is an empty string if the step succeeded or is not part of such an upgrade.
     """
     if not plan.upgrade or not result.get("failed"):
@@ -242,9 +279,18 @@ def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:
 
 
 def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
-    """Yield the calls that precede the start of a server, mainly membership changes and decommissioning.
+    """Yield the calls that precede the start of a server, in this order, as far as the step needs them.
 
-    Returns the result of the call that adds the member, or an empty dictionary if no member is added.
+    1. Search restic for backups of a lost cluster, if restic is configured and the first member bootstraps.
+    2. Remove the member ``step.remove``.
+    3. Decommission the host's server, subject to the step's conditions on its data.
+    4. Add the host's member. The wait is limited to ``_UNKNOWN_MEMBER_WAIT_SECONDS`` if the cluster has members outside
+       the inventory.
+    5. Change the member's peer URLs.
+    6. Remove the host's proxy, for a bootstrap, a join or ``destroy``.
+
+    Check mode skips the membership changes (2, 4 and 5). Return the result of the call that adds the member, or an
+    empty dictionary if no member is added.
     """
     if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
         yield _make_lost_backup_call(plan)
@@ -288,7 +334,16 @@ def _server_options(
     *,
     check_mode: bool,
 ) -> dict[str, t.Any]:
-    """Return the options of the module ``server`` for a step. ``joined`` is the result of adding the member."""
+    """Return the options of the module ``server``, from the plan, the desired state, the step and its timing.
+
+    The action ``join`` becomes ``bootstrap``, and ``restore`` becomes ``start``. A phase in the step's options wins
+    over the phase in ``timing``. ``return_after`` defaults to ``_PROGRESS_INTERVAL_SECONDS``.
+
+    If the step adds a member, the member ID and the settings to join the existing cluster come from ``joined``, the
+    result of adding the member. Otherwise, any bootstrap settings of the step are extended with ``discovery``, and
+    ``secrets`` are passed if the step has a discovery token. In check mode, the member ID of an unused server is
+    cleared, because that server has not been decommissioned.
+    """
     desired = plan.desired
     options = {
         **plan.server,

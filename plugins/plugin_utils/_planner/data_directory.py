@@ -23,7 +23,12 @@ def make_space(size: int, environment: t.Mapping[str, str]) -> Space:
 
 
 def describe_loss(desired: Desired, observed: ObservedHost) -> str:
-    """Return a sentence that says that a member has no data, and in which state its data directory is."""
+    """Return a sentence that says that a member has no data, and in which state its data directory is.
+
+    If a mount is missing, the member "cannot access" its data. Otherwise, it "has lost" its data if it has the
+    collection's configuration and no bootstrap settings. In any other case, the sentence also names an unfinished first
+    start as a possible cause.
+    """
     state = describe_missing_data(observed.data)
     if observed.data.missing_mounts:
         return f"{desired.host} ({desired.name}) cannot access its data: {state}"
@@ -36,7 +41,10 @@ def describe_loss(desired: Desired, observed: ObservedHost) -> str:
 
 
 def describe_missing_data(data: ObservedData) -> str:
-    """Describe a data directory that has no data."""
+    """Return a phrase that says that a data directory is missing, empty or missing its WAL.
+
+    The phrase also names any missing mounts, and any other directories with data that may be older.
+    """
     state = f"{data.path} is {_STATE_DESCRIPTIONS.get(data.state, data.state)}"
     if data.missing_mounts:
         state += f", and {describe_missing_mounts(data)}"
@@ -59,7 +67,12 @@ def move_aside_hint(observed: ObservedHost) -> str:
 
 
 def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
-    """Refuse data or a WAL that is not in the desired directory and cannot be moved there."""
+    """Return a refusal if the data or WAL is outside the desired directory and cannot move there, or else ``[]``.
+
+    A move is impossible if an observed move has a problem, or if the server is unmanaged. The exception is a running
+    unmanaged server whose data the adoption must move anyway, such as data in a container volume. The refusal is
+    ``data-dir-changed`` if the data directory differs, and otherwise ``wal-dir-changed``.
+    """
     wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
     problem = next((move.problem for move in observed.data.moves if move.problem), "")
     if condition(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):

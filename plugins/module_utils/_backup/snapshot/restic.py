@@ -50,20 +50,23 @@ Entry = t.Mapping[str, t.Any]
 
 
 def tagged_cluster_ids(entry: Entry) -> tuple[str, ...]:
-    """Return the cluster IDs in the tags of an entry, the last ID first."""
+    """Return the cluster IDs in an entry's ``cluster=`` tags, in their stored order: the most recent ID first."""
     return tuple(
         tag[len(_CLUSTER_TAG_PREFIX) :] for tag in entry.get("tags") or () if tag.startswith(_CLUSTER_TAG_PREFIX)
     )
 
 
 def stored_numbers(entry: Entry) -> tuple[int, ...]:
-    """Return the numbers that were stored with an entry: for a snapshot, its ``RaftState``."""
+    """Return the numbers that are stored in an entry's exclude pattern, or an empty tuple if there are none.
+
+    For a snapshot, the numbers are its ``RaftState``.
+    """
     matches = filter(None, map(_NUMBERS_PATTERN.fullmatch, entry.get("excludes") or ()))
     return next((tuple(map(int, match[1].split("_"))) for match in matches), ())
 
 
 def _numbers_option(numbers: t.Sequence[int]) -> list[str]:
-    """Return the ``restic backup`` arguments that store these numbers with the entry, see ``stored_numbers``."""
+    """Return an ``--exclude`` argument that stores the numbers with a new entry, or ``[]`` without numbers."""
     return ["--exclude", _NUMBERS_PREFIX + "_".join(map(str, numbers))] if numbers else []
 
 
@@ -109,6 +112,11 @@ class Restic:
         patience: float = 600.0,
         silence: float = 120.0,
     ) -> None:
+        """Prepare restic's environment and find its binary in that environment's ``PATH``, without running restic.
+
+        The variables in ``environment`` replace this process's variables of the same name in any letter case. Periodic
+        progress output is turned off by default. ``cluster`` is the cluster's name, which entries have as their host.
+        """
         own = {name.lower() for name in environment}  # restic reads proxy variables in both cases
         inherited = {name: value for name, value in os.environ.items() if name.lower() not in own}
         given = {name: str(value) for name, value in environment.items()}  # values from YAML may be numbers
@@ -121,7 +129,7 @@ class Restic:
 
     @property
     def place(self) -> str:
-        """The location of the repository, without the credentials that a URL may contain.
+        """The location from ``RESTIC_REPOSITORY``, or else ``RESTIC_REPOSITORY_FILE``, without credentials in a URL.
 
         :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
         """
@@ -135,10 +143,11 @@ class Restic:
         return re.sub("//[^/@]*@", "//", location)
 
     def identify(self) -> str:
-        """Return the ID of the repository.
+        """Return the ID of the repository, which is read from its configuration without a lock.
 
-        :raises RepositoryMissing: the repository does not exist.
-        :raises SnapshotError: the repository cannot be opened.
+        :raises RepositoryMissing: restic's exit code says that the repository does not exist. Before restic 0.17, the
+            back end's "not found" message is the evidence.
+        :raises SnapshotError: the repository cannot be opened for another reason.
         """
         code, out, problem = self._open()
         reason, question, _place = problem.partition(self._QUESTION)
@@ -170,7 +179,10 @@ class Restic:
     def create(self) -> str:
         """Create the repository, and return its ID. Other hosts may be creating it at the same time.
 
-        :raises SnapshotError: restic failed.
+        After ``restic init``, wait at least ``_INIT_WAIT_SECONDS`` for those hosts, and remove their keys that keep the
+        repository from opening. A failure of ``restic init`` is ignored if the repository opens afterwards.
+
+        :raises SnapshotError: the repository cannot be opened in the end, or a key cannot be removed.
         """
         began = time.monotonic()
         created = self._run("init")
@@ -188,8 +200,11 @@ class Restic:
     def store(self, snapshot: Snapshot, keep: float, least: int = 1) -> str | None:
         """Add a snapshot to the repository, and prune the cluster's snapshots that are older than ``keep`` seconds.
 
+        The entry holds the snapshot and its description file, and records the cluster IDs and the raft state.
+
         The newest ``least`` snapshots always stay, and nothing is pruned if ``keep`` is 0. Pruning locks other clusters
-        out, so it only happens with the first snapshot of a day.
+        out, so it is only due with the first snapshot of a day, and only once the oldest snapshot is overdue by a day,
+        or by ``keep`` seconds if that is shorter.
 
         Return ``None`` if pruning was not due, an empty string if it succeeded, and otherwise why it failed, for
         example in an append-only repository.
@@ -206,11 +221,16 @@ class Restic:
             return f"Old snapshots stay in the repository: {error}"
 
     def _forget_old(self, newest: Snapshot, keep: float, least: int) -> str | None:
-        """Forget and prune the cluster's old snapshots if that is due.
+        """Forget and prune the cluster's snapshots from more than ``keep`` seconds before ``newest``, if that is due.
 
-        Return ``""`` if it was due, otherwise ``None``.
+        Only entries that share the history of cluster IDs with ``newest`` count, and entries from its future are
+        ignored. Pruning is due if the two latest snapshots are not from the same UTC day, and the oldest snapshot is
+        overdue by a day, or by ``keep`` seconds if that is shorter. The latest ``least`` snapshots stay. After an
+        apparent clock jump, at most the oldest snapshot is removed.
 
-        :raises SnapshotError: restic failed, or did not remove all snapshots.
+        Return ``""`` if pruning was due, even if nothing was removed, and otherwise ``None``.
+
+        :raises SnapshotError: restic failed, or did not remove all of the old snapshots.
         """
         # Entries from a clock that was ahead stay, and must not count as today's entries.
         entries = [entry for entry in self._latest_first() if _snapshot_time(entry) <= newest.time + CLOCK_SKEW_SECONDS]
@@ -238,7 +258,10 @@ class Restic:
     def store_log(
         self, directory: str, member: str, ids: t.Iterable[str], *, timeline: str = "", numbers: t.Sequence[int] = ()
     ) -> None:
-        """Add the whole WAL archive of a member. ``ids`` are the IDs of its cluster, and ``timeline`` is a tag.
+        """Add ``directory``, the whole WAL archive of a member, to the repository as a new entry.
+
+        The entry is tagged with the member, the timeline if there is one, and the cluster IDs in ``ids``. ``numbers``
+        are stored with the entry for ``stored_numbers``.
 
         :raises SnapshotError: there is no repository yet, or restic failed.
         """
@@ -274,7 +297,9 @@ class Restic:
     def _snapshot_from_tags(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
         """Describe an entry as a ``Snapshot`` from the list of entries alone, without a call of restic.
 
-        The result's ``path`` is the entry's ID. Its ``time`` is rounded up, because file names have whole seconds.
+        The result's ``path`` is the entry's ID, and ``former_ids`` are all tagged cluster IDs. The revision is the
+        first stored number, or 0. ``time`` is the time in the file name plus one second, because file names have whole
+        seconds. Apart from the cluster's name, the other fields are empty.
         """
         revision = next(iter(stored_numbers(entry)), 0)
         return Snapshot(
@@ -311,7 +336,9 @@ class Restic:
         """Remove the keys that keep restic from opening a repository that several hosts have created at once.
 
         Each host adds a key, and only the key of the host that wrote the configuration last opens the repository.
-        restic uses the first key that accepts the password, unless it is given a unique prefix of another key's ID.
+        restic uses the first key that accepts the password, unless it is given a unique prefix of another key's ID. So,
+        as long as restic chooses a wrong key, try prefixes until the repository opens, and remove the wrong key. While
+        the repository is locked, the removal is retried for up to ``patience`` seconds in total.
 
         :raises SnapshotError: no key opens the repository, or a key cannot be removed.
         """
@@ -331,13 +358,17 @@ class Restic:
                 time.sleep(random.uniform(0.5, 2.0))  # noqa: S311 - so that hosts do not collide again
 
     def _blocking_key(self) -> str:
-        """Return the ID of the key that restic chooses although it does not fit, or an empty string."""
+        """Try to open the repository, and return the ID of the key that restic calls damaged, or an empty string."""
         return next(iter(self.OTHER_KEY.findall(self._open()[2])), "")
 
     def _call(self, *words: str) -> str:
         """Run restic and return its stdout. While the repository is locked, retry, and remove abandoned locks.
 
-        :raises SnapshotError: restic failed, or the lock was not released in time.
+        A lock is abandoned if it is at least 30 minutes old, or if it belongs to a process of this machine that has
+        ended. Each different or renewed lock is awaited for ``patience`` seconds.
+
+        :raises SnapshotError: restic failed for another reason, did not name the lock's holder, or the lock was not
+            released in time.
         """
         waiting: Waiting | None = None
         while True:
@@ -364,7 +395,12 @@ class Restic:
         return SnapshotError(f"{what}: {self._reason(problem, code)}")
 
     def _reason(self, problem: str, code: int) -> str:
-        """Extract the reason for a failure from restic's stderr, with secrets masked."""
+        """Extract the reason for a failure from restic's stderr (``problem``), with secrets masked.
+
+        The reason is the first line about a fatal error or a lock, or else the last line, or else the exit code. Unless
+        the repository is locked, the back end's answer to the last retry is added. The values of secret environment
+        variables and passwords in URLs become ``***``.
+        """
         lines = [line for line in problem.splitlines() if line.startswith("Fatal: ") or self._LOCKED in line]
         reason = failure_reason("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
         # The last line may only name the step that failed. The back end's answer is in the lines about retries.
@@ -378,16 +414,18 @@ class Restic:
         return self._IN_URL.sub(r"\1***@", reason)
 
     def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:
-        """Run restic once, and return its exit code, stdout and stderr. A call without progress is terminated.
+        """Run restic once, and return its exit code, stdout and stderr.
 
-        If the kernel allows it, restic runs with its own hostname: ``hostname``, or by default ``_lock_hostname`` its
-        process ID.
+        After ``silence`` seconds without progress, restic is terminated, and the result is the exit code 1 with a
+        message that the repository has not answered. restic is also interrupted if this process ends. If the kernel
+        allows it, restic runs with its own hostname: ``hostname``, or by default the ``_lock_hostname`` for its process
+        ID.
 
         :raises SnapshotError: restic cannot be started.
         """
 
         def prepare() -> None:
-            """Tie the child process to its parent and set its hostname, before it executes restic."""
+            """Make the child process receive SIGINT when its parent ends, and give it its own hostname if permitted."""
             end_with_parent(by=signal.SIGINT)  # restic then removes its lock
             if not ctypes.CDLL(None).unshare(_NEW_HOSTNAME):
                 socket.sethostname(hostname or _lock_hostname(os.getpid()))
@@ -417,9 +455,11 @@ def parse_json_output(output: str) -> t.Any:
 
 
 def _key_prefixes(other: str, first: str) -> list[str]:
-    """List the prefixes with which to search for the key that fits, the most likely prefixes first.
+    """List the hexadecimal ID prefixes with which to search for the key that opens the repository, without duplicates.
 
-    restic ignores a prefix that matches several keys. ``other`` is the ID of a key that does not fit.
+    restic ignores a prefix that matches several keys. ``other`` is the ID of a key that does not open the repository.
+    The order is ``first`` if it is set, all single digits, all pairs of digits (starting with the first digit of
+    ``other``), and the three-digit prefixes that share two digits with ``other``.
     """
     digits = "0123456789abcdef"
     stems = ("", other[:1], *digits, other[:2])

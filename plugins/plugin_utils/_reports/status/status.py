@@ -204,11 +204,15 @@ def cluster_status(
 ) -> ClusterStatus:
     """Build the status of the hosts that share one ``etcd_cluster_name``.
 
-    If the hosts turn out to be in several clusters, the result has a status for each cluster in ``parts``.
+    If the hosts turn out to be in several clusters, the result has a status for each cluster in ``parts``, and a last
+    part for any hosts whose cluster is unknown. The result then has the rows and findings of all parts, but no ID,
+    quorum, newest backup, recovery periods or time of the last upload to restic. A part marks listed members whose
+    hosts are in another part.
 
     :param absent: the reason for each host that was not observed.
     :param names: the member name of each host.
     :param performance: the measurements, for the hosts that were measured.
+    :param name_addresses: finds the inventory hosts that have the addresses of connected clients.
     """
     measured = performance or {}
     whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses)
@@ -249,7 +253,8 @@ def cluster_status(
 def _find_clusters(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[str]]]:
     """Return the ID and the hosts of each cluster that has a running server.
 
-    If no server runs, return every cluster of which the hosts have data.
+    If no such cluster exists, return every cluster of which the hosts have data. Hosts without a known cluster ID are
+    left out. An ID occurs several times if ``label_clusters`` finds separate clusters that share the ID.
     """
     clusters: dict[tuple[str, str], set[str]] = {}
     labels = label_clusters(observed)
@@ -294,9 +299,15 @@ def _single_cluster_status(
     performance: t.Mapping[str, ObservedPerformance],
     name_addresses: NameAddresses,
 ) -> ClusterStatus:
-    """Build the status of a single cluster.
+    """Build the status of a single cluster: its rows, quorum, alarms, backups, findings and all other fields.
 
-    The rows are the observed hosts, then the absent hosts, then the listed members that have no host.
+    The rows are the observed hosts, then the absent hosts, then the listed members that have no host. The member list
+    comes from the servers with a quorum, or else from the last lists that the servers know. Lag is measured against the
+    leader, or without a leader against the highest raft index, and a member's metrics are the fallback for its applied
+    index. A row's problem also says if the member's data makes it reject the leader.
+
+    The newest backup, the damaged snapshots and the recovery periods only cover backups that belong to this cluster.
+    Findings only cover the hosts in ``performance``.
     """
     answers = [host.local for host in observed.values() if host.local is not None]
     listed = listed_members(observed.values(), with_quorum=True)
@@ -382,7 +393,11 @@ def _find_member(observed: ObservedHost | None, name: str, members: t.Sequence[M
 
 
 def _unobserved_row(member: Member | None, name: str, host: str, problem: str) -> Row:
-    """Build the row for a host or a listed member that was not observed, with ``problem`` as the reason."""
+    """Build an unhealthy row for a host or a listed member that was not observed, with ``problem`` as the reason.
+
+    The role is ``unobserved``, or ``learner (unobserved)`` for a listed learner. A listed member supplies the row's ID
+    and replaces ``name``.
+    """
     if member is None:
         return Row(name, host, "unobserved", healthy=False, problem=problem)
     role = "learner (unobserved)" if member.is_learner else "unobserved"
@@ -390,9 +405,14 @@ def _unobserved_row(member: Member | None, name: str, host: str, problem: str) -
 
 
 def _why_unobservable(observed: ObservedHost) -> str:
-    """Return why the state of a host's server cannot be observed, such as missing root privileges.
+    """Return why the state of a host's server cannot be observed, or an empty string.
 
-    Return an empty string if its endpoint was observed, or if the server is known not to run.
+    The string is empty if the endpoint was observed, or if the server is known not to run. For an observed process, the
+    reason is missing root privileges if its data or binary is unreadable to a non-root user, and otherwise an unknown
+    client URL.
+
+    Without an observed process, only a non-root user can miss a server. The reason is missing root privileges if the
+    unit has a main process, or if the data is unreadable and systemd does not show that the server is stopped.
     """
     service, process = observed.service, observed.process
     if observed.local is not None:
@@ -412,15 +432,19 @@ def _why_unobservable(observed: ObservedHost) -> str:
 
 
 def _may_serve(observed: ObservedHost) -> bool:
-    """Return whether the observation leaves it possible that the server is healthy."""
+    """Return whether the observation leaves it possible that the server is healthy.
+
+    That is the case if its endpoint is healthy, if a certificate problem prevented the health check, or if the server
+    may run but its endpoint could not be observed.
+    """
     return observed.local.may_be_healthy if observed.local is not None else bool(_why_unobservable(observed))
 
 
 def _quorum_without_member_list(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
     """Return the quorum status for the case that no member returned a linearizable member list.
 
-    That is ``None`` (unknown) if a voter is healthy, or if the hosts that may be healthy could form a quorum. Otherwise
-    it is ``False``.
+    That is ``None`` (unknown) if a voter is healthy, or if the voters that may be healthy could form a quorum.
+    Otherwise it is ``False``. Each absent host counts as a voter that may be healthy.
     """
     voters = [host for host in observed.values() if _is_voter(host)]
     if any(host.local is not None and host.local.healthy for host in voters):
@@ -439,8 +463,17 @@ def _is_voter(observed: ObservedHost) -> bool:
 def _observed_row(
     host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str
 ) -> Row:
-    """Build the status row of an observed host, including an explanation of any problem.
+    """Build the status row of an observed host, with its role, health, alarms, start time and certificate expiry.
 
+    The row's problem is the first of these that applies:
+
+    1. The data of the running server was removed. The row is then unhealthy.
+    2. The endpoint was observed: its problem, if any.
+    3. The host is a proxy: no problem.
+    4. Why the server cannot be observed, or else why it is down, which is omitted for a member that has never started
+       and has no queued start. A full disk, missing mounts and data of another cluster are added.
+
+    :param member: the host's entry in the member list, if it has one.
     :param cluster: the ID of the cluster, to recognize a host that has another cluster's data.
     """
     local = observed.local
@@ -488,7 +521,11 @@ def _observed_row(
 
 
 def _why_down(observed: ObservedHost) -> str:
-    """Explain why a server is not running, as far as its host shows."""
+    """Explain why a server is not running, with the first reason that applies.
+
+    The server is drained for a reboot, its start is queued behind other systemd jobs, or its data is damaged or
+    outdated. Otherwise, the text only says that the server is not running, with the error that etcd logged, if any.
+    """
     service = observed.service
     if service.away:
         return "stopped for a reboot of its machine"
@@ -500,7 +537,12 @@ def _why_down(observed: ObservedHost) -> str:
 
 
 def _role_of_host(observed: ObservedHost, member: Member | None) -> str:
-    """Return the role of a host whose server reports no status: learner, unknown, down, proxy or none."""
+    """Return the role of a host whose server reports no status.
+
+    If the endpoint was observed or the server cannot be observed, the role is ``learner`` for a listed learner, and
+    otherwise ``unknown``. Any other host is ``down`` if it has a listed member or data, ``proxy`` if it has a proxy,
+    and otherwise ``none``.
+    """
     if observed.local is not None or _why_unobservable(observed):
         return "learner" if member is not None and member.is_learner else "unknown"
     if member is not None or observed.data.initialised:

@@ -201,10 +201,14 @@ def test_a_bootstrap_from_waiting_to_formed(home: t.Callable[..., Home], version
     log = "\n".join(cluster.service("m2").log(since=since))
     assert "cannot fetch cluster info from peer urls" in log
     assert cluster.service("m2").log(since=time.time() + 1) == ()
-    restarted = cluster.service("m2")
-    restarted.restart()
-    eventually(lambda: restarted.log(since=time.time() + 60), why="the log of its own start, however late it asks")
-    restarted.stop()
+
+
+def test_the_log_of_a_start_is_found_however_late_its_caller_notes_the_time(home: t.Callable[..., Home]) -> None:
+    cluster = home()
+    cluster.start()
+    service = cluster.service("m1")
+    service.restart()
+    eventually(lambda: service.log(since=time.time() + 60))
 
 
 def test_the_callers_environment_does_not_reach_the_server(

@@ -76,9 +76,9 @@ Backups and restores:
 
   no-healthy-member:
     page: |
-      You started a backup, a usage report or a restore of individual keys while no voter is healthy, or a
-      defragmentation or a reboot while the cluster has no quorum. Run `quorum.etcd.site` to start the members, and then
-      repeat the refused playbook. If the quorum is permanently lost, [restore the cluster](disaster.md).
+      Either no voter is healthy, which prevents a backup, a usage report or a restore of individual keys, or the
+      cluster has no quorum, which prevents a defragmentation or a reboot. Run `quorum.etcd.site` to start the members,
+      and then repeat the refused playbook. If the quorum is permanently lost, [restore the cluster](disaster.md).
     backup:
       reason: no member is healthy, so no snapshot can be taken
       remedy: >-
@@ -236,7 +236,7 @@ Variables:
   name-ambiguous:
     page: |
       A name in `etcd_remove_members` matches several members. To remove a member that has no host in the inventory, use
-      its member ID instead of its name. If all these members have hosts, first run `quorum.etcd.site` without
+      its member ID instead of its name. If all matching members have hosts, first run `quorum.etcd.site` without
       `etcd_remove_members`. That run renames each member to the `etcd_name` of its host, and you can then remove the
       member by its new name.
     without-host:
@@ -254,8 +254,9 @@ Hosts:
       run for all hosts at once: omit `--limit`, and remove `serial` from the play. If the host no longer exists, remove
       it from the inventory.
 
-      A restore is refused if a majority of the hosts is missing, because these hosts may still serve clients. To
-      restore anyway, make sure that etcd is stopped on the missing hosts, and add `-e etcd_allow_data_loss=true`.
+      A restore is refused if a majority of the hosts is unreachable or excluded from the run, because these hosts may
+      still serve clients. To restore anyway, make sure that etcd is stopped on these hosts, and add
+      `-e etcd_allow_data_loss=true`. That option accepts the loss of any writes that the backup lacks.
     destroy:
       reason: "{absent}, and its member would be left behind"
       remedy: >-
@@ -293,7 +294,7 @@ Hosts:
 
       The run also cannot query the servers if you use separate CAs for server and client certificates, or if the
       members' certificates are not valid for client authentication. In these cases,
-      [give the run other files to connect with](certificates.md#separate-cas-for-servers-and-clients).
+      [give the run other certificate files to connect with](certificates.md#separate-cas-for-servers-and-clients).
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
       remedy: >-
@@ -348,8 +349,9 @@ Hosts:
   cluster-of-others:
     page: |
       A new host would join a cluster whose members are mostly missing from the inventory. This can happen when a
-      machine is reused while it is still a member of another cluster. In that case, first remove its member by running
-      with the inventory of the other cluster.
+      machine is reused while it is still a member of another cluster. In that case, first
+      [remove the machine's member](membership.md#remove-a-member-scale-down) from the other cluster, using that
+      cluster's inventory.
 
       If the new host really should join a cluster whose members are mostly missing from the inventory, add the hosts of
       these members to the inventory. Alternatively, confirm the join with `-e etcd_replace_members=NAME`, where `NAME`
@@ -364,9 +366,9 @@ Hosts:
   machine-shared:
     page: |
       A machine that needs a reboot also runs an etcd server that is not part of this run. That server may belong to
-      another cluster, which could lose its quorum. Run without `--limit`, or add the member to the inventory. If the
-      member is in a separate inventory, run [`etcd-away --reboot`](reboots.md#reboots-by-other-programs) on the
-      machine, which checks the quorum of every cluster there.
+      another cluster, which could lose its quorum. Run without `--limit`, or add that server to the inventory. If the
+      server is in a separate inventory, run [`etcd-away --reboot`](reboots.md#reboots-by-other-programs) on the
+      machine. That command checks the quorum of every cluster there.
     reason: >-
       the machine of {subject} also runs an etcd server that is not part of this run ({others}), and the quorum of that
       server's cluster was not checked
@@ -409,9 +411,9 @@ Data:
     page: |
       A user other than root can modify the configuration directory, the release directory, an etcd binary, or one of
       their parent directories. Root reads and executes files there, so that user could gain root privileges. A run
-      corrects [paths that the service user owns](production.md#file-ownership), but it cannot correct this path. Verify
-      the content of the path and make root its owner, or choose other directories. If etcd needs to write there, keep
-      the data and the WAL in different directories from the configuration and the binaries.
+      corrects [paths that the service user owns](production.md#file-ownership), but not the path in the message. Verify
+      the content of that path and make it owned and writable only by root, or choose other directories. If etcd needs
+      to write there, keep the data and the WAL in different directories from the configuration and the binaries.
     reason: "{path} on {subject} {problem}, so another user could replace what root reads or runs"
     remedy: >-
       Verify its content, then run `chown -h root: {path}` and `chmod go-w {path}` on that host. If etcd or other users
@@ -592,9 +594,9 @@ Adopting a cluster:
 
   member-without-host:
     page: |
-      The cluster has a member that runs on none of the hosts that you passed. Add its host. If the member is
-      permanently gone, remove it with `etcdctl member remove`. For a cluster in two data centers, pass the hosts of
-      both.
+      The cluster has a member that runs on none of the hosts that you passed to `quorum.etcd.adopt`. Add the member's
+      host to `-i`. If the member is permanently gone, remove it with `etcdctl member remove`. For a cluster in two data
+      centers, pass the hosts of both.
     member:
       reason: member {subject} ({peer_urls}) runs on none of the hosts{absent}
       remedy: >-
@@ -706,9 +708,9 @@ Adopting a cluster:
 
   adoption-before-upgrade:
     page: |
-      The run would [adopt](takeover.md) and upgrade a cluster at once. This upgrade needs a raft snapshot first, to
-      replace WAL entries that the new version cannot read. The collection can trigger that snapshot only on a server
-      that it already manages. Adopt the cluster with its current version, and upgrade it in a second run.
+      The run would [adopt](takeover.md) and upgrade a cluster at the same time. This upgrade needs a raft snapshot
+      first, to replace WAL entries that the new version cannot read. The collection can trigger that snapshot only on a
+      server that it already manages. Adopt the cluster with its current version, and upgrade it in a second run.
     reason: >-
       {subject} is not managed by this collection yet, and the upgrade to {new} needs a raft snapshot first, which only
       a managed server can take
@@ -740,8 +742,9 @@ Members that join, move or leave:
 
   learner-in-the-way:
     page: |
-      The cluster has reached its limit of learners, and the run cannot promote the existing learner because its host is
-      not available. Make the host available, or remove the learner with `-e etcd_remove_members=ID`.
+      A new member would join as a learner, but the cluster has reached its limit of learners. The run cannot promote
+      the existing learner, because that learner's host is not available. Make the host available, or remove the learner
+      with `-e etcd_remove_members=ID`.
     reason: "no member can be added: the cluster already has {count} of at most {places} learner(s): {details}"
     remedy: >-
       Make its host available, so that the learner can be promoted, or remove it by its ID: -e
@@ -780,9 +783,9 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      The members of a data center that was lost in a failover have not rejoined, and this run would remove or move the
-      last member whose address they know. When the lost members return, they must reach such a member to learn of the
-      failover and stop. Otherwise, they would serve clients again, which is a split brain.
+      After a failover, the members of the lost data center have not rejoined. This run would remove the last member
+      whose address they know, or change that address. When the lost members return, they must reach a member at a known
+      address to learn of the failover and stop. Otherwise, they would serve clients again, which is a split brain.
       [Let the lost members rejoin](datacenters.md#when-the-lost-data-center-returns) first. If they are permanently
       gone, erase their data and list them in `etcd_remove_members`.
     reason: >-
@@ -875,7 +878,8 @@ Members that join, move or leave:
   member-cannot-be-spared:
     page: |
       A member must restart, but the cluster would lose its quorum without that member. Start the members that are down,
-      or set `etcd_allow_downtime: true`. The cluster then accepts no writes until the restarted member is healthy.
+      or set `etcd_allow_downtime: true`. If you allow downtime, the cluster accepts no writes until the restarted
+      member is healthy.
 
       `quorum.etcd.reboot` refuses to reboot a machine while any other member is unhealthy, even if the cluster would
       keep its quorum, because a reboot can take a long time.
@@ -926,9 +930,9 @@ Versions:
   release-too-old:
     page: |
       A member's patch release is too old for an upgrade to the next minor version. An upgrade to 3.6 must start from
-      3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. A run installs such a release first by itself, except
-      if `etcd_upgrade_through` names an older release, or with `etcd_install: package` or `existing`. Correct
-      `etcd_upgrade_through`, or upgrade to the required release in a separate run.
+      3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. A run normally upgrades to the required release
+      first. It cannot do so if `etcd_upgrade_through` names an older release, or if `etcd_install` is `package` or
+      `existing`. Correct `etcd_upgrade_through`, or upgrade to the required release in a separate run.
     reason: "{subject}: an upgrade to {new} must start from {floor} or newer, not from {before}"
     remedy: First upgrade to {floor} or a newer release of {old}, with etcd_upgrade_through or etcd_version.
 
@@ -980,10 +984,10 @@ Versions:
 
   address-before-upgrade:
     page: |
-      The run would change a member's address and upgrade it at once. The new version cannot read some of the member's
-      WAL entries, so the member must first take a raft snapshot with its current version and configuration. That
-      configuration no longer works, because the machine has a new address. First change the address without changing
-      the version, and then upgrade.
+      The run would change a member's address and upgrade the member at the same time. The new version cannot read some
+      of the member's WAL entries, so the member must first take a raft snapshot with its current version and
+      configuration. That configuration no longer works, because the machine has a new address. First change the address
+      without changing the version, and then upgrade.
     reason: >-
       {subject}: the upgrade to {new} needs a raft snapshot first, but {before}, which must take it, can no longer
       listen on {addresses}

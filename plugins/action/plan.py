@@ -68,8 +68,9 @@ class ActionModule(Action):
         that cluster's hosts. An observed host that is not in ``etcd_hosts`` also fails. With ``again``, only the
         clusters that were observed again are planned.
 
-        Before planning, and not in check mode, this moves legacy TLS and backup directories out of the inventory, and
-        writes ``.gitignore`` next to earlier snapshot copies.
+        Before planning, and not in check mode, this moves TLS and backup directories that Ansible would parse as an
+        inventory from their legacy path ``DIR/NAME`` to ``DIR/.etcd/NAME``, and writes ``.gitignore`` next to earlier
+        snapshot copies.
 
         :raises QuorumError: the play's strategy is not linear, no host has a spec, or another error prevents planning
             for all clusters.

@@ -32,7 +32,7 @@ class ActionModule(Action):
         """Print a status table for each cluster, and return the tables in ``msg`` and their data in ``clusters``.
 
         The status ``file`` is not written here. But if Ansible would parse that path as an inventory, the result has a
-        warning, or a legacy path is moved out of the inventory.
+        warning, or the legacy path ``DIR/NAME`` is moved to ``DIR/.etcd/NAME``, see ``move_out_of_inventory``.
         """
         variables_of = variables_in(self._task, self._templar, variables["hostvars"])
         clusters = statuses([str(host) for host in arguments["hosts"]], variables, variables_of)

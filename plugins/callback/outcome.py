@@ -129,7 +129,7 @@ class CallbackModule(CallbackBase):
             self._failures[outcome.host] = outcome.result
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """Record which cluster names ``quorum.etcd.status`` found to span several clusters."""
+        """Record which cluster names ``quorum.etcd.status`` found to span several clusters. The last result counts."""
         outcome = read_task_outcome(result)
         if outcome.action == "quorum.etcd.status":
             self._mixed = find_mixed_clusters(outcome.result)

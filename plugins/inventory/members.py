@@ -128,7 +128,8 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
     def _members(self) -> list[dict[str, t.Any]]:
         """Query the cluster through the HTTP gateway, and return the name, ID, role and URLs of each member.
 
-        The role is ``learner``, ``leader`` or ``follower``. Members that share a name are named after their IDs.
+        The role is ``learner``, ``leader`` or ``follower``. Members that have no name, or share a name, are named after
+        their IDs.
 
         :raises AnsibleParserError: no endpoint returns the member list or the status.
         """

@@ -262,7 +262,7 @@ def _may_begin_with(chain: Chain, listed: Listed) -> bool:
     """Return whether a snapshot is worth fetching as the base of a chain.
 
     The snapshot's raft index must not be after the chain's end, the chain must have the pieces to replay from that
-    index unless the index is 0 (unknown), and the chain must not contradict the snapshot.
+    index unless the index is 0 (unknown), and the chain must not contradict the snapshot (``contradicts_snapshot``).
     """
     if listed.state.last > chain.pieces[-1].last:
         return False
@@ -271,7 +271,10 @@ def _may_begin_with(chain: Chain, listed: Listed) -> bool:
 
 
 def _covers_time(chain: Chain, moment: float | None) -> bool:
-    """Return whether a chain covers the time ``moment``. Every chain covers ``None``, the latest state."""
+    """Return whether ``moment`` is from the end of a chain's first piece to the end of its last piece.
+
+    The whole second in which the last piece ends counts. Every chain covers ``None``, the latest state.
+    """
     return moment is None or chain.pieces[0].until <= moment < chain.pieces[-1].until + 1
 
 
@@ -310,8 +313,9 @@ def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], mo
 
     The chains that cover the time are tried from last to first. A snapshot fits a chain if it has the same cluster ID,
     was not taken after ``moment``, does not contradict the chain, and the chain has the pieces to replay from it. A
-    snapshot whose raft index is beyond the target is only used if no other snapshot fits. As its last choice, a chain
-    that starts at the bootstrap needs no snapshot. The base is then a placeholder with an empty path.
+    snapshot whose raft index is beyond the chain's index at that time is only used if no other snapshot fits, and the
+    replay then ends at the snapshot's index. As its last choice, a chain that starts at the bootstrap needs no
+    snapshot. The base is then a placeholder with an empty path.
 
     The newest chain must come last, and the newest snapshot first, both by raft state. If ``moment`` is ``None``, the
     latest state is chosen by that order, timestamps are ignored, and only chains with the cluster ID of the first

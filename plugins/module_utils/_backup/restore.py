@@ -156,7 +156,7 @@ def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
 
 
 def verify_quota(space: Space) -> None:
-    """Check that a snapshot's size leaves room below the database quota.
+    """Check that a snapshot's size leaves room for a request of the maximum size below the database quota.
 
     :raises Refused: the restored cluster would accept no writes.
     """
@@ -355,9 +355,10 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
     """Check a restored cluster, and return the actions.
 
     Disarm the alarms of members that no longer exist, write, read and delete a test key, and compare the hashes of the
-    members for at most ``limit`` seconds. Members that have not answered by then, or that follow a slow member, are not
-    compared. A large database is not compared, because hashing would block the members for up to minutes. All members
-    have restored the same file, whose checksum was verified.
+    members for at most ``limit`` seconds. Members that have not answered by then, or that would be asked after a member
+    that took more than ``MAX_STALL_SECONDS``, are not compared. A database above ``_MAX_COMPARED_BYTES`` is not
+    compared, because hashing would block the members for up to minutes. All members have restored the same file, whose
+    checksum was verified.
 
     :raises ClientError: the cluster does not accept writes.
     :raises DataError: the members have different data.

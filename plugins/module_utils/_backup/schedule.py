@@ -204,7 +204,7 @@ class Schedule:
 
     @property
     def _is_running(self) -> bool:
-        """Whether the timer and the WAL service, if installed, are enabled and active, and have a stable interpreter.
+        """Whether the timer and the WAL service, if installed, are enabled and active, and ``_has_python`` is true.
 
         A unit that is activating counts as active. The result is false if the WAL service is enabled but not installed.
         """
@@ -219,7 +219,7 @@ class Schedule:
 
     @property
     def _has_python(self) -> bool:
-        """Whether ``CONFIG/python`` links to an interpreter that exists and has a stable path."""
+        """Whether ``CONFIG/python`` links to an existing interpreter other than a versioned alias of ``python3``."""
         python = os.readlink(self._python) if os.path.islink(self._python) else ""
         return is_stable_interpreter(python)
 

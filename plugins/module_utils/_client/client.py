@@ -156,7 +156,7 @@ class Client:
         return False, str(answer.get("reason") or "no reason given")
 
     def status(self, *, timeout: float | None = None) -> Status:
-        """Return the server's status, as ``etcdctl endpoint status`` reports it."""
+        """Return the server's status, as ``etcdctl endpoint status`` reports it. The cluster ID is not checked."""
         answer = self._transport.call("Maintenance/Status", {}, timeout=timeout)
         header, downgrade = answer.get("header", {}), answer.get("downgradeInfo") or {}
         return Status(

@@ -442,7 +442,10 @@ def _enforce_deadline(sock: socket.socket, limit: Deadline) -> t.Iterator[None]:
 
 
 def _is_stale_token(error: Unauthenticated) -> bool:
-    """Return whether an authentication error may be due to an outdated token, rather than a password or certificate."""
+    """Return whether an authentication error may be due to an outdated token, rather than a password or certificate.
+
+    Any non-empty ``reason`` counts, unless it contains ``authentication failed`` or ``CommonName``.
+    """
     reason = error.details.get("reason", "")
     return "authentication failed" not in reason and "CommonName" not in reason and bool(reason)
 

@@ -39,7 +39,7 @@ def read_keys(
     """Read a key, or with ``prefix`` the keys that begin with it, from the first server that answers.
 
     Return the first ``limit`` matches (0: all) sorted by key, and the total number of matches. Each match is a
-    dictionary with ``key``, ``value`` and ``revision``.
+    dictionary with ``key``, ``value`` and the ``revision`` of the key's last change.
 
     :param form: the format of the values, one of ``FORMATS``.
     :raises DataError: a value does not have this format.

@@ -96,7 +96,8 @@ class ServersView(t.NamedTuple):
 def combine_endpoints(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
     """Combine the responses of a cluster's endpoints into the leader's ID, its raft index, and all distinct alarms.
 
-    The raft index is ``None`` if the leader itself has returned no status.
+    ``reported_leader_id`` chooses the leader if the endpoints disagree. The raft index is ``None`` if the leader itself
+    has returned no status.
     """
     statuses = [endpoint.status for endpoint in observed if endpoint.status is not None]
     leader_id = reported_leader_id(statuses)

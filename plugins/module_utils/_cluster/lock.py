@@ -67,7 +67,7 @@ class Lock:
         return "" if self.held else self._claim()
 
     def renew(self) -> None:
-        """Renew the lock if this run has acquired it and a renewal is due.
+        """Renew the lock if this run has acquired it and the last attempt is at least ``RENEW_INTERVAL_SECONDS`` old.
 
         Errors are ignored, because the next call tries again. Check ``held`` to see whether the lock is still valid.
         """

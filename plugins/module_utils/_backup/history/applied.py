@@ -256,7 +256,7 @@ def find_applied(requests: t.Iterable[Request], before: State, after: State) -> 
 
     Membership and authentication are then compared with ``after`` separately. If a part differs, all its requests are
     included as uncertain (``False``). If a part matches, its rejected requests are omitted, and its other requests are
-    certain, except for the addition of a further learner.
+    certain, except for the addition of a learner while there is another learner.
     """
     own = [request for request in requests if is_simulated(request)]
     states = [copy.deepcopy(before), copy.deepcopy(before)]

@@ -97,8 +97,9 @@ def missing_seconds(found: tuple[list[Part], list[Span]]) -> float:
 def measure_coverage(kept: ClusterBackups, since: float, until: float) -> dict[str, t.Any]:
     """Measure how well a host's WAL archive covers a time span, for comparison with the archives of other hosts.
 
-    The result has the covered ``seconds``, and the positions ``reached`` at ``until`` and ``before``, which is shortly
-    before ``until``. A position is a list of the number of cluster IDs, the raft term and the raft index.
+    The result has the covered ``seconds``, and the positions ``reached`` at ``until`` and ``before``, which is
+    ``_MAX_READ_LAG_SECONDS`` before ``until``. A position is a list of the number of IDs that the cluster has had (each
+    restore adds an ID), the raft term and the raft index. ``reached`` is never less than ``before``.
     """
     seconds = sum(max(0.0, min(end, until) - max(begin, since)) for begin, end in restorable(*kept))
     states = (state_at(kept.chains, moment) for moment in (until - _MAX_READ_LAG_SECONDS, until))

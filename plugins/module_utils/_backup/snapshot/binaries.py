@@ -44,8 +44,8 @@ _USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
 def find_executable(name: str, path: str | None = None) -> str:
     """Return the path of an executable, or an empty string if it is not found.
 
-    ``path``, by default this process's ``PATH``, is searched first. The usual directories follow, because sudo may have
-    removed some of them from ``PATH``.
+    ``path``, by default this process's ``PATH``, is searched first. The directories in ``_USUAL_PATH`` follow, because
+    sudo may have removed some of them from ``PATH``.
     """
     return shutil.which(name, path=path) or shutil.which(name, path=_USUAL_PATH) or ""
 

@@ -111,7 +111,8 @@ def is_intact(path: str) -> bool:
 def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
     """List the snapshots in a directory, newest first: all of them, or only those with the cluster name ``cluster``.
 
-    A file is ignored if it has no valid description, or a different size than its description says.
+    A file is ignored if it has no valid description (``NAME.db.json`` next to ``NAME.db``), or a different size than
+    its description says.
     """
     described = []
     for name in list_directory(directory):

@@ -64,8 +64,8 @@ def sort_newest_first(backups: t.Iterable[T], age_of: t.Callable[[T], Age]) -> l
     """Sort backups so that the backup with the newest state comes first.
 
     The backups are grouped by their current cluster ID, and each group is sorted by raft state. The groups are sorted
-    by the time of their first backup, newest first, except that a cluster ID always comes before the IDs that the
-    cluster had before a restore.
+    by the time of the backup with their newest state, newest first, except that a cluster ID always comes before the
+    IDs that the cluster had before a restore.
 
     :param age_of: a function that returns a backup's cluster IDs, raft state and time.
     """

@@ -61,8 +61,9 @@ def find_owner(data_dir: str) -> Ids | None:
 def end_with_parent(owner: Ids | None = None, by: int = signal.SIGKILL) -> None:
     """Switch the calling child process to ``owner``, and have it receive the signal ``by`` when its parent ends.
 
-    Otherwise etcd would run forever, and etcdutl would write to a directory that the next run uses. The IDs change
-    first, because changing them resets the parent death signal.
+    Otherwise etcd would run forever, and etcdutl would write to a directory that the next run uses. With ``owner``, the
+    process also loses its supplementary groups, and cannot gain privileges. The IDs change first, because changing them
+    resets the parent death signal.
     """
     prctl = ctypes.CDLL(None).prctl
     if owner is not None:
@@ -174,7 +175,10 @@ def executable_file(path: str, owner: Ids | None) -> t.Iterator[Shared]:
 
 
 def _change_owner(path: str, directory: int, owner: Ids, *, top_first: bool) -> None:
-    """Change the owner of the open ``directory`` recursively. Raise ``SnapshotError``, naming ``path``, on failure."""
+    """Change the owner of the open ``directory`` recursively. Raise ``SnapshotError``, naming ``path``, on failure.
+
+    The modes become 0700 and 0600. See ``change_tree_owner`` for ``top_first``.
+    """
     try:
         change_tree_owner(directory, owner, top_first=top_first)
     except OSError as error:

@@ -83,7 +83,10 @@ class Cluster:
             return ()
 
     def is_next(self, period: int) -> bool:
-        """Return whether it is this member's turn in the period with this number. The healthy voters take turns."""
+        """Return whether it is this member's turn in the period with this number.
+
+        The healthy voters take turns in the order of their IDs.
+        """
         healthy = sorted(self._healthy())
         return healthy[period % len(healthy)] == self._own
 
@@ -138,11 +141,12 @@ def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
     The directory is created if needed, and is locked meanwhile. The snapshot only appears there after the verification.
-    A large database is verified against a second snapshot from another member. If ``prove`` is false, or there is no
-    space for a test restore, only the checksum is verified.
+    A database above ``LARGE_DATABASE_BYTES`` is verified against a second snapshot from another member. If ``prove`` is
+    false, or there is no space for a test restore, only the checksum is verified.
 
-    If a compaction makes the hashes incomparable, the snapshot is taken up to ``MAX_ATTEMPTS`` times, unless that is
-    slow. A snapshot that could not be compared is still kept, and its ``problem`` says why.
+    If a compaction makes the hashes incomparable, the snapshot is taken up to ``MAX_ATTEMPTS`` times, unless an attempt
+    takes more than ``_MAX_REPEATABLE_SECONDS``. A snapshot that could not be compared is still kept, and its
+    ``problem`` says why.
 
     :raises SnapshotError: there is no quorum or not enough disk space, or the snapshot's content differs from the
         cluster's.
@@ -208,8 +212,8 @@ def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str
 
     Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
     hash is computed, because the cluster may soon compact the history that both snapshots share. If there is no other
-    healthy voter or no space, the members are asked directly, provided that hashing is fast. If the second snapshot
-    cannot be saved or hashed, the first snapshot stays unverified.
+    healthy voter or no space, the members are asked directly, provided that hashing the snapshot took at most
+    ``MAX_STALL_SECONDS``. If the second snapshot cannot be saved or hashed, the first snapshot stays unverified.
 
     :raises SnapshotError: the snapshots have different data, or the first snapshot is damaged.
     """
@@ -248,7 +252,8 @@ def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int =
 def compare_with(seen: Cluster, hashed: Hash) -> str:
     """Compare a snapshot's hash with the hashes of the running members, unless hashing would block them for too long.
 
-    Return an empty string if all hashes match. Otherwise return why nothing was compared, or which members differ.
+    The limit is ``MAX_STALL_SECONDS`` for ``hashed.seconds``. Return an empty string if all comparable hashes match.
+    Otherwise return why nothing was compared, or which members differ.
 
     :raises SnapshotError: at least half of the compared members have different data.
     """

@@ -364,7 +364,8 @@ def archive(config: Config, stopping: threading.Event) -> None:
 def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -> bool:
     """Return whether maintenance is due: for a restic repository, for pruning, or for a missing base snapshot.
 
-    Pruning is due only once an hour, because finding the old pieces in an archive of 90 days takes seconds.
+    With a repository, maintenance is always due. Pruning is due only in the first ``every`` seconds of each hour,
+    because finding the old pieces in an archive of 90 days takes seconds.
     """
     return is_repository_configured(os.environ) or now % _PRUNE_INTERVAL_SECONDS < every or not has_base(config, chain)
 
@@ -407,7 +408,7 @@ def next_period(now: float, every: float, offset: float) -> float:
 
 
 def _verify_space(directory: str) -> None:
-    """Create the backup directory if needed, and raise ``SnapshotError`` if too little space is left for etcd."""
+    """Create the backup directory if needed, and raise ``SnapshotError`` if less than ``_RESERVE_BYTES`` is free."""
     make_directory(directory)
     verify_free(directory, _RESERVE_BYTES, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
 

@@ -70,7 +70,10 @@ def owner_among(cluster: Identity, backups: t.Sequence[Identity]) -> Identity | 
 
 
 def belongs_to(backup: Identity, owner: Identity) -> bool:
-    """Return whether a backup belongs to ``owner``, which is the merged identity of all backups of a cluster."""
+    """Return whether a backup belongs to ``owner``, which is the merged identity of all backups of a cluster.
+
+    The identities must be equal, or ``Identity.is_same`` must be true. An unknown result counts as false.
+    """
     return backup == owner or bool(owner.is_same(backup))
 
 

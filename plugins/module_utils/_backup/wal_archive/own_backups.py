@@ -178,9 +178,9 @@ class OwnBackups(Restic):
         """Yield a snapshot for each entry, including the members of its cluster.
 
         Only the description file lists the members. An entry's description is read if no description read so far shares
-        a cluster ID with the entry's tags. It is also read if the tags have no revision and all those descriptions are
-        dated in the future. Any other entry is built from its tags, with the cluster name, member name and members of
-        the first matching description.
+        a cluster ID with the entry's tags. It is also read if the entry has no revision in its ``stored_numbers`` and
+        all those descriptions are dated in the future. Any other entry is built from its tags, with the cluster name,
+        member name and members of the first matching description.
         """
         read: list[Snapshot] = []
         now = time.time()
@@ -200,8 +200,8 @@ class OwnBackups(Restic):
     def list_snapshots(self, before: float | None = None) -> t.Iterator[Listed]:
         """List the cluster's snapshots that may have the newest state, the newest raft state first.
 
-        Older entries without a raft state in their tags are left out, see ``_comparable``. If ``before`` is set, list
-        all the cluster's snapshots up to that time instead, the latest timestamp first.
+        Older entries without a raft state in their ``stored_numbers`` are left out, see ``_comparable``. If ``before``
+        is set, list all the cluster's snapshots up to that time instead, the latest timestamp first.
 
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
@@ -215,7 +215,7 @@ class OwnBackups(Restic):
         """Return the snapshots that may have the newest state, unsorted and without duplicates.
 
         These are the first ``_MAX_DESCRIPTIONS`` snapshots of ``own``, not counting those dated in the future, and all
-        ``entries`` of the same cluster that have a raft state in their tags.
+        ``entries`` of the same cluster that have a raft state in their ``stored_numbers``.
 
         Entries of earlier releases only have a revision in their description, and reading a description takes a call of
         restic. Descriptions are therefore only read for the snapshots taken from ``own``. If a description cannot be
@@ -277,11 +277,11 @@ class OwnBackups(Restic):
     def fetch_logs(self, directory: str, ids: t.Sequence[str], moment: float | None = None) -> t.Iterator[str]:
         """Fetch the WAL archives that may cover the time ``moment``, by default the latest state, one at a time.
 
-        Yield the local backup directory of each archive, the best archive first. Each archive has its own directory
-        below ``directory``, because the pieces of two timelines have the same numbers. Archives of clusters with IDs
-        other than ``ids`` are skipped.
+        Yield the local backup directory of each archive, in the order of ``logs_to_read``. Each archive has its own
+        directory below ``directory``, because the pieces of two timelines have the same numbers. Archives of clusters
+        with IDs other than ``ids`` are skipped.
 
-        The chosen archives with the cluster's last ID are added to ``compared``.
+        The chosen archives with the cluster's most recent ID, ``ids[0]``, are added to ``compared``.
         """
         logs = [log for log in map(parse_log, self.list_logs()) if not log.ids or not set(log.ids).isdisjoint(ids)]
         chosen = logs_to_read(logs, moment, time.time())
@@ -314,7 +314,7 @@ class OwnBackups(Restic):
 
 
 def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
-    """Combine a snapshot with the raft state in its entry's tags, or else with only the snapshot's revision."""
+    """Combine a snapshot with the raft state in its entry's ``stored_numbers``, or else with only its revision."""
     numbers = stored_numbers(entry)[: len(RaftState._fields)]
     return Listed(snapshot, RaftState(*numbers) if numbers else RaftState(snapshot.revision))
 

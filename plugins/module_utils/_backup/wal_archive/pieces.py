@@ -353,7 +353,11 @@ def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tu
 
 
 def _first_kept(base: Snapshot, chain: Chain) -> int:
-    """Return the number of the first piece that must be kept for a replay on the snapshot ``base``."""
+    """Return the number of the first piece that must be kept for a replay on the snapshot ``base``.
+
+    That is the piece before the first replayed piece or, if it is earlier, the piece with the raft snapshot from which
+    the replay starts.
+    """
     # Keep one more piece, because its last index shows where the next piece begins.
     first = _needed_for_base(base, chain)[0].number - 1
     # If the cluster was idle after its raft snapshot, the piece with that raft snapshot comes even earlier.
@@ -505,7 +509,8 @@ def _verify_times(pieces: t.Sequence[Piece], moment: float) -> None:
 def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:
     """Return the lowest and the highest revision that the cluster can have had at a raft index, or zeros if unknown.
 
-    The bounds follow from the revisions in nearby pieces, because every entry adds at most one revision.
+    The bounds follow from the revisions in the piece with this index and its two neighbors, because every entry adds at
+    most one revision.
 
     :raises SnapshotError: a piece is damaged.
     """
@@ -517,7 +522,10 @@ def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:
 
 
 def committed_index(piece: Piece, following: t.Iterable[Piece]) -> int:
-    """Return the highest raft index up to the end of ``piece`` that the ``following`` pieces do not overwrite."""
+    """Return the highest raft index up to the end of ``piece`` that the ``following`` pieces do not overwrite.
+
+    The search ends with the first piece with entries that ends more than ``_MAX_UNCOMMITTED_SECONDS`` after ``piece``.
+    """
     return min(
         [piece.last, *(first - 1 for first in _first_indexes(following, piece.until + _MAX_UNCOMMITTED_SECONDS))]
     )

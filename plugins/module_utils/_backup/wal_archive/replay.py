@@ -164,8 +164,8 @@ def apply_wal(
     Without peers, etcd does not write its most recently applied entries to the database when it exits. It does write
     them before it takes a raft snapshot, so this function waits for that raft snapshot.
 
-    :param alone: set this if the WAL is a member's own. The server then runs as a single member, and elects no leader
-        for some seconds. A learner never elects a leader, so the WAL must mark its entries as committed.
+    :param alone: set this if the WAL is a member's own. The server then elects no leader for about
+        ``_LEADERLESS_SECONDS``. A learner never elects a leader, so the WAL must mark its entries as committed.
     :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: etcd does not start with this data, or does not apply the WAL.
     """

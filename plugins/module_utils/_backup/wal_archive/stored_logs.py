@@ -64,8 +64,8 @@ class StoredLog:
 def parse_log(entry: Entry) -> StoredLog:
     """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``.
 
-    The tags give the member (the tags without ``=``), the timeline, the cluster IDs and the archive's ``end``. ``end``
-    is ``None`` if the tags do not have all its numbers, as in entries of earlier releases.
+    The tags give the member (the tags without ``=``), the timeline and the cluster IDs. The archive's ``end`` comes
+    from ``stored_numbers``, and is ``None`` if numbers are missing, as in entries of earlier releases.
     """
     tags, numbers = entry["tags"], stored_numbers(entry)
     size = len(LogEnd._fields)
@@ -184,7 +184,7 @@ def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
 
 
 def _first_time_after(chain: Chain, previous: t.Sequence[StoredLog]) -> int:
-    """Return the time of the chain's first piece after the ``previous`` timelines ended, or 0 if there are none.
+    """Return the end time of the chain's first piece after the ``previous`` timelines, or 0 if ``previous`` is empty.
 
     Timelines that end after the chain's last piece are ignored. If no piece is late enough, return the time of the last
     piece.

@@ -179,7 +179,10 @@ def restoring_write(difference: Difference, value_of: t.Callable[[KeyRevision], 
 
 
 def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
-    """Group writes into batches that each fit into one transaction. An oversized write is a batch by itself."""
+    """Group writes into batches that each fit into one transaction.
+
+    The limits are ``_MAX_TRANSACTION_WRITES`` and ``_MAX_TRANSACTION_BYTES``. An oversized write is a batch by itself.
+    """
     batch: list[Write] = []
     size = 0
     for write in writes:

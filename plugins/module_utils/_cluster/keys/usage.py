@@ -65,7 +65,10 @@ class KeyUsage(t.NamedTuple):
 
 
 def usage_from_api(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
-    """Yield the estimated usage of each key that was read through etcd's API, which does not show the history."""
+    """Yield the estimated usage of each key that was read through etcd's API, which does not show the history.
+
+    The size is the length of the key and its value, plus ``_OTHER_FIELDS_BYTES``.
+    """
     for entry in entries:
         size = len(entry.key) + len(entry.value) + _OTHER_FIELDS_BYTES
         yield KeyUsage(entry.key, Usage(1, size, bool(entry.lease), 1), entry.version)
@@ -124,7 +127,7 @@ class Summary:
     def prefixes(self) -> list[tuple[bytes, Usage]]:
         """Return the prefixes that take at least 5 % of all space, with their usage, and the largest first.
 
-        A prefix is omitted if a longer prefix accounts for nearly all of its space.
+        A prefix is omitted if a longer prefix accounts for at least ``_DOMINANT_SHARE`` of its space.
         """
         self._forget()
         return sorted(

@@ -225,8 +225,8 @@ def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> No
 def _converge_user(accounts: Accounts, options: t.Mapping[str, t.Any]) -> tuple[UserDiff | None, UserDiff | None]:
     """Create, update or remove one user together with the role of the same name.
 
-    Returns the user's permissions before and after the change, for the diff. Each is ``None`` if the user does not
-    exist at that time.
+    The user loses any other role. Return the user's permissions before and after the change, for the diff. Each is
+    ``None`` if the user does not exist at that time.
 
     The second value also has the key ``login`` if the user was created or received a new password.
     """

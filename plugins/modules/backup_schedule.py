@@ -216,9 +216,9 @@ def argument_spec() -> dict[str, dict[str, t.Any]]:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Install the backup timer and the WAL archiver, or remove both if ``files`` is empty. Return the result.
 
-    Before the installation, verify that etcdctl is trusted if the configuration names a directory of binaries, and warn
-    if backups cannot be stored in the restic repository. The result has the actions, which check mode only predicts,
-    and a diff.
+    Before the installation, verify that no other user can change etcdctl if the configuration names a directory of
+    binaries, and warn if backups cannot be stored in the restic repository. The result has the actions, which check
+    mode only predicts, and a diff.
     """
     params = module.params
     tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")

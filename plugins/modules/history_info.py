@@ -484,8 +484,8 @@ def read_history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 
     If ``service`` and ``config_dir`` are set, the archiver is first restarted to archive the latest entries.
 
-    With the option ``entries``, return only when this host's archive received those entries, and how much of the time
-    range the archive covers.
+    With the option ``entries``, read no changes. Return the time at which this host's archive received each entry, and
+    how much of the time range the archive covers.
 
     Otherwise, if the local backups have gaps, further backups are downloaded from the restic repository into a
     temporary directory, and the set that misses the least time is read. A failed download is ignored if a part of the

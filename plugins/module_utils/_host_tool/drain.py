@@ -31,8 +31,8 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     """Drain the members of this machine, or start them again with ``--back``, and return the exit status.
 
     The members are those of ``config_dir`` and of every instance with an ``etcd-away`` link, if the instance has an
-    options file. A call from a systemd unit only affects the member in ``config_dir``. The first case that applies is
-    run:
+    options file. A call from a systemd unit (``--called-as away``) only affects the member in ``config_dir``. The first
+    case that applies is run:
 
     1. ``--module``: answer a request of an earlier release.
     2. ``--back``: start every member, even after a failure, and return the highest status.
@@ -98,7 +98,10 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
 
 
 def _linked_instances() -> dict[str, str]:
-    """Return the configuration directory of each instance by service name, sorted by its ``etcd-away`` link."""
+    """Return the configuration directory of each instance by service name, sorted by its ``etcd-away`` link.
+
+    The link ``etcd-away`` belongs to the service ``etcd``, and ``etcd-away-NAME`` to the service ``NAME``.
+    """
     links = sorted(glob.glob(f"{launcher.LINK}*"))
     return {link[len(launcher.LINK) + 1 :] or "etcd": os.path.dirname(os.path.realpath(link)) for link in links}
 

@@ -47,8 +47,8 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 def _check_start(options: t.Mapping[str, str]) -> int:
     """Run one fencing check, and return 0 if the member may start. Otherwise log why, and return ``EXIT_FENCED``.
 
-    The member may not start if it is fenced, or if a failover cannot be ruled out. A member that stopped within the
-    last minute is checked as a running member. If systemd is restarting a member that may not start, its unit is also
+    The member may not start if it is fenced, or if a failover cannot be ruled out. The second rule does not apply to a
+    member that stopped within the last minute. If systemd is restarting a member that may not start, its unit is also
     stopped.
     """
     service = options["service"]

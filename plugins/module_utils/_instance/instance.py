@@ -98,7 +98,9 @@ def owner_from_params(params: t.Mapping[str, t.Any]) -> Owner:
 
 
 def build_service(instance: Instance, run: RunCommand) -> Service:
-    """Return the service that runs the instance: a Procfile entry, or else an adoptable systemd service.
+    """Return the service that runs the instance: a Procfile entry, or else a systemd service.
+
+    The systemd service also finds a container or static pod that runs the server before its adoption.
 
     :raises InvalidInput: the directory of the Procfile is not set.
     """
@@ -160,7 +162,7 @@ def _build_etcdctl_wrapper(instance: Instance) -> Command:
 
 
 def _build_package_guard(instance: Instance) -> PackageGuard:
-    """Return the package guard of an instance.
+    """Return the package guard of an instance, which keeps needrestart from restarting the server.
 
     It also guards against package scripts if the instance uses the service name or data directory of the package.
     """

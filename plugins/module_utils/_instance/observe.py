@@ -460,7 +460,7 @@ def _observe_releases(
     """Return the releases in ``release_dir``, in ``release_path``, and at the target of the release link.
 
     Only directories with an etcd binary count. Each release has its path, its version (empty if unknown), and whether
-    its files are trusted.
+    only root can write its files.
 
     The version of a release is normally the name of its directory. Its binary is asked instead if that name is not a
     version, or if the release may be started next and is not already running. A release may be started if it has the
@@ -506,7 +506,7 @@ def _with_release_path(
 
 
 def _repository_images(instance: Instance, engine: _containers.Engine) -> tuple[_containers.Image, ...]:
-    """Return the engine's images from the instance's repository, each with only its names in that repository."""
+    """Return the engine's images from the repository ``release_dir``, each with only its names in that repository."""
     try:
         repository = ImageName.parse(instance.release_dir).repository
     except ValueError:

@@ -66,12 +66,15 @@ _HIERARCHIES = {
 
 
 def memory_usage(pid: int, root: str = "/") -> MemoryUsage:
-    """Return the memory usage of the machine or of one of a process's cgroups, whichever is closest to its limit."""
+    """Return the memory usage of the machine or of one of a process's cgroups, whichever is fullest in percent."""
     return max([_machine_usage(root), *_cgroup_usages(pid, root)], key=lambda usage: usage.used / max(usage.limit, 1))
 
 
 def _machine_usage(root: str) -> MemoryUsage:
-    """Return the machine's used and total memory in bytes. Available memory and reclaimable ZFS cache are not used."""
+    """Return the machine's used and total memory in bytes.
+
+    Available memory and reclaimable ZFS cache do not count as used.
+    """
     sizes = {name: 1024 * int(size) for name, size in _MEMINFO_LINE.findall(_read(root, "proc/meminfo"))}
     total = sizes.get("Total", 0)
     return MemoryUsage(total - sizes.get("Available", total) - _reclaimable_zfs_bytes(root), total)

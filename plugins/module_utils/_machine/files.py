@@ -181,7 +181,7 @@ def move_atomically(path: str, target: str) -> None:
 def write_mounted(path: str, text: str, mode: int, *, errors: str = "strict") -> None:
     """Replace a file like ``write_atomically``, or overwrite it in place if the file is a mount point.
 
-    Container engines bind-mount single files, which cannot be replaced by a rename.
+    Container engines bind-mount single files, which cannot be replaced by a rename. Such a file keeps its mode.
 
     :raises OSError: the file could not be written.
     """

@@ -35,7 +35,7 @@ class UnsafePathError(OSError):
 def open_descriptor(path: str, *, directory: bool = False) -> int:
     """Open a regular file or a ``directory`` for reading, and return the descriptor.
 
-    :raises UnsafePathError: the path has an unsafe link, or leads to another type of file.
+    :raises UnsafePathError: the path has a user's link to another user's file, or leads to another type of file.
     :raises OSError: the path cannot be opened.
     """
     if not path:
@@ -144,7 +144,9 @@ def change_tree_owner(directory: int, owner: tuple[int, int], *, top_first: bool
 
 
 def require_plain_tree(path: str) -> None:
-    """Verify that a tree contains only regular files and directories. No other user must be able to change the tree.
+    """Verify that a tree contains only regular files and directories.
+
+    The caller must ensure that no other user can change the tree.
 
     :raises UnsafePathError: the tree contains a symbolic link or a special file.
     """

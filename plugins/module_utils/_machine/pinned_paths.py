@@ -35,7 +35,7 @@ def pinned_directory(path: str, *, create: bool = False, for_children: bool = Fa
 
     :param create: create the directory and its missing parents with mode 0755, regardless of the umask.
     :param for_children: yield a path that is also valid in child processes, see ``path_for_children``.
-    :raises OSError: the directory cannot be opened, or the path contains an unsafe link.
+    :raises OSError: the directory cannot be opened, or the path contains a user's link to another user's file.
     """
     descriptor = resolve_path(path, create=create)
     try:
@@ -101,7 +101,7 @@ def resolve_path(path: str, *, create: bool = False) -> int:
 def _resolve(path: str, start: int | None, *, create: bool, depth: int) -> int:
     """Return an ``O_PATH`` descriptor for ``path``, which may be relative to the directory ``start``.
 
-    Only safe links are followed, and ``depth`` counts their nesting.
+    Only links that are safe according to ``_open_component`` are followed, and ``depth`` counts their nesting.
 
     :param create: create each missing component as a directory.
     :raises OSError: a component cannot be opened or is an unsafe link, or the links are nested too deeply.

@@ -293,7 +293,7 @@ def has_wal_open(pid: int, *, root: str = "/proc") -> bool:
 
 
 def descendants(pid: int, *, root: str = "/proc") -> list[int]:
-    """Return the PIDs of the descendants of a process, children first."""
+    """Return the PIDs of the descendants of a process, children before grandchildren."""
     children: dict[int, list[int]] = {}
     for other in all_pids(root=root):
         status = stat(other, root=root)
@@ -314,13 +314,13 @@ def ancestors(pid: int, *, root: str = "/proc") -> list[int]:
 
 
 def systemd_unit(pid: int, *, root: str = "/proc") -> str:
-    """Return the systemd service in a process's cgroup path, such as ``etcd.service``, or an empty string."""
+    """Return the outermost systemd service in a process's cgroup path, such as ``etcd.service``, or an empty string."""
     unit = re.search(r"/([^/\n]+\.service)(/|$)", _read(f"{root}/{pid}/cgroup").decode(errors="replace"), re.MULTILINE)
     return unit.group(1) if unit else ""
 
 
 def other_commands_in_unit(pid: int, *, root: str = "/proc") -> list[str]:
-    """Return the sorted command names of the other processes in the same systemd service as a process.
+    """Return the sorted, distinct ``argv[0]`` values of the other processes in the same systemd service as a process.
 
     Ancestors of the process, such as a wrapper script, and its descendants are left out.
     """

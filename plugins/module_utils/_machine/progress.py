@@ -49,7 +49,7 @@ class CpuTimes(t.NamedTuple):
     def since(self, earlier: CpuTimes) -> CpuTimes:
         """Return how much the run time and the CPU wait time have grown since an ``earlier`` reading.
 
-        Neither result is below zero. Threads that have exited since that reading are not counted.
+        A thread that has exited since that reading lowers the results by its earlier times, but not below zero.
         """
         return CpuTimes(max(self.ran - earlier.ran, 0.0), max(self.waited - earlier.waited, 0.0))
 
@@ -143,7 +143,7 @@ def run(
 ) -> subprocess.CompletedProcess[str]:
     """Run a command for as long as it makes progress, and return its exit code and captured output.
 
-    ``options`` are passed to ``Popen``.
+    Progress is CPU time or I/O of the command's own process. ``options`` are passed to ``Popen``.
 
     :raises OSError: the command cannot be started.
     :raises subprocess.TimeoutExpired: the command made no progress for ``patience`` seconds, and was killed.

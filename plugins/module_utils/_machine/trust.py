@@ -53,8 +53,8 @@ class UntrustedPath:
 def find_untrusted(path: str) -> UntrustedPath | None:
     """Return the first component of ``path`` that another user owns or can write to, or ``None``.
 
-    Symbolic links are followed. The search ends at a component that does not exist yet, so check the path again after
-    creating it.
+    Root and the current user do not count as other users. Symbolic links are followed. The search ends at a component
+    that does not exist yet, so check the path again after creating it.
 
     :raises OSError: a component cannot be examined.
     """

@@ -160,9 +160,10 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
 def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
     """Disarm NOSPACE if every voter that answers has space, verify that writes work, and add the action to ``result``.
 
-    Do nothing if NOSPACE is not raised. If another kind of alarm is raised too, or a voter is still full, only add a
-    warning to ``result``. ``url`` is a voter's client URL. The test write is a lease that is revoked at once: every
-    user may grant a lease, and it leaves no key or revision.
+    A voter has space if a request of the maximum size fits into its quota. Do nothing if NOSPACE is not raised. If
+    another kind of alarm is raised too, or a voter is still full, only add a warning to ``result``. ``url`` is a
+    voter's client URL. The test write is a lease that is revoked at once: every user may grant a lease, and it leaves
+    no key or revision.
 
     :raises ClientError: the write failed, or this user may not disarm alarms.
     """

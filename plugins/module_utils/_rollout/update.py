@@ -105,7 +105,7 @@ class ServerUpdate:
     def run(self) -> UpdateResult:
         """Bring the server to its desired state, starting or restarting it if necessary, and return what was done.
 
-        A restart passes the quorum gate first, and a failed update is rolled back. Once the server is healthy, NOSPACE
+        A restart passes the quorum gate first, and a failed update is rolled back. After the wait for health, NOSPACE
         is disarmed if requested. The phase ``start`` returns without waiting for health, and the phase ``wait`` only
         waits. Check mode predicts the actions.
 
@@ -504,7 +504,7 @@ class ServerUpdate:
         1. It must if the request has ``wait_for_quorum``.
         2. It need not if the planned action is ``restart``, or if the server is down.
         3. Otherwise the plan did not expect a restart. The server is queried, and must pass the gate if it may be
-           healthy.
+           healthy: it is healthy, or a certificate problem prevents the check.
 
         :raises Refused: in the last case, the server may be healthy, but the request is ``simultaneous``: other members
             restart at the same time.
@@ -543,9 +543,9 @@ class ServerUpdate:
     def _write(self, host: _HostState) -> None:
         """Bring the user, directories, release link, unit and other files to their desired state, without a restart.
 
-        The other files are the environment files, the guard against package scripts, and ``etcd-away``. Also remove
-        abandoned temporary files, enable or disable the service, and retire a supervisor that could start a second
-        server. Each change is recorded in the result.
+        The other files are the environment files, the etcdctl wrapper, the guard against package scripts, and
+        ``etcd-away``. Also remove abandoned temporary files, enable or disable the service, and retire a supervisor
+        that could start a second server. Each change is recorded in the result.
 
         ``bootstrap.env`` is written before ``etcd.env``, because ``etcd.env`` alone means that the member has completed
         its first start.

@@ -61,8 +61,8 @@ class AdoptableService(Service):
         """Return the state of the etcd process with a PID from ``observed``, or ``None`` if it has exited.
 
         If the collection does not manage the instance, the paths in the settings are made absolute, and the result
-        includes the server's ``surroundings``. If a supervisor is known for the PID, the result includes it, and has
-        paths and listen URLs as this host sees them.
+        includes the server's ``surroundings``, the runtime settings that an adoption would lose. If a supervisor is
+        known for the PID, the result includes it, and has paths and listen URLs as this host sees them.
         """
         process, keeper = self._systemd.observe(pid), self._supervisor_by_pid.get(pid)
         if process is None:

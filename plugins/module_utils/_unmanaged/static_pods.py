@@ -31,7 +31,8 @@ def find_pod_by_arguments(arguments: t.Sequence[str]) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches.
 
     A manifest matches if it has the server's flags for the data directory, name and peer URLs, even if the manifest was
-    moved away. The supervisor's ``problem`` is set if the kubelet is down, or if the manifest cannot be moved.
+    moved away. The supervisor's ``problem`` is set if the kubelet is down, or if a file exists at the path to which the
+    manifest would move.
     """
     return _find_pod([word for word in arguments if _IDENTIFYING_FLAG.match(word)])
 
@@ -39,8 +40,8 @@ def find_pod_by_arguments(arguments: t.Sequence[str]) -> Supervisor | None:
 def find_pod_by_data_dir(data_dir: str) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this data directory, or ``None`` if no manifest matches.
 
-    The server need not be running. A manifest that was moved away matches too, and then the supervisor has no
-    ``problem``.
+    A manifest matches if it contains ``--data-dir=`` and the volume ``path: DATA_DIR``. The server need not be running.
+    A manifest that was moved away matches too, and then the supervisor has no ``problem``.
     """
     keeper = _find_pod(["--data-dir=", f"path: {data_dir}\n"])
     # If the manifest has already been moved away, no problem prevents an adoption.
@@ -59,7 +60,7 @@ def _find_pod(words: t.Sequence[str]) -> Supervisor | None:
     """Return the kubelet as a supervisor if a manifest, active or moved away, contains all ``words``, else ``None``.
 
     The supervisor's ``name`` is the manifest's path in the manifest directory. Its ``problem`` is set if the kubelet is
-    down, or if the manifest cannot be moved.
+    down, or if a file exists at the path to which the manifest would move.
     """
     commands = map(_process.arguments, _process.all_pids())
     kubelet = next((own for own in commands if own and os.path.basename(own[0]) == KUBELET), None)

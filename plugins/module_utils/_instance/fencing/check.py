@@ -42,12 +42,13 @@ def check(
     The member may run, and nothing is probed, if it has no WAL segments or if its data or TLS files are unreadable. A
     read error is reported in ``problems``.
 
-    In the result, ``stop`` is the reason why the member must not run, and ``doubt`` is the reason why a stopped member
-    should stay down for now. Both are empty if the member may run. ``doubt`` is always empty if ``stop`` is set, if the
-    member ``is_running``, or if the service's override file exists.
+    In the result, ``stop`` is the reason why the member must not run (a later restore of its cluster has quorum), and
+    ``doubt`` is the reason why a stopped member should stay down for now (a failover cannot be ruled out). Both are
+    empty if the member may run. ``doubt`` is always empty if ``stop`` is set, if the member ``is_running``, or if
+    ``/run/SERVICE-fence.override`` exists.
 
-    The result also has the fencing record, any problems with the peers, the IDs of other clusters that are related to
-    the member's cluster, and the peers that have quorum in such a cluster.
+    The result also has the fencing record, any problems with the peers, the IDs of other restores of the member's
+    cluster, and the peers that have quorum in such a cluster.
 
     :param on_host: converts a path of the server to a path on this host.
     :param seconds: how long to wait for an answer.

@@ -46,8 +46,9 @@ def build_context(connection: Connection) -> ssl.SSLContext:
 def survey(member: LocalMember, peers: t.Sequence[Peer], context: ssl.SSLContext, seconds: float) -> list[Answer]:
     """Ask all peers for their cluster ID in parallel, and return one answer for each peer.
 
-    If an answer is suspicious, a second round asks whether the peers have quorum. Each round ends after ``seconds``,
-    even if DNS hangs.
+    A second round asks whether the peers have quorum if a peer belongs to another restore of the cluster, or if a
+    current member's address answers with another cluster ID or a rejection. Each round ends after ``seconds``, even if
+    DNS hangs.
     """
     unanswered = [Answer(peer) for peer in peers]
     answers = _ask_all(functools.partial(_identify, context, seconds), unanswered, seconds)
@@ -66,7 +67,8 @@ def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], sec
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
     """Return ``answer`` updated with the peer's cluster ID, and with whether that cluster has ever served clients.
 
-    A failure is recorded in the answer. The answer is unchanged if the peer cannot be reached.
+    The cluster has served if any of its members has client URLs. A failure is recorded in the answer. The answer is
+    unchanged if the peer cannot be reached.
     """
     try:
         cluster_id, body = _get(answer.peer.url, _MEMBERS_PATH, context, seconds)

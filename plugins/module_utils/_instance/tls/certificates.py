@@ -115,9 +115,10 @@ def observed_certificates(
 ) -> tuple[ObservedCertificate, ...]:
     """Return the certificates that these environments name, and the ``.crt`` files in the instance's TLS directory.
 
-    Each file is listed once, with the settings that name it and any problem with the certificate or its key. If an
-    environment whose TLS files the collection does not manage names a file, the file is only checked for being readable
-    by ``owner``. Other files are checked for the owner and mode that the collection sets.
+    Each file is listed once, with the settings that name it and any problem with the certificate or its key. An
+    environment is unmanaged if its peer CA file is not a CA file of the collection. A file that such an environment
+    names is only checked for being readable by ``owner``. Other files are checked for the owner and mode that the
+    collection sets.
 
     :param on_host: converts a path of the server to a path on this host.
     :param owner: the user that must be able to read the files, or ``None`` if that user does not exist yet.
@@ -164,7 +165,8 @@ def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | No
     """Add any fault in the owner or mode of a certificate that the collection manages, or of its key.
 
     A file that the server cannot read is a ``problem``, and any other deviation is ``unsafe``. The key's group is only
-    reported: the controller, which has the variables, checks whether it is the server's group.
+    reported, if that group may read the key: the controller, which has the variables, checks whether it is the server's
+    group.
 
     A certificate that already has a problem is returned unchanged. Without a ``reader``, only the key's group is added.
     """

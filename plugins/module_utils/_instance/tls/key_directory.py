@@ -215,7 +215,7 @@ class KeyDirectory:
         Without root privileges, yield it unchanged.
 
         :param create: create the directory and its missing parents.
-        :raises Refused: the path contains an unsafe link.
+        :raises Refused: the path contains a user's link to another user's file.
         """
         if self._owner.unprivileged:
             if create:

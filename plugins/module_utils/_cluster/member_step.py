@@ -149,7 +149,7 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
 
 
 def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ...]:
-    """Return the members whose version is known and too old to promote learners safely."""
+    """Return the members whose version is known and below ``MIN_PROMOTION_VERSION``, so that promotions are unsafe."""
     versions = ((row, Version.parse_or_none(row.version)) for row in rows)
     return tuple(row for row, version in versions if version is not None and version < MIN_PROMOTION_VERSION)
 

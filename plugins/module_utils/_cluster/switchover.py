@@ -171,7 +171,9 @@ class Switchover:
             time.sleep(PAUSE_SECONDS)
 
     def _apply(self, change: VoteChange, servers: t.Sequence[Client]) -> None:
-        """Request one change while holding the cluster lock. The lock is later released through ``servers``.
+        """Acquire the cluster lock, and request one change from the first of the ``servers`` that answers.
+
+        The lock stays held, and is later released through ``servers``.
 
         :raises Unavailable: another run holds the lock.
         """

@@ -193,6 +193,7 @@ def _split_credentials(url: str) -> tuple[str, str, str]:
     """Split a URL into ``SCHEME://``, ``USER:PASSWORD`` and the rest. A missing part is an empty string.
 
     A password that is not percent-encoded may contain ``/``, ``?`` or ``#``, so the password extends to the last ``@``.
+    If no colon precedes that ``@``, as in ``https://host/a@b``, these characters end the host instead.
     """
     scheme, separator, rest = url.partition("://") if "://" in url else ("", "", url)
     user, at, host_and_port = rest.rpartition("@")

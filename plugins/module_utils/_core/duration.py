@@ -101,9 +101,11 @@ def parse_time(text: str) -> float:
 def parse_point_in_time(text: str, now: float) -> float:
     """Convert a point in time to Unix time.
 
-    The string is a date and time, a Unix time, or a duration such as ``2h``, which means two hours before ``now``.
+    The string is a date and time, a Unix time with ten digits and an optional fraction, or a duration such as ``2h``,
+    which means two hours before ``now``.
 
-    :raises ValueError: the string has none of these formats. For a number without a unit, the message suggests a fix.
+    :raises ValueError: the string has none of these formats. For any other number without a unit, the message suggests
+        a fix.
     """
     if _UNIX_TIME.match(text):
         return float(text)

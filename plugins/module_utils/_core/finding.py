@@ -105,7 +105,7 @@ def cpu_wait_share(ran: float, waited: float) -> float:
 
 
 def write_latency_limit(limit: float, share: float) -> float:
-    """Return the latency limit for disk writes, which is five times ``limit`` if the process is starved of CPU.
+    """Return the latency limit for disk writes: ``limit``, times five if ``share`` exceeds ``MAX_CPU_WAIT_SHARE``.
 
     :param share: the fraction of its runnable time that the process has spent waiting for a CPU.
     """

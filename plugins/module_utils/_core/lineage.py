@@ -28,13 +28,16 @@ _COARSE_STEP_DIVISOR = 256
 
 
 def distance(cluster_id: str, other_id: str) -> int:
-    """Return how far ``other_id`` is ahead of ``cluster_id``. IDs wrap around, like serial numbers (RFC 1982)."""
+    """Return how far ``other_id`` is ahead of ``cluster_id``, or a negative number if it is behind.
+
+    The hexadecimal IDs wrap around, like serial numbers (RFC 1982).
+    """
     half = _ID_COUNT // 2
     return (int(other_id, 16) - int(cluster_id, 16) + half) % _ID_COUNT - half
 
 
 def is_related(cluster_id: str, other_id: str) -> bool:
-    """Return whether two cluster IDs are at most ``_RELATED_STEPS`` steps apart, which shows a common origin."""
+    """Return whether two cluster IDs are at most ``_RELATED_STEPS * STEP`` apart, which shows a common origin."""
     return abs(distance(cluster_id, other_id)) <= _RELATED_STEPS * STEP
 
 

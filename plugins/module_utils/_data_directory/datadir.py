@@ -131,7 +131,8 @@ def read_members(path: str) -> dict[str, dict[str, t.Any]]:
 def known_members(path: str) -> dict[str, str]:
     """Return one peer URL by member name for the current members and for the members from before a restore.
 
-    ``path`` is the data directory. Its fence record and its database are read. An unreadable database is ignored.
+    ``path`` is the data directory. Its fence record and its database are read, and the database wins if both have a
+    name. An unreadable database is ignored.
     """
     members = dict(read_record(path).members)
     # the database is missing or changing
@@ -185,7 +186,10 @@ _DAMAGE = re.compile("|".join(_DAMAGE_PATTERNS))
 
 
 def find_damage_message(lines: t.Iterable[str]) -> str:
-    """Return the last error text in the log lines that indicates damaged or outdated data, or an empty string."""
+    """Return the phrase that indicates damaged or outdated data from the last log line that has such a phrase.
+
+    The phrases are ``_DAMAGE_PATTERNS``. Without a match, return an empty string.
+    """
     matches = [match for line in lines for match in [_DAMAGE.search(line)] if match]
     return matches[-1].group() if matches else ""
 

@@ -47,7 +47,7 @@ class KeyRevision(t.NamedTuple):
 
 
 def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: int = 0) -> t.Iterator[KeyRevision]:
-    """Yield the writes of all keys that begin with one of ``prefixes``, in order, starting at the revision ``since``.
+    """Yield the puts and deletions of keys that begin with one of ``prefixes``, in revision order from ``since`` on.
 
     Entries without a key are skipped. A restore may write such an entry to raise the revision.
     """

@@ -92,7 +92,10 @@ def segment_names(log: str) -> list[str]:
 
 
 def newest_raft_snapshot(directory: str) -> tuple[str, int]:
-    """Return the file name and index of the newest raft snapshot in a directory, or ``("", 0)`` if there is none."""
+    """Return the file name and index of the newest raft snapshot in a directory, or ``("", 0)`` if there is none.
+
+    Only the indexes in the file names are compared, so the file may be incomplete.
+    """
     matches = filter(None, map(_RAFT_SNAPSHOT_NAME.match, os.listdir(directory)))
     return max(
         ((match.group(), int(match.group(1), 16)) for match in matches), key=lambda file: file[1], default=("", 0)

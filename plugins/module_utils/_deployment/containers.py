@@ -170,7 +170,7 @@ class Engine:
         return "" if wanted.digest and wanted.digest not in digests else image
 
     def fetched(self, name: ImageName) -> str:
-        """Return the ID of the local image that was pulled under this name, or an empty string."""
+        """Return the ID of the local image with this name's digest, or its tag if not pinned, or an empty string."""
         return self._inspect(name.pullable)[0]
 
     def digests(self, image: str) -> tuple[str, ...]:

@@ -509,7 +509,7 @@ class Files:
         return previous
 
     def drop_previous(self) -> bool:
-        """Remove ``previous/``, also under its legacy name, and return whether it existed."""
+        """Remove ``previous/``, also under its legacy name ``former/``, and return whether it existed."""
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         with reporting_os_errors(previous, "removed", DataError):
             if self.dry:
@@ -703,7 +703,10 @@ def release_file(release: str) -> str:
 
 
 def _current_or_legacy_path(directory: str, name: str) -> str:
-    """Return the path of ``name`` in a directory, or the path with its legacy name if only that path exists."""
+    """Return the path of ``name`` in a directory, or the path with its legacy name if only that path exists.
+
+    For example, earlier releases used the name ``former`` for ``previous``.
+    """
     path, former = os.path.join(directory, name), os.path.join(directory, _LEGACY_NAMES[name])
     return former if os.path.exists(former) and not os.path.exists(path) else path
 

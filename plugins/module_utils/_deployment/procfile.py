@@ -344,7 +344,7 @@ class ProcfileService(Service):
             )
 
     def _terminate(self, family: t.Mapping[int, int], *, first: int) -> None:
-        """Send SIGTERM to the process ``first``, then SIGKILL to the whole ``family`` if it does not exit in time.
+        """Send SIGTERM to the process ``first``, then SIGKILL to the ``family`` unless all its processes exit in time.
 
         :raises ServiceError: a process survives SIGKILL.
         """

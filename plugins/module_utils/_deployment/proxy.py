@@ -28,10 +28,11 @@ def run(
     *,
     timeout: float,
 ) -> _stateless.Outcome:
-    """Run the proxy with this unit, enable it at boot, and wait until it accepts connections at ``listen``.
+    """Run the proxy with this unit, enable it at boot, and after a restart wait until ``listen`` accepts connections.
 
-    The proxy is restarted only if it is down, or if its unit, its binary or the files that it loads have changed. If it
-    does not start, the previous unit is restored. Return the actions, which check mode only reports.
+    The proxy is restarted only if it is down, if its unit, its binary or the files that it loads have changed, or if an
+    earlier restart was interrupted. If it does not start, the last working unit is restored, or the proxy is stopped if
+    there is no such unit. Return the actions, which check mode only reports.
 
     :raises InvalidInput: the unit is not valid, a file that it loads cannot be read, the proxy would connect to itself,
         or it would advertise an unreachable address.

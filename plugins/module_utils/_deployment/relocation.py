@@ -373,7 +373,7 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
 
 
 def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
-    """Make ``target`` contain exactly the files of ``source``, each as a hard link or a verified copy.
+    """Make ``target`` contain exactly the ``_regular_files`` of ``source``, each as a hard link or a verified copy.
 
     Other files in ``target`` are removed, and files that already match are kept. ``keep`` is called for each copied
     block.
@@ -384,7 +384,7 @@ def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
 
 
 def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
-    """Make ``target`` contain exactly the files of ``source``, given paths that no other user can redirect.
+    """Make ``target`` contain exactly the ``_regular_files`` of ``source``. No other user can redirect these paths.
 
     Other files in ``target`` are removed, and files that already match are kept. Each remaining file is hard-linked or,
     if that fails, copied and verified. ``keep`` is called for each copied block.

@@ -27,7 +27,7 @@ _SECRET_DIGEST_NAME = "TOKEN_PRIV_KEY"
 
 
 def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
-    """Return a digest variable for each trusted CA file and auth token key that ``environment`` names.
+    """Return a ``QUORUM_DIGEST_*`` variable for each trusted CA file and auth token key that ``environment`` names.
 
     etcd reads these files only at startup. Unreadable files are left out.
 

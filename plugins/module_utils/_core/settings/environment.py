@@ -72,8 +72,8 @@ def changes(
 ) -> tuple[Change, ...]:
     """Return the differences between two environments, sorted by name and with secrets hidden.
 
-    Ignore variables that start with a prefix in ``ignore``, variables that the collection does not manage, and file
-    digests that only one of the environments has.
+    Ignore variables that start with a prefix in ``ignore``, ``UNMANAGED_VARIABLES``, and file digests
+    (``QUORUM_DIGEST_*``) that only one of the environments has.
     """
     before, after = redact(before), redact(after)
     keys = [

@@ -38,7 +38,7 @@ _VOLUME = re.compile(r"--volume=([^:\s]+):([^:\s]+)")
 
 
 def digest(unit: str) -> str:
-    """Return a short SHA-256 digest of a unit, ignoring comments and lines that do not require a restart."""
+    """Return a short SHA-256 digest of a unit, ignoring comments and lines that need no restart (``_ADDED_LATER``)."""
     return hashlib.sha256(_significant_lines(unit).encode()).hexdigest()[:16]
 
 
@@ -176,6 +176,6 @@ def conflicting_drop_ins(
 
 
 def _significant_lines(unit: str) -> str:
-    """Return the unit without comments and without the lines that do not require a restart."""
+    """Return the unit without comments and without the lines that do not require a restart (``_ADDED_LATER``)."""
     lines = _ADDED_LATER.sub("", unit).splitlines()
     return "\n".join(line for line in lines if not line.startswith("#"))

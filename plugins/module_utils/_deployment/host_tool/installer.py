@@ -78,7 +78,10 @@ class HostTool:
     """
 
     def __init__(self, release_dir: str = "", *, archive: str = "", checksum: str = "") -> None:
-        """Derive the tool's path from ``release_dir``, and decode ``archive``. No file is accessed."""
+        """Derive the tool's path from ``release_dir``, and decode the Base64 ``archive``. No file is accessed.
+
+        ``DEFAULT_DIRECTORY`` applies if ``release_dir`` is not an absolute path.
+        """
         self.directory = release_dir if os.path.isabs(release_dir) else DEFAULT_DIRECTORY
         self.path = os.path.join(self.directory, FILE_NAME)
         self._archive = base64.b64decode(archive)

@@ -127,7 +127,7 @@ class DrainCommand:
 
 
 def drain_command_name(service: str) -> str:
-    """Return the name of an instance's drain command on the PATH: ``etcd-away`` or ``etcd-away-SERVICE``."""
+    """Return the name of the drain command: ``etcd-away`` for the service ``etcd``, else ``etcd-away-SERVICE``."""
     return os.path.basename(LINK) + ("" if service == "etcd" else f"-{service}")
 
 

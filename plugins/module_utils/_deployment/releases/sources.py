@@ -119,7 +119,7 @@ class SourceSearch:
 
     @property
     def warnings(self) -> tuple[str, ...]:
-        """The warnings about the source that was last found or fetched."""
+        """The warnings from all sources that were tried so far, about unpinned checksums and failures to cache."""
         return tuple(self._warnings)
 
     def _try_sources(self, use: t.Callable[[_FetchFunction], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:

@@ -80,6 +80,8 @@ class Dedicated:
 
         The saved copy of the configuration and an obsolete file of upstream nameservers are removed too. Check mode
         removes nothing.
+
+        :raises Refused: the service belongs to another tool. The configuration files have already been removed.
         """
         previous = read_text(self._path)
         if not self._world.dry:

@@ -597,7 +597,7 @@ def _executable(pid: int, proc: str) -> str:
 
 
 def _unit(pid: int, proc: str) -> str:
-    """Return the systemd service whose cgroup a process is in, or an empty string, as for a process in a container."""
+    """Return ``NAME`` if a process is in the cgroup ``NAME.service``, or else an empty string, as in a container."""
     match = re.search(r"(?m)/([^/\n]+)\.service$", read_text(os.path.join(proc, str(pid), "cgroup")))
     return match.group(1) if match else ""
 

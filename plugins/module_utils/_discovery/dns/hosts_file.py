@@ -18,7 +18,10 @@ _MODE = 0o644
 
 
 def with_block(text: str, name: str, lines: str) -> str:
-    """Return ``text`` with the block ``name`` replaced by ``lines``, or appended. Empty ``lines`` remove the block."""
+    """Return ``text`` with the block ``name`` replaced by ``lines``, or appended. Empty ``lines`` remove the block.
+
+    The block is enclosed by ``# BEGIN NAME of quorum.etcd`` and ``# END NAME of quorum.etcd``.
+    """
     begin, end = (f"# {word} {name} of quorum.etcd" for word in ("BEGIN", "END"))
     block = f"{begin}\n{lines}\n{end}\n" if lines else ""
     after, count = re.subn(rf"(?ms)^{re.escape(begin)}\r?$.*?^{re.escape(end)}\r?(\n|\Z)", lambda _found: block, text)

@@ -433,7 +433,8 @@ class ResolvConf:
     def _override_for(self, owner: str) -> Override | None:
         """Return the configuration file that keeps ``owner`` from rewriting resolv.conf.
 
-        Return ``None`` if the collection has no such file for this program, or if the program is not installed.
+        Return ``None`` if the collection has no such file for this program, or if the file's directory is missing,
+        which means that the program is not installed.
         """
         override = _BY_OWNER.get(owner)
         installed = override is not None and os.path.isdir(os.path.dirname(self._at(override.path)))

@@ -105,7 +105,7 @@ class ServerUpdate:
     def run(self) -> UpdateResult:
         """Bring the server to its desired state, starting or restarting it if necessary, and return what was done.
 
-        A restart passes the quorum gate first, and a failed update is rolled back. After the wait for health, NOSPACE
+        A restart passes the quorum gate first, and a failed update is rolled back. Once the server is healthy, NOSPACE
         is disarmed if requested. The phase ``start`` returns without waiting for health, and the phase ``wait`` only
         waits. Check mode predicts the actions.
 
@@ -124,7 +124,7 @@ class ServerUpdate:
                 self._result.pid = host.process.pid if host.process and not self._needs_restart(host) else 0
                 return self._result
             self._finish(host)
-            if self._request.disarm:
+            if self._request.disarm and not self._result.waiting:
                 disarm(self._servers, local_url(self._request.environment), self._result)
             return self._result
 

@@ -9,6 +9,7 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     BOOTSTRAP,
     ME,
@@ -110,6 +111,18 @@ def test_return_after_returns_while_waiting(host: Host) -> None:
     result = update(host, dataclasses.replace(request, return_after=0.0), "wait")
     assert not result.waiting
     assert "the member has formed" in result.actions[-1]
+
+
+def test_an_alarm_stays_until_the_server_is_healthy(host: Host) -> None:
+    host.data_state = "absent"
+    host.published = False
+    host.alarms = (Alarm("a", "NOSPACE"),)
+    request = dataclasses.replace(first_start(host), return_after=5.0, disarm=True)
+    assert update(host, request).waiting
+    assert "disarm NOSPACE" not in host.calls
+    host.published = True
+    update(host, dataclasses.replace(request, return_after=0.0), "wait")
+    assert "disarm NOSPACE" in host.calls
 
 
 def test_exiting_server_fails_before_return_after(host: Host) -> None:

@@ -177,7 +177,7 @@ def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
 
 
 def _host_environment(instance: Instance, params: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Return the server's environment, with paths in a container translated to paths on the host."""
+    """Return the option ``environment``, with paths in a container translated to paths on the host."""
     path_on_host = host_path_mapper(instance, params["unit"])
     values = {name: str(value) for name, value in params["environment"].items()}
     return {name: path_on_host(value) if value.startswith("/") else value for name, value in values.items()}

@@ -315,9 +315,10 @@ def argument_spec() -> ArgumentSpec:
 def list_backups(module: AnsibleModule) -> Result:
     """Search the restic repository for backups of a lost cluster that the new cluster may be replacing.
 
-    Implements ``state=listed``, which runs before a bootstrap and changes nothing. The result's ``progress`` describes
-    the backups. It is empty if there are no such backups, or if the repository does not exist. An unreadable repository
-    does not fail the module: ``progress`` describes the error.
+    Implements ``state=listed``, which runs before a bootstrap and changes nothing. Backups count if they have this
+    cluster's name, or match its ``identity`` under another name. The result's ``progress`` describes the backups. It is
+    empty if there are no such backups, or if the repository does not exist. An unreadable repository does not fail the
+    module: ``progress`` describes the error.
     """
     params = module.params
     problem, found = "", []
@@ -409,7 +410,8 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
       first restarted to archive the latest entries. Returns ``snapshot``.
 
     :raises InvalidInput: the source is restic, but no repository is configured.
-    :raises Refused: with ``complete``, the local archive is outdated, or an ended timeline goes further.
+    :raises Refused: with ``complete``, the local archive ends more than a minute ago, or the cluster has continued from
+        an older state than the archive has (see ``verify_timeline``).
     """
     began, params = time.time(), module.params
     cluster, moment = params["cluster"], params["moment"]

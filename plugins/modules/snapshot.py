@@ -251,7 +251,8 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
     Afterwards, in this order:
 
     1. With ``keep``, remove the snapshots that are older than this duration.
-    2. With ``restic``, store the snapshot in the repository. A failure marks the result as failed.
+    2. With ``restic``, store the snapshot in the repository, and apply ``keep`` there too. A failure marks the result
+       as failed.
     3. With ``config_dir``, write the snapshot's metrics, unless ``moment`` is set or restic failed. A failure only
        causes a warning.
     4. With ``fetch``, copy the snapshot and its metadata for the controller to fetch, even if restic failed.

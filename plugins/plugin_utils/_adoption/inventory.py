@@ -255,8 +255,8 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
 
     Values that differ only by a host's name or address are shared as Jinja templates. The group also gets the
     connection variables, comments on what the inventory cannot express, ``etcd_auth_user`` for a user other than root,
-    and ``etcd_allow_downtime`` with fewer than three voters. A variable that a file for all hosts would override with
-    another value is set on each host, even if it has the default value.
+    and ``etcd_allow_downtime`` with fewer than three voters. A variable that a file for all hosts, such as
+    ``group_vars/all.yml``, would override with another value is set on each host, even if it has the default value.
 
     :param first: group variables that are written first and take precedence, such as the cluster's name.
     :param user: the etcd user with which the servers were observed.

@@ -19,12 +19,12 @@ _PRIMARY_NAMES = ("main", "other")
 
 
 def standby_datacenter(observed: ObservedHost) -> str:
-    """Return the data center in the standby marker of a server's running environment, or an empty string."""
+    """Return the data center in a running server's ``QUORUM_STANDS_BY``, or an empty string if that is unset."""
     return observed.running.get(STANDS_BY, "")
 
 
 def allows_standby_members(observed: ObservedHost) -> bool:
-    """Return whether a server has the ``max-learners`` value that the collection sets for two data centers."""
+    """Return whether a server's ``max-learners`` is ``MAX_LEARNERS``, the collection's value for two data centers."""
     return observed.running.get("ETCD_MAX_LEARNERS") == str(MAX_LEARNERS)
 
 

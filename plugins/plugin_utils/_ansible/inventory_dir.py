@@ -36,7 +36,8 @@ _LEGACY_PATH = re.compile(r"(?P<inventory>(?:.*/)?)(?P<name>(?:pki|backups)/.+)"
 def existing_path(path: str) -> str:
     """Return ``path``, or its legacy or hidden counterpart if only the counterpart exists.
 
-    ``path`` is checked twice, because another run may move the directory to its hidden name between the checks.
+    For example, the hidden path ``DIR/.etcd/pki/NAME`` and the legacy path ``DIR/pki/NAME`` are counterparts. ``path``
+    is checked twice, because another run may move the directory to its hidden name between the checks.
     """
     other = _counterpart_path(path)
     return next((candidate for candidate in (path, other, path) if os.path.exists(candidate)), path)
@@ -44,9 +45,10 @@ def existing_path(path: str) -> str:
 
 @contextlib.contextmanager
 def locked_against_move(path: str) -> t.Iterator[str]:
-    """Yield the existing hidden or legacy path, and keep other runs from moving the directory during the context.
+    """Yield ``existing_path(path)``, and keep other runs from moving the directory during the context.
 
-    Only a directory at its legacy path can be moved, so only that directory is locked.
+    Only a directory at its legacy path can be moved, so only that directory is locked, and only if ``path`` is the
+    hidden path (below ``.etcd``).
     """
     with contextlib.ExitStack() as stack:
         if _inventory_directory(path):
@@ -86,8 +88,8 @@ def ignore_earlier_snapshots_in_git(directory: str) -> None:
 def common_default_directory(paths: t.Sequence[str]) -> str:
     """Choose one default directory for a cluster whose hosts come from inventories in different directories.
 
-    Return the first of the paths that exists, or else the first path. Return an empty string unless all paths are the
-    same directory below their ``.etcd``.
+    Return the first of the paths that exists, with or without its ``.etcd`` component, or else the first path. Return
+    an empty string unless all paths have the same ending after ``/.etcd/``, such as ``pki/etcd``.
     """
     names = {path.rpartition(f"/{HIDDEN}/")[2] for path in paths if _inventory_directory(path)}
     if len(names) != 1 or not all(map(_inventory_directory, paths)):

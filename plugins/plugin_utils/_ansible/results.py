@@ -61,7 +61,7 @@ def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
     """Return only the documented keys of a module's result, with a warning added if other keys were dropped.
 
     The only fact that is kept is the discovered Python interpreter. Control characters in messages are escaped, and
-    ``needs`` is reduced to a release and a valid version.
+    ``needs``, the release that the host asks for, is reduced to a release and a valid version.
     """
     result = _filter_keys(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
     if "needs" in result:

@@ -55,7 +55,11 @@ class TaskVariables(t.Mapping[str, t.Any]):
         conditions: t.Sequence[t.Any] = (),
         values: t.Mapping[str, t.Any] | None = None,
     ) -> None:
-        """Store the variables without evaluating them, and copy the templar so that it sees the cached values."""
+        """Store the variables without evaluating them, and copy the templar so that it sees the cached values.
+
+        :param conditions: the ``when`` conditions that ``left_out`` evaluates.
+        :param values: variables that are already evaluated, with which the cache starts.
+        """
         self.raw = raw
         self._values = dict(values or {})
         # Give the templar the evaluated values. Otherwise Ansible evaluates a variable again for each template that
@@ -137,7 +141,11 @@ def templates_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -
 
 @functools.lru_cache(maxsize=None)
 def template_words(template: str) -> tuple[str, ...]:
-    """Return the words of a template, which include the names of its variables. Self-contained lookups are skipped."""
+    """Return the words of a template, which include the names of its variables.
+
+    A call of the lookup ``env``, ``file`` or ``unvault`` adds only the words of its arguments, and not ``lookup`` or
+    the lookup's name.
+    """
     return tuple(dict.fromkeys(_WORD.findall(_SELF_CONTAINED_LOOKUP.sub("", template))))
 
 

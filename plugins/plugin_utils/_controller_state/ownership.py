@@ -194,7 +194,10 @@ def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, 
 
 
 def _is_only_reported(cluster: NamedCluster, directory: str) -> bool:
-    """Return whether only the hosts' reports, and not the inventory, tie a cluster to a default backup directory."""
+    """Return whether only the hosts' reports, and not the inventory, tie a cluster to a default backup directory.
+
+    The hosts then report an ID or an address of the recorded owner, while ``count_ties`` is 0.
+    """
     return f"/{HIDDEN}/backups/" in directory and is_unsupported_claim(cluster, read_directory(directory))
 
 

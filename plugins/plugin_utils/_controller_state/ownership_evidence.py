@@ -38,7 +38,7 @@ class NamedCluster(Identity):
 
     @property
     def inventory_addresses(self) -> tuple[str, ...]:
-        """The addresses that no host can influence, or all addresses if the inventory provides no address."""
+        """The addresses that come from the inventory and not from the hosts, or else all addresses."""
         return self.configured or self.addresses
 
     def shares_id(self, other: NamedCluster) -> bool:
@@ -245,7 +245,7 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
 
 
 def is_unsupported_claim(cluster: NamedCluster, directory: Directory) -> bool:
-    """Return whether hosts claim to be a directory's owner, with which the inventory has nothing in common."""
+    """Return whether hosts report an ID or an address of a directory's owner, although ``count_ties`` is 0."""
     owner = directory.owner
     return owner is not None and cluster.claims_to_be(owner) and not count_ties(cluster, directory)
 

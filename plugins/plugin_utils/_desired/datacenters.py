@@ -76,8 +76,8 @@ def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]
     standby members. The first source that exists decides:
 
     1. The member list of a server with a quorum, matched to the hosts by the member IDs in their data.
-    2. The environments of the members with data: the data centers with a member that has no standby marker, or, if all
-       these members have the marker, the other data centers.
+    2. The environments of the members with data: the data centers with a member that has no standby marker
+       (``QUORUM_STANDS_BY``), or, if all these members have the marker, the other data centers.
     3. Otherwise, as in a new cluster, the first host's data center is the primary.
     """
     names = datacenter_names(specs)

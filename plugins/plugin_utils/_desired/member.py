@@ -144,8 +144,9 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
 def desired_member(spec: MemberSpec) -> Desired:
     """Build a member's desired state, including its environment, unit, URLs and release, from a valid spec.
 
-    In addition to the settings, the environment has the peer URL, the re-bootstrap guard, the digest of the unit, the
-    marker of a standby member, and the variable that etcd 3.4 needs on arm64.
+    In addition to the settings, the environment has the peer URL, ``initial-cluster`` settings that keep a member
+    without data from bootstrapping a new cluster, the digest of the unit, the marker of a standby member, and the
+    variable that etcd 3.4 needs on arm64.
     """
     merged = member_settings(spec)
     peer_urls = (peer_url(spec),)

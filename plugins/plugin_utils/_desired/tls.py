@@ -123,7 +123,8 @@ def _needs_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[
     The first rule that applies decides:
 
     1. False if all member addresses are IPv4 addresses.
-    2. True if an existing server has the setting, because removing it would need a restart.
+    2. True if an existing server has ``peer-skip-client-san-verification`` on, because removing it would need a
+       restart.
     3. True if a host has temporary IPv6 addresses, which change after a certificate is issued. The exception is a
        single member that already exists, because it has no peers.
 
@@ -145,7 +146,10 @@ def server_environment(observed: ObservedHost) -> t.Mapping[str, str]:
 
 
 def is_managed(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
-    """Return whether a server with this environment uses certificates that the collection manages."""
+    """Return whether a server with this environment uses certificates that the collection manages.
+
+    The evidence is that ``ETCD_PEER_TRUSTED_CA_FILE`` names a CA file of the collection in ``CONFIG_DIR/tls``.
+    """
     return _certificate_names.is_managed(environment, spec.config_dir.rstrip("/"))
 
 

@@ -77,7 +77,7 @@ def is_generated(authority: x509.Certificate) -> bool:
 
 
 def renew_ca(authority: SigningCA, now: dt.datetime) -> SigningCA:
-    """Return the same CA with a new validity period. All certificates that it has signed stay valid.
+    """Return the same CA, self-signed, with a new validity period. All certificates that it has signed stay valid.
 
     The path length, name constraints and extended key usage are kept, because they limit what the CA can sign. The
     serial number is kept, because certificates from some tools refer to it and OpenSSL compares it.

@@ -61,8 +61,8 @@ def needed_certificates(
     """Compare the hosts' certificates and CA files with the desired state, and return the changes that are needed.
 
     A host needs a change if a certificate must be replaced, a CA file is missing or was altered, or a file has the
-    wrong owner, group or mode. The result also says whether a repair must precede planning, and how far a CA rotation
-    has come.
+    wrong owner, group or mode. The result also says how far a CA rotation has come, and whether a repair must precede
+    planning, because a server uses a missing or invalid certificate, an unreadable key or an altered CA file.
 
     A new CA only replaces valid certificates once the new certificates will be accepted. That is immediately if the
     previous CA has cross-signed the new CA. Otherwise, peer certificates wait until all members have loaded the new CA,

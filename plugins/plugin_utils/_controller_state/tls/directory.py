@@ -146,7 +146,7 @@ class Directory:
 
     @property
     def path(self) -> str:
-        """The directory's current location, which a run with another inventory may change."""
+        """The directory's current location. Another run may move ``DIR/pki/NAME`` to ``DIR/.etcd/pki/NAME``."""
         return existing_path(self._path)
 
     @property

@@ -109,7 +109,8 @@ def _member_names(
     The hostname and the peer hosts are only reported by the host. They are included if they are IP addresses, if the
     inventory or the verified certificate confirms them, or if ``is_dedicated`` is set and they are not wildcards.
 
-    :param addresses: ``etcd_address`` of each host for which that value can be trusted.
+    :param addresses: ``etcd_address`` of each host for which that value can be trusted: an IP address, or a name other
+        than the default address that the host reports.
     :param known: the CAs that may have signed the member's current certificates.
     :param is_dedicated: whether the collection generated the signing CAs for this cluster.
     """

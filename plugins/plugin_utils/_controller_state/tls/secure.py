@@ -415,7 +415,7 @@ def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Director
 
 
 def _has_known_ca(text: str, trusts: Trusts | None) -> bool:
-    """Return whether ``trusts`` has at least one of the CAs in a PEM string."""
+    """Return whether ``trusts`` has at least one of the CAs in a PEM string, compared by subject and key."""
     return any(_check_cas_known(text, trusts))
 
 

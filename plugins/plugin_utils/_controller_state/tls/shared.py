@@ -190,6 +190,6 @@ def _client_trust(directory: Directory) -> Trust | None:
 
 
 def _contains_ca(authorities: t.Iterable[t.Any], trust: Trust) -> bool:
-    """Return whether ``authorities`` includes the current or the previous CA of ``trust``."""
+    """Return whether ``authorities`` includes the current or the previous CA of ``trust``, by subject and key."""
     own = (trust.authority, *trust.previous)
     return any(certificates.has_same_key(authority, other) for authority in authorities for other in own)

@@ -159,7 +159,7 @@ def _is_accepted(trust: Trust, text: str) -> bool:
 
 
 def _includes_all_cas(trust: Trust, text: str) -> bool:
-    """Return whether ``trust`` contains all CAs in a PEM string, compared by their keys.
+    """Return whether ``trust`` contains all CAs in a PEM string, compared by subject and key.
 
     An empty string counts as included: it stands for a file that was too long to be read. The result is false for any
     other string that cannot be parsed.

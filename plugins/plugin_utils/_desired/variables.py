@@ -207,12 +207,12 @@ class MemberSpec:
 
     @property
     def own_addresses(self) -> tuple[str, ...]:
-        """The IP addresses for the host's DNS records, as far as the inventory provides them."""
+        """The IP addresses for the host's DNS records: ``dns_addresses``, or else the IP address that Ansible uses."""
         return served_addresses(self.dns_addresses, self.reached_at)
 
     @property
     def expected_addresses(self) -> tuple[str, ...]:
-        """The IP addresses that the host's name must resolve to.
+        """The IP addresses that the host's name must resolve to: usually ``own_addresses``.
 
         If the collection does not manage the DNS server, only ``dns_addresses`` are expected.
         """
@@ -246,9 +246,9 @@ def role_settings(spec: MemberSpec) -> dict[str, object]:
     These are always the name, the data directory, the listen URLs and the advertised client URLs. Clients can also
     connect on loopback. In a bridge network, the server listens on all addresses of its container.
 
-    The TLS settings are added if the member has certificates from the collection, and the setting for data of a newer
-    version if ``spec.newer_data`` is set. ``max-learners`` is added if the cluster has, or previously had, two data
-    centers.
+    The TLS settings are added if the member has certificates from the collection, and
+    ``next-cluster-version-compatible`` if ``spec.newer_data`` is set. ``max-learners`` is added if the cluster has, or
+    previously had, two data centers.
     """
     listen = listen_address(spec)
     if spec.contained and spec.container_network == "bridge":
@@ -330,7 +330,8 @@ def accepts_any_source(environment: t.Mapping[str, str]) -> bool:
 def peer_url(spec: MemberSpec) -> str:
     """Return the member's advertised peer URL, with the scheme of its listener on the peer port.
 
-    The URL has ``etcd_address`` and ``etcd_peer_port``. The scheme is http if there is no such listener.
+    The URL has ``etcd_address`` and ``etcd_peer_port``. Among several listeners, the listener at ``etcd_address`` wins,
+    or else a listener that is not on loopback. The scheme is http if there is no such listener.
     """
     best = min(
         peer_listeners(spec),

@@ -283,7 +283,8 @@ def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generato
 
     1. Search restic for backups of a lost cluster, if restic is configured and the first member bootstraps.
     2. Remove the member ``step.remove``.
-    3. Decommission the host's server, subject to the step's conditions on its data.
+    3. Decommission the host's server, provided that its data still fits the step's ``last_index``, ``data_id`` and
+       ``unused``.
     4. Add the host's member. The wait is limited to ``_UNKNOWN_MEMBER_WAIT_SECONDS`` if the cluster has members outside
        the inventory.
     5. Change the member's peer URLs.

@@ -273,7 +273,10 @@ def _make_cluster_plan(
 
 
 def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:
-    """Return a note for each variables file that Ansible does not read because the play is in another playbook."""
+    """Return a note for each variables file that Ansible does not read because the play is in another playbook.
+
+    These are ``group_vars`` and ``host_vars`` next to a playbook that only imports the play.
+    """
     return [
         f"Ansible does not read {path}, since this play is in another playbook: move it next to the inventory, "
         "or use the role quorum.etcd.etcd in a play of your own"

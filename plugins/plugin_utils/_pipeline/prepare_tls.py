@@ -186,8 +186,8 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
 
     The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs. If the
-    hosts report no cluster ID, ``owner`` then gets the IDs that are recorded in the CA directory, or else in that
-    directory.
+    hosts report no cluster ID, ``owner`` then gets the IDs that are recorded in the CA directory, or else in the
+    directory for snapshot copies.
 
     :param inventories: the names of the inventory files that contain the cluster's hosts.
     """

@@ -52,7 +52,11 @@ HostBackup = t.Tuple[str, ObservedBackup]  # the host is empty for the controlle
 
 
 def is_snapshot_path(setting: str) -> bool:
-    """Return whether a value of ``etcd_restore`` is the path of a snapshot on the controller."""
+    """Return whether a value of ``etcd_restore`` is the path of a snapshot on the controller.
+
+    Any value is a path unless it is empty, ``latest``, ``survivors``, ``restic`` or a point in time, with or without an
+    ``@`` suffix. The file need not exist.
+    """
     setting = _split_cluster_id(setting)[0]
     word = setting.partition("@")[0]
     return word not in ("", LATEST, SURVIVORS, RESTIC) and _parse_point_in_time(setting) is None
@@ -71,7 +75,10 @@ def point_in_time_to_restore(setting: str) -> float | None:
 
 
 def _split_cluster_id(setting: str) -> tuple[str, str]:
-    """Split a value of ``etcd_restore`` into what to restore and the cluster ID after ``@``, which may be empty."""
+    """Split a value of ``etcd_restore`` into what to restore and the cluster ID after ``@``, which may be empty.
+
+    Only 6 to 16 hexadecimal digits count as an ID, and a path is never split.
+    """
     match = _WITH_CLUSTER_ID.fullmatch(setting)
     return (match[1], match[2]) if match else (setting, "")
 
@@ -100,8 +107,8 @@ def find_source(
     * The path of a snapshot on the controller.
 
     For ``latest`` or a point in time, the source has no ``kind``, and its text lists the clusters that have backups, in
-    two cases. Either backups exist, but none certainly belongs to the cluster. Or no ID was chosen, and the cluster on
-    the hosts seems to have replaced another cluster with backups recently.
+    two cases. Either backups exist, but ``own_backups`` selects none. Or no ID was chosen, and the cluster on the hosts
+    seems to have replaced another cluster with backups recently.
 
     :param directory: the directory with copies of snapshots on the controller.
     :param identity: the cluster's identity, by which its backups are recognized.
@@ -200,7 +207,8 @@ def _snapshot_fields(taken: Snapshot | ObservedBackup) -> dict[str, t.Any]:
 def own_backups(cluster: Identity, kept: t.Sequence[HostBackup]) -> tuple[Identity, list[HostBackup]]:
     """Return the cluster's identity, extended by what its backups record, and the backups that belong to the cluster.
 
-    The list is empty if no backup fits, or if the backups of several clusters fit.
+    If no backup matches the identity but only one cluster has backups, that cluster's identity and backups are
+    returned. Otherwise, the list is empty unless the backups of exactly one cluster match.
     """
     owner = owner_among(cluster, [backup.identity for _host, backup in kept])
     if owner is None:
@@ -362,9 +370,10 @@ def _find_point_in_time_source(
 ) -> Source:
     """Return the source for a point-in-time recovery from the WAL archive of a host that covers the time ``moment``.
 
-    Hosts that missed a restore before that time are ignored. An archive that was written recently counts as reaching
-    ``now``. The archive with the highest term and index wins. Among equal archives, the host whose newest snapshot is
-    closest before ``moment`` wins, because it has the least WAL to replay.
+    Hosts that missed a restore before that time are ignored. An archive that was written within
+    ``_MAX_ARCHIVE_LAG_SECONDS`` counts as reaching ``now``. The archive with the highest term and index wins. Among
+    equal archives, the host whose newest snapshot is closest before ``moment`` wins, because it has the least WAL to
+    replay.
 
     :param others: the backups of other clusters, which the error message offers.
     :param own: the cluster's backups as (host, backup) pairs.
@@ -423,7 +432,7 @@ def _without_data_before_restore(data_by_host: t.Mapping[str, ObservedData]) -> 
 def _estimate_read_time(written: float, now: float) -> float:
     """Estimate the time up to which a host has read its WAL, if its archive ends at the time ``written``.
 
-    Returns ``now`` if the archive was written recently, and otherwise ``written``.
+    Returns ``now`` if the archive was written within ``_MAX_ARCHIVE_LAG_SECONDS``, and otherwise ``written``.
     """
     return now if now - written < _MAX_ARCHIVE_LAG_SECONDS else written
 

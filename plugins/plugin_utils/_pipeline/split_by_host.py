@@ -108,7 +108,7 @@ class Members(t.NamedTuple):
 
 
 def collect_members(cluster: Cluster, desired: t.Iterable[Desired]) -> Members:
-    """Combine the desired members of a cluster with the members that its servers list."""
+    """Combine the desired members of a cluster with the members that its servers with a quorum list."""
     listed = listed_members(cluster.observed.values(), with_quorum=True)
     return Members({member.host: member for member in desired}, listed)
 
@@ -266,7 +266,8 @@ def _operation_fields(
 ) -> dict[str, t.Any]:
     """Return the ``HostPlan`` fields ``operation`` and ``local`` for a backup, a restore or a defragmentation.
 
-    For other kinds of plans, the result is empty.
+    ``operation`` has the module's options. ``local`` is the controller's directory for a backup's copy, or its path of
+    a restore's snapshot; a defragmentation has no ``local``. For other kinds of plans, the result is empty.
     """
     observed = cluster.observed[desired.host]
     if kind == BACKUP:
@@ -395,7 +396,10 @@ def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
 
 
 def is_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:
-    """Return whether tasks run on all hosts of the play at the same time, given ``forks`` and ``throttle``."""
+    """Return whether tasks run on all hosts of the play at the same time, given ``forks`` and ``throttle``.
+
+    Any ``throttle`` other than 0 makes the result false, even if it exceeds the number of hosts.
+    """
     return not throttle and len(variables["ansible_play_hosts_all"]) <= int(variables.get("ansible_forks", 1))
 
 
@@ -459,8 +463,8 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
 def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
     """Return the name of the task file for a turn.
 
-    That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` for a restore or for servers that start
-    at the same time, and otherwise ``turn``.
+    That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` for a restore of the cluster or of
+    keys, or for servers that start at the same time, and otherwise ``turn``.
     """
     acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
     if any(part["steps"][number]["action"] == "bootstrap" and part["spec"]["bootstrap"] != "static" for part in acting):
@@ -487,7 +491,8 @@ def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinis
     For the first round of a switchover without turns, these are all hosts. Otherwise, these are the hosts that have a
     step in this plan, in two cases:
 
-    * The plan is ``unfinished``, or is a bootstrap of a cluster with standbys, and ``_LAST_ROUND`` is not reached.
+    * The plan is ``unfinished``, or is a new or resumed bootstrap of a cluster with standbys, and ``_LAST_ROUND`` is
+      not reached.
     * The plan is a cold start, a restore or a switchover, or only installs certificates, and
       ``_LAST_ROUND_AFTER_COLD_START`` is not reached. This lower limit keeps a run from restarting a cluster that loses
       its quorum again after each cold start.

@@ -76,8 +76,8 @@ def listens_on_loopback_only(settings: t.Mapping[str, str]) -> bool:
 def list_stranded_containers(observed: ObservedHost) -> list[str]:
     """Return the sorted names of the containers that are connected to a server through its container's own network.
 
-    These are the clients in containers that connect to an address that the host does not have. That address, and the
-    name that leads to it, end with the server's container. The result is empty unless the server runs in a container
+    These are the clients in containers that connect to an address that the host does not have. That address and its DNS
+    name disappear when the server's container is removed. The result is empty unless the server runs in a container
     with its own network.
     """
     supervisor = observed.process.keeper if observed.process is not None else None

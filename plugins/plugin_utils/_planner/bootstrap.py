@@ -194,7 +194,7 @@ def _refuse_other_bootstrap(view: ClusterView, with_data: t.Sequence[Desired]) -
 
 
 def _warn_of_reused_token(view: ClusterView) -> t.Iterator[Message]:
-    """Warn if an earlier attempt has used etcd_bootstrap_token."""
+    """Warn if a host's ``bootstrap.env`` from an earlier attempt already contains etcd_bootstrap_token."""
     token = view.options.token
     hosts = [
         desired.host

@@ -21,7 +21,8 @@ from .view import ClusterView
 def read_member_list(view: ClusterView) -> ClusterView:
     """Return the view with the ID and the member list of the cluster that has a quorum, if there is such a cluster.
 
-    :raises PlanRefused: several clusters have a quorum, and etcd_replace_members does not choose between them.
+    :raises PlanRefused: several clusters have a quorum, and they share an ID or etcd_replace_members does not choose
+        between them.
     """
     split_clusters = find_split_clusters(view)
     if split_clusters:
@@ -106,7 +107,8 @@ def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]
 def find_split_clusters(view: ClusterView) -> list[list[Desired]]:
     """Return the hosts of each cluster with a quorum if some of these clusters share an ID, or else an empty list.
 
-    Unused servers that only a package has started are ignored.
+    ``group_by_cluster`` tells the clusters apart by their member lists and leaders. Unused servers that only a package
+    has started are ignored.
     """
     hosts = {desired.host: desired for desired in view.desired if not view.observed[desired.host].unused}
     observed = {host: view.observed[host] for host in hosts}

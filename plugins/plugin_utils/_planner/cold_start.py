@@ -149,8 +149,8 @@ def _start_together(
 def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
     """Return the turns that start the voters if too few of them are still at their listed addresses to form a quorum.
 
-    The member with the newest WAL starts last and updates the member list: it can become the leader, and it reaches all
-    other members.
+    The first turn starts all voters but one, without waiting for a quorum. The member with the newest WAL starts in the
+    second turn and updates the member list: it can become the leader, and it reaches all other members.
     """
     newest = max(voters, key=lambda desired: log_end(view.observed[desired.host].data))
     others = tuple(

@@ -77,7 +77,8 @@ def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]
 def _name(client: ObservedClient, origin: str, member_host: str) -> Client:
     """Return a ``Client`` that is named after the connection's container, or else its unit, or else its command.
 
-    The client's machine is ``origin``, or the client's address if ``origin`` is empty. Both names are made printable.
+    A container that is only known by its ID is named ``COMMAND (container ID)``. The client's machine is ``origin``, or
+    the client's address if ``origin`` is empty. Both names are made printable.
     """
     application = f"container {client.container}" if client.container else client.unit or client.command
     if re.fullmatch("[0-9a-f]{12}", client.container) and client.command:

@@ -61,7 +61,7 @@ def make_first_start_step(view: ClusterView, desired: Desired, member: Member, m
     """Return the first start of a listed member that has never started, and therefore has no data to lose.
 
     The server joins the existing cluster at its listed peer URLs. A learner is promoted, unless it is a standby or the
-    cluster would forget the promotion.
+    cluster would forget the promotion (see ``forgets_promotions``).
 
     etcd lists every founding member as started. A member that is not started was added later, whatever ran on its host
     before.

@@ -38,7 +38,7 @@ def has_all_votes(survivors: ClusterView) -> bool:
 
 
 def has_stragglers(survivors: ClusterView) -> bool:
-    """Return whether a surviving host has data with another cluster ID, as after an interrupted failover."""
+    """Return whether a survivor's data has another ID than the serving cluster, as after an interrupted failover."""
     cluster_ids = {survivors.observed[desired.host].data.cluster_id for desired in survivors.desired}
     return bool(cluster_ids - {"", survivors.cluster_id})
 
@@ -46,8 +46,8 @@ def has_stragglers(survivors: ClusterView) -> bool:
 def draft_failover(view: ClusterView) -> Draft:
     """Draft a stop of the reachable servers in the lost data center, then a restore in the surviving data center.
 
-    If no surviving member is configured as a standby, the surviving servers are stopped first, too, because voters may
-    regain a quorum while their data is read.
+    If no surviving member has a standby's configuration on its host, the surviving servers are stopped first, too,
+    because voters may regain a quorum while their data is read.
 
     :raises PlanRefused: the other data center is not lost, or the restore is refused.
     """

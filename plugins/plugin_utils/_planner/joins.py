@@ -110,6 +110,8 @@ def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "",
     The step also promotes the learner, unless the learner is a standby. If the host has no data now, the step does not
     move aside data that appears in the meantime (``last_index`` is 0).
 
+    A cluster forgets promotions if a healthy member is older than ``MIN_VERSION_FOR_PROMOTION``.
+
     :param remove: the ID of the member to remove first.
     :param decommission: whether the host's server is first stopped and its data moved aside.
     """
@@ -168,7 +170,7 @@ def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member
 
 
 def _has_usable_data(data: ObservedData, member: Member) -> bool:
-    """Return whether the data belongs to the member, and a server can start with it."""
+    """Return whether the data has the member's ID, and is not unreadable, damaged or marked with ``stuck_term``."""
     return data.initialised and data.member_id == member.id and not (data.problem or data.damage or data.stuck_term)
 
 

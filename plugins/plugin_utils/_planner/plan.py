@@ -472,7 +472,7 @@ def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
 
 
 def with_name(desired: Desired, name: str) -> Desired:
-    """Return the desired member with another name, also in ``ETCD_NAME`` and ``ETCD_INITIAL_CLUSTER``."""
+    """Return the desired member with another name and ``ETCD_NAME``, and only itself in ``ETCD_INITIAL_CLUSTER``."""
     guard = initial_cluster([(name, desired.peer_urls)])
     environment = {**desired.environment, "ETCD_NAME": name, "ETCD_INITIAL_CLUSTER": guard}
     return dataclasses.replace(desired, name=name, environment=environment)

@@ -51,7 +51,7 @@ class Place:
 
     @property
     def has_member(self) -> bool:
-        """Whether the host belongs to a cluster.
+        """Whether any of the host's ``groups`` is an etcd cluster, regardless of what was observed.
 
         If the host is only a DNS server, any member that it observes belongs to another host of the inventory.
         """

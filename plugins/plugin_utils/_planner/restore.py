@@ -36,7 +36,8 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     The restored cluster has new IDs and a higher revision. Proxies and the hosts in etcd_remove_members are left out.
     So are absent hosts: their data belongs to the old cluster, with which the new cluster shares no IDs.
 
-    :param is_first_failover: whether the members have been standbys until now, which affects the new cluster ID.
+    :param is_first_failover: whether the members have been standbys until now, which gives the cluster a lower ID than
+        any other restore would.
     :raises PlanRefused: no snapshot was found, data would be lost without the user's consent, or the desired release
         cannot read the snapshot.
     :raises InvalidInput: no member would be left.
@@ -180,7 +181,8 @@ def _compute_revision_bump(view: ClusterView) -> int:
     """Return by how much the restore raises the revision, so that clients never see it decrease.
 
     The result is ``_MIN_REVISION_BUMP`` plus the greater of two numbers: the revisions that could have been written
-    since the snapshot, and the revisions by which the running cluster is ahead of the snapshot.
+    since the snapshot at ``_REVISIONS_PER_SECOND``, and the revisions by which the running cluster is ahead of the
+    snapshot.
     """
     source = view.options.source
     age_seconds = max(max(observed.clock for observed in view.observed.values()) - source.time, 0)

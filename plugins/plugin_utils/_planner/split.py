@@ -54,8 +54,9 @@ def label_clusters(observed: t.Mapping[str, ObservedHost]) -> dict[str, str]:
     """Return a label for each host. Hosts are in one cluster if they have the same cluster ID and the same label.
 
     The label of a host whose server has a quorum is the first host of its cluster. Any other host is its own label if
-    its cluster ID is missing or a default ID, and another host has the same cluster ID and member ID. Otherwise, it
-    gets the label of the first cluster with its cluster ID, or an empty string if there is none.
+    its cluster ID is missing or is the ID that all unconfigured servers share, and another host has the same cluster ID
+    and member ID. Otherwise, it gets the label of the first cluster with its cluster ID, or an empty string if there is
+    none.
     """
     groups = group_by_cluster(observed)
     labels = {host: group[0] for group in groups for host in group}
@@ -86,11 +87,13 @@ def _is_one_cluster(first: _View, second: _View, homes: t.Container[frozenset[st
 
     1. If the cluster IDs differ, the result is false.
     2. If a server is not in its own member list, as just after its removal, the result is true unless the cluster ID is
-       a default ID.
+       the ID that all unconfigured servers share.
     3. Servers with the same member ID must have equal member lists. A single member must also be listed with peer URLs
        that are in ``homes``.
     4. Other servers must list each other or report the same leader. Hosts are not observed at the same instant, so the
        members or the leader may have changed in between.
+
+    :param homes: the desired peer URLs of each host.
     """
     if first.cluster_id != second.cluster_id:
         return False

@@ -92,7 +92,8 @@ def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iter
 def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
     """Refuse a desired quota that is too small for the host's database, because one full member stops all writes.
 
-    A host without a database is checked against the largest database of the cluster or of the restore's source.
+    The quota must leave room for a maximum-size request. A host without a database is checked against the largest
+    database of the cluster or of the restore's source.
 
     Nothing is refused if the current quota is too small as well, so that a member that is full already may keep its
     quota. For a host without a database, the current quota of any host with a database counts.

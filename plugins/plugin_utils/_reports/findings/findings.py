@@ -194,7 +194,7 @@ _Evidence = t.Iterator[t.Tuple[str, str, str]]
 
 
 def _check_open_files(server: Server) -> str:
-    """Describe the server's open files if they are close to the limit, or else return an empty string."""
+    """Describe the open files if they exceed ``MAX_OPEN_FILES_SHARE`` of the limit, or else return an empty string."""
     files, limit = server.value("process_open_fds"), server.value("process_max_fds")
     return (
         f"etcd has {files:,.0f} of {limit:,.0f} files and connections open"
@@ -215,13 +215,13 @@ def _check_package(server: Server) -> str:
 
 
 def _check_memory(server: Server) -> str:
-    """Describe the memory usage if it is close to the limit, or else return an empty string."""
+    """Describe the memory usage if it exceeds ``MAX_MEMORY_SHARE`` of the limit, or else return an empty string."""
     used, limit = server.performance.memory_used, server.performance.memory_limit
     return f"{size_text(used)} of {size_text(limit)} are in use" if used > MAX_MEMORY_SHARE * limit > 0 else ""
 
 
 def _check_cpu_wait(server: Server) -> str:
-    """Describe how long etcd waits for a CPU if that is excessive, or else return an empty string."""
+    """Describe etcd's share of time waiting for a CPU if it exceeds ``MAX_CPU_WAIT_SHARE``, or else return ``""``."""
     return (
         f"etcd has to wait for a CPU {100 * server.waits:.0f} % of the time"
         if server.waits > MAX_CPU_WAIT_SHARE
@@ -280,7 +280,7 @@ def _check_network(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_leader_changes(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``leader-unstable`` if the leader has changed too often in the last hour."""
+    """Yield ``leader-unstable`` if a server saw more than ``LEADER_CHANGES_PER_HOUR`` changes in the last hour."""
     changes = max(server.performance.leader_changes for server in servers)
     if changes > LEADER_CHANGES_PER_HOUR:
         yield "leader-unstable", "", f"{changes} times in the last hour"
@@ -366,7 +366,7 @@ def _check_versions(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_settings(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``settings-differ`` if members other than standby members differ in settings that should be equal."""
+    """Yield ``settings-differ`` if members other than standby members differ in any of the ``_COMMON_SETTINGS``."""
     differences = []
     servers = [server for server in servers if not server.stands_by]  # standby members have no quota
     for name in _COMMON_SETTINGS:

@@ -156,7 +156,10 @@ class ClusterStatus:
 
 
 def _newest_backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
-    """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot."""
+    """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot.
+
+    The summary also counts the snapshots of all ``own`` backups.
+    """
     found = newest_snapshot(own, now)
     if found is None:
         return None
@@ -383,7 +386,10 @@ def _single_cluster_status(
 
 
 def _find_member(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
-    """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``."""
+    """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``.
+
+    The ID in the host's data wins over the ID that its server reports.
+    """
     identity = observed.data.member_id if observed is not None else ""
     if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
         identity = observed.local.status.member_id

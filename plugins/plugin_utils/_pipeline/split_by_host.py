@@ -124,10 +124,10 @@ def host_plan(
 ) -> HostPlan:
     """Return what a host needs of its cluster's plan.
 
-    That is the host's step in each turn, the options of the modules, the hosts that must succeed before another round,
-    and the host's other tasks: releases to install, ports to open and verify, certificates, a proxy, users and the
-    backup timer. The first member that is not removed manages the users. Standbys take no scheduled backups, and the
-    timer of a proxy's host is left alone.
+    The main parts are the host's step in each turn, the options of the modules, the hosts that must succeed before
+    another round, and the host's other tasks: releases to install, ports to open and verify, certificates, a proxy,
+    users and the backup timer. The first member that is not removed manages the users. Standbys take no scheduled
+    backups, and the timer of a proxy's host is left alone.
 
     :param desired: the host's member. In an operation such as a backup, this is the server as it runs.
     :param at_once: whether tasks run on all hosts of the play at the same time.

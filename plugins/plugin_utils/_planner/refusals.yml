@@ -348,8 +348,9 @@ Hosts:
 
   cluster-of-others:
     page: |
-      A new host would join a cluster whose members are mostly missing from the inventory. This can happen when a
-      machine is reused while it is still a member of another cluster. In that case, first
+      A new host would join a cluster whose members are mostly missing from the inventory. This can happen when the
+      inventory also has a reused machine that is still a member of another cluster. The run then takes that cluster for
+      the inventory's cluster, and would add the inventory's other hosts to it. In that case, first
       [remove the machine's member](membership.md#remove-a-member-scale-down) from the other cluster, using that
       cluster's inventory.
 

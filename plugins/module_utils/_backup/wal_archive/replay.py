@@ -162,12 +162,13 @@ def apply_wal(
     """Start a temporary server on ``data_dir``, and yield it once it has applied and stored the WAL up to ``index``.
 
     Without peers, etcd does not write its most recently applied entries to the database when it exits. It does write
-    them before it takes a raft snapshot, so this function waits for that raft snapshot.
+    them before it takes a raft snapshot, so this function waits for that raft snapshot. The server runs with
+    ``_TOLERANT_SETTINGS``, and without etcd's check for data of the v2 API.
 
     :param alone: set this if the WAL is a member's own. The server then elects no leader for about
         ``_LEADERLESS_SECONDS``. A learner never elects a leader, so the WAL must mark its entries as committed.
     :param settings: additional ``ETCD_*`` variables.
-    :raises SnapshotError: etcd does not start with this data, or does not apply the WAL.
+    :raises SnapshotError: etcd does not start with this data, does not apply the WAL, or the disk fills up.
     """
     database = os.path.join(data_dir, "member", "snap")
     skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP_V2_CHECK} if programs.knows(_SKIP_V2_CHECK) else {}

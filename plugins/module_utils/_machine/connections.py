@@ -9,16 +9,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import ipaddress
-import os
 import re
-import sys
 import typing as t
 
 from . import process as _process
-from .files import read_bytes
 
 _ESTABLISHED = "01"
 _CONTAINER_ID = re.compile(r"(?<![0-9a-f])[0-9a-f]{64}(?![0-9a-f])")
@@ -45,10 +41,7 @@ class SocketOwner(t.NamedTuple):
 
 def read_network_namespace(pid: int, *, root: str = "/proc") -> str:
     """Return the link target of ``/proc/PID/ns/net``, such as ``net:[1]``, or an empty string if it is unreadable."""
-    try:
-        return os.readlink(f"{root}/{pid}/ns/net")
-    except OSError:
-        return ""
+    return _process.read_link_or_empty(f"{root}/{pid}/ns/net")
 
 
 def read_sockets(pid: int, ports: t.Collection[int], *, root: str = "/proc") -> list[Socket]:
@@ -88,8 +81,8 @@ def _describe_process(pid: int, root: str) -> SocketOwner:
     # The machine may be a container itself.
     outer_ids = _CONTAINER_ID.findall(_read(f"{root}/1/cgroup"))
     ids = [found for found in _CONTAINER_ID.findall(_read(f"{root}/{pid}/cgroup")) if found not in outer_ids]
-    command = _read(f"{root}/{pid}/comm").strip()
-    return SocketOwner(pid, command, _process.systemd_unit(pid, root=root), ids[-1] if ids else "")
+    command, unit = _process.command_and_unit(pid, root)
+    return SocketOwner(pid, command, unit, ids[-1] if ids else "")
 
 
 def _parse_endpoint(text: str) -> Endpoint:
@@ -100,14 +93,11 @@ def _parse_endpoint(text: str) -> Endpoint:
 
 @functools.lru_cache(maxsize=1024)
 def _parse_address(digits: str) -> str:
-    """Parse 32-bit words in the machine's byte order. An IPv4 address on an IPv6 socket is returned as IPv4."""
-    words = [int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)]
-    address = ipaddress.ip_address(b"".join(words))
+    """Parse a hexadecimal address from ``/proc/net``. An IPv4 address on an IPv6 socket is returned as IPv4."""
+    address = ipaddress.ip_address(_process.parse_hex_address(digits))
     return str(getattr(address, "ipv4_mapped", None) or address)
 
 
 def _read(path: str) -> str:
     """Return the content of a file, or an empty string if the file cannot be read."""
-    with contextlib.suppress(OSError):  # the process has exited
-        return read_bytes(path).decode(errors="replace")
-    return ""
+    return _process.read_or_empty(path).decode(errors="replace")

@@ -158,7 +158,7 @@ def effective_settings(
     if not path:
         return settings
     path = os.path.join(start, path)
-    content = _read(f"{inside}{path}") or _read(path)
+    content = read_or_empty(f"{inside}{path}") or read_or_empty(path)
     return {**read_settings(content, path), _CONFIG_FILE: settings[_CONFIG_FILE]}
 
 
@@ -215,7 +215,7 @@ def in_container(pid: int, *, root: str = "/proc") -> bool:
 
 def output_targets(pid: int, *, root: str = "/proc") -> tuple[str, str]:
     """Return the link targets of a process's standard output and standard error, such as a path or ``pipe:[1]``."""
-    return _read_link(f"{root}/{pid}/fd/1"), _read_link(f"{root}/{pid}/fd/2")
+    return read_link_or_empty(f"{root}/{pid}/fd/1"), read_link_or_empty(f"{root}/{pid}/fd/2")
 
 
 def owning_package(program: str, *, root: str = "/") -> str:
@@ -224,7 +224,7 @@ def owning_package(program: str, *, root: str = "/") -> str:
     The path alone proves nothing, because people also copy binaries from releases to the same location.
     """
     for path in sorted(glob.glob(os.path.join(root, "var/lib/dpkg/info/etcd*.list"))):
-        if program.encode() in _read(path).splitlines():
+        if program.encode() in read_or_empty(path).splitlines():
             return os.path.basename(path)[: -len(".list")]
     return ""
 
@@ -234,7 +234,7 @@ def has_own_network(pid: int, *, root: str = "/proc") -> bool:
 
     Return false if the namespace is unreadable because the process belongs to another user.
     """
-    return _read_link(f"{root}/{pid}/ns/net") not in ("", _read_link(f"{root}/self/ns/net"))
+    return read_link_or_empty(f"{root}/{pid}/ns/net") not in ("", read_link_or_empty(f"{root}/self/ns/net"))
 
 
 def all_pids(*, root: str = "/proc") -> list[int]:
@@ -250,11 +250,13 @@ def listening_sockets(*protocols: str, root: str = "/proc") -> dict[str, tuple[s
     """
     sockets = {}
     for protocol in protocols:
-        for line in (_read(f"{root}/net/{protocol}") + _read(f"{root}/net/{protocol}6")).decode().splitlines():
+        for line in (
+            (read_or_empty(f"{root}/net/{protocol}") + read_or_empty(f"{root}/net/{protocol}6")).decode().splitlines()
+        ):
             words = line.split()
             if words[0] != "sl" and (words[3] == _TCP_LISTEN_STATE or protocol == "udp"):
                 host, _colon, port = words[1].partition(":")
-                sockets[f"socket:[{words[9]}]"] = (_parse_hex_address(host), int(port, 16))
+                sockets[f"socket:[{words[9]}]"] = (parse_hex_address(host), int(port, 16))
     return sockets
 
 
@@ -272,7 +274,7 @@ def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
             if inode in sockets:
                 owners.setdefault(inode, pid)
     found = {
-        inode: Listener(address, port, owners.get(inode, 0), *_command_and_unit(owners.get(inode, 0), root))
+        inode: Listener(address, port, owners.get(inode, 0), *command_and_unit(owners.get(inode, 0), root))
         for inode, (address, port) in sockets.items()
     }
     unnamed = [inode for inode, listener in found.items() if not listener.program]
@@ -315,7 +317,9 @@ def ancestors(pid: int, *, root: str = "/proc") -> list[int]:
 
 def systemd_unit(pid: int, *, root: str = "/proc") -> str:
     """Return the outermost systemd service in a process's cgroup path, such as ``etcd.service``, or an empty string."""
-    unit = re.search(r"/([^/\n]+\.service)(/|$)", _read(f"{root}/{pid}/cgroup").decode(errors="replace"), re.MULTILINE)
+    unit = re.search(
+        r"/([^/\n]+\.service)(/|$)", read_or_empty(f"{root}/{pid}/cgroup").decode(errors="replace"), re.MULTILINE
+    )
     return unit.group(1) if unit else ""
 
 
@@ -334,7 +338,7 @@ def other_commands_in_unit(pid: int, *, root: str = "/proc") -> list[str]:
 def stat(pid: int, *, root: str = "/proc") -> Stat | None:
     """Return a process's parent, state, start time and whether its binary is loaded, or ``None`` if it is gone."""
     # The name in parentheses may contain spaces and parentheses.
-    words = _read(f"{root}/{pid}/stat").rpartition(b")")[2].split()
+    words = read_or_empty(f"{root}/{pid}/stat").rpartition(b")")[2].split()
     try:
         return Stat(parent=int(words[1]), state=words[0].decode(), ticks=int(words[19]), loaded=words[23] != b"0")
     except (IndexError, ValueError):
@@ -343,13 +347,13 @@ def stat(pid: int, *, root: str = "/proc") -> Stat | None:
 
 def arguments(pid: int, *, root: str = "/proc") -> tuple[str, ...]:
     """Return the command line of a process, including the command name. It is empty for kernel threads and zombies."""
-    text = _read(f"{root}/{pid}/cmdline").decode(errors="replace")
+    text = read_or_empty(f"{root}/{pid}/cmdline").decode(errors="replace")
     return tuple(text.rstrip("\0").split("\0")) if text else ()
 
 
 def environment(pid: int, *, root: str = "/proc") -> dict[str, str]:
     """Return the environment that a process was started with, including secrets."""
-    text = _read(f"{root}/{pid}/environ").decode(errors="replace")
+    text = read_or_empty(f"{root}/{pid}/environ").decode(errors="replace")
     return dict(pair.split("=", 1) for pair in text.split("\0") if "=" in pair)
 
 
@@ -359,7 +363,7 @@ def executable(pid: int, *, root: str = "/proc") -> str:
     The kernel keeps the suffix even if the same file is linked to that path again, as ``package_guard`` does. The
     suffix is dropped in that case.
     """
-    path = _read_link(f"{root}/{pid}/exe")
+    path = read_link_or_empty(f"{root}/{pid}/exe")
     with contextlib.suppress(OSError):
         if path.endswith(DELETED_SUFFIX) and os.path.samefile(f"{root}/{pid}/exe", path[: -len(DELETED_SUFFIX)]):
             return path[: -len(DELETED_SUFFIX)]
@@ -368,7 +372,7 @@ def executable(pid: int, *, root: str = "/proc") -> str:
 
 def working_directory(pid: int, *, root: str = "/proc") -> str:
     """Return the working directory of a process, or an empty string if it cannot be read."""
-    return _read_link(f"{root}/{pid}/cwd")
+    return read_link_or_empty(f"{root}/{pid}/cwd")
 
 
 def data_directories(process: ObservedProcess) -> tuple[str, str | None]:
@@ -390,22 +394,22 @@ def absolute_directories(start: str, path: str, wal: str) -> tuple[str, str | No
     return os.path.normpath(os.path.join(start, path)), os.path.normpath(os.path.join(start, wal)) if wal else None
 
 
-def _parse_hex_address(digits: str) -> str:
+def parse_hex_address(digits: str) -> str:
     """Convert a hexadecimal address from ``/proc/net``, in 32-bit words of native byte order, to its usual notation."""
     words = [int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)]
     return str(ipaddress.ip_address(b"".join(words)))
 
 
-def _command_and_unit(pid: int, root: str) -> tuple[str, str]:
+def command_and_unit(pid: int, root: str) -> tuple[str, str]:
     """Return the command name and the systemd service of a process. Both are empty if ``pid`` is 0."""
     if not pid:
         return "", ""
-    return _read(f"{root}/{pid}/comm").decode(errors="replace").strip(), systemd_unit(pid, root=root)
+    return read_or_empty(f"{root}/{pid}/comm").decode(errors="replace").strip(), systemd_unit(pid, root=root)
 
 
 def open_files(pid: int, *, root: str = "/proc") -> list[str]:
     """Return the link targets of a process's file descriptors: paths, and entries such as ``socket:[1]``."""
-    return [_read_link(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
+    return [read_link_or_empty(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
 
 
 def init_start_time(*, root: str = "/proc") -> float:
@@ -416,7 +420,7 @@ def init_start_time(*, root: str = "/proc") -> float:
 
 def _boot_time(root: str) -> float:
     """Return when the kernel booted, in seconds since the epoch, or 0 if that is unknown."""
-    match = re.search(rb"^btime (\d+)", _read(f"{root}/stat"), re.MULTILINE)
+    match = re.search(rb"^btime (\d+)", read_or_empty(f"{root}/stat"), re.MULTILINE)
     return float(match.group(1)) if match is not None else 0.0
 
 
@@ -428,7 +432,7 @@ def _without_secrets(words: t.Sequence[str]) -> tuple[str, ...]:
     )
 
 
-def _read(path: str) -> bytes:
+def read_or_empty(path: str) -> bytes:
     """Return the content of a file, or empty bytes if the file cannot be read."""
     try:
         return read_bytes(path)
@@ -436,7 +440,7 @@ def _read(path: str) -> bytes:
         return b""
 
 
-def _read_link(path: str) -> str:
+def read_link_or_empty(path: str) -> str:
     """Return the target of a symbolic link, or an empty string if the link cannot be read."""
     try:
         return os.readlink(path)

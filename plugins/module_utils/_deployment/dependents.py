@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start the systemd units again that stop together with a server.
+"""Restart the systemd units that stop together with a server.
 
 systemd stops every unit that has ``Requires=``, ``Requisite=``, ``BindsTo=`` or ``PartOf=`` on a unit that stops, but
 it does not start these dependents when the unit starts again. The dependents that were running are therefore recorded

@@ -23,11 +23,11 @@ _NEEDS_LOGIN = "They have to log in again, which most client libraries do by the
 
 @dataclasses.dataclass(frozen=True)
 class Circumstances:
-    """What a plan does not show.
+    """Facts that affect clients, but that the steps of a plan do not contain.
 
     :param has_users: whether the cluster requires authentication.
     :param new_ca_path: the file of the new CA for clients, if this plan introduces a new CA.
-    :param dropped_ca: the subjects of the CAs whose client certificates the members stop accepting.
+    :param dropped_ca: the common names of the CAs whose client certificates the members stop accepting.
     """
 
     has_users: bool = False
@@ -69,10 +69,11 @@ def warn_of_affected_clients(
         for url in member.client_urls
     ]
     restarting = {step.host for step in steps if step.starts}
+    cluster_effects = tuple(_find_cluster_effects(plan, circumstances, urls))
     affected: dict[_Effect, list[Client]] = {}
     for client in list_clients(observed):
         host = client.member_host
-        effects = list(_find_cluster_effects(plan, circumstances, urls))
+        effects = list(cluster_effects)
         if host in leaving and plan.kind != DESTROY:
             effects.append(_Effect(f"the member on {host} stops serving", _need_urls(urls)))
         elif host in restarting and host in members:

@@ -440,10 +440,13 @@ def _why_unobservable(observed: ObservedHost) -> str:
 def _may_serve(observed: ObservedHost) -> bool:
     """Return whether the observation leaves it possible that the server is healthy.
 
-    That is the case if its endpoint is healthy, if a certificate problem prevented the health check, or if the server
-    may run but its endpoint could not be observed.
+    That is the case if its endpoint is healthy, if the server runs but has answered no request, for example because of
+    a timeout or a certificate problem, or if the server may run but its endpoint could not be observed.
     """
-    return observed.local.may_be_healthy if observed.local is not None else bool(_why_unobservable(observed))
+    local = observed.local
+    if local is None:
+        return bool(_why_unobservable(observed))
+    return local.healthy or (local.versions is None and local.status is None)
 
 
 def _quorum_without_member_list(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
@@ -498,16 +501,17 @@ def _observed_row(
         problem = ""
     else:
         is_unstarted = member is not None and not member.started and not observed.service.queued
-        problem = _why_unobservable(observed) or ("" if is_unstarted else _why_down(observed))
+        causes = [_why_unobservable(observed) or ("" if is_unstarted else _why_down(observed))]
         if data.free is not None and data.free < _WAL_SEGMENT_BYTES:
             place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
-            problem += f", and the disk of {place} is full ({size_text(data.free)} free)"
-        if problem and data.missing_mounts:
-            problem += f", and {describe_missing_mounts(data)}"
+            causes.append(f"the disk of {place} is full ({size_text(data.free)} free)")
+        if any(causes) and data.missing_mounts:
+            causes.append(describe_missing_mounts(data))
         if is_other:
-            problem += (
-                f", and its data belongs to another cluster ({observed_cluster_id(observed)}): run quorum.etcd.site"
+            causes.append(
+                f"its data belongs to another cluster ({observed_cluster_id(observed)}): run quorum.etcd.site"
             )
+        problem = ", and ".join(filter(None, causes))
     expiry = first_expiry(observed)
     settings = observed.environment or {}
     return fill(

@@ -210,7 +210,8 @@ def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
     """Explain why it is unknown whether the cluster has a quorum.
 
     The cluster may require authentication, and members may need ``become`` to be observed. If neither applies, the
-    reason is that hosts were not observed, or else that no member returns the member list.
+    reason is that hosts were not observed, that running servers do not answer, or else that no member returns the
+    member list.
     """
     reasons = []
     if any(row.denied and row.version for row in rows):
@@ -220,6 +221,9 @@ def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
         reasons.append(f"{', '.join(hidden)} {HIDDEN}")
     if not reasons and any(row.role == "unobserved" for row in rows):
         reasons.append("not all hosts were observed")
+    silent = [row.name for row in rows if row.role == "unknown" and not (row.healthy or row.version or row.denied)]
+    if not reasons and silent:
+        reasons.append(f"no answer from {', '.join(silent)}")
     return "; ".join(reasons) or "no member returns the member list"
 
 

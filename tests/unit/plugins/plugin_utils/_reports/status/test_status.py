@@ -226,6 +226,9 @@ def test_a_status_without_quorum() -> None:
 
 NO_USER = "u rejected the credentials (Maintenance/Status): etcdserver: user name is empty."
 NO_CERTIFICATE = "u rejects the client certificate, or requires one: certificate required."
+NO_LEADER = "u is not healthy: RAFT NO LEADER."
+TIMEOUT = "u did not answer within 1.5 s."
+VERSIONS = Versions("3.6.16", "3.6.0")
 HIDDEN = "cannot be observed without become: true"
 PROCFILE = ObservedFiles(unit="etcd: etcd")
 
@@ -298,8 +301,10 @@ def test_only_observed_hosts_can_be_down(observed: ObservedHost, role: str) -> N
 @pytest.mark.parametrize(
     ("observed", "absent", "quorum"),
     [
-        ([answering(1, problem="u did not answer within 1.5 s."), answering(2), stopped(3)], 0, False),
-        ([answering(1, problem=f"u is not healthy: RAFT NO LEADER. {NO_USER}")], 0, False),
+        ([answering(1, problem=TIMEOUT), answering(2, problem=TIMEOUT), stopped(3)], 0, None),
+        ([answering(1, problem=TIMEOUT), stopped(2), stopped(3)], 0, False),
+        ([answering(1, problem=TIMEOUT), answering(2, problem=NO_LEADER, versions=VERSIONS), stopped(3)], 0, False),
+        ([answering(1, problem=f"{NO_LEADER} {NO_USER}", versions=VERSIONS)], 0, False),
         ([hidden(1), stopped(2), stopped(3)], 0, False),
         ([hidden(1), hidden(2), stopped(3)], 0, None),
         ([answering(1, problem=NO_CERTIFICATE, denied=True)], 0, None),
@@ -316,9 +321,15 @@ def test_quorum_without_a_list(observed: list[ObservedHost], absent: int, quorum
     assert ("quorum unknown: " in table(found), ", no quorum" in table(found)) == (quorum is None, quorum is False)
 
 
+def test_servers_that_time_out_may_have_a_quorum() -> None:
+    """On an overloaded machine, a server answers its clients later than the health check waits."""
+    status = status_of({f"etcd{n}": answering(n, problem=TIMEOUT) for n in (1, 2, 3)})
+    assert ": 0 of 3 known to be healthy, quorum unknown: no answer from etcd1, etcd2, etcd3\n" in table(status)
+
+
 def test_members_without_a_host_count_without_a_quorum_too() -> None:
     """The machines of the others are gone, and the last one only knows the list as it was."""
-    status = status_of({"etcd1": answering(1, healthy=False, problem="no leader", last_known=MEMBERS)})
+    status = status_of({"etcd1": answering(1, problem=NO_LEADER, versions=VERSIONS, last_known=MEMBERS)})
     assert ": 0 of 3 known to be healthy, no quorum" in table(status)
     assert [row.problem for row in status.rows[1:]] == ["not in the inventory"] * 2
 

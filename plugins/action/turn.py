@@ -45,9 +45,8 @@ class ActionModule(TransferringAction):
         the phase ``wait``. Otherwise, the modules receive what the plan does not contain: the passwords, the discovery
         token that the turn's first host created, the restic settings, and newly signed certificates.
 
-        A ``QuorumError`` during the calls becomes a failed result. If an upgrade over several minor versions fails, a
-        line says how to continue. In check mode, a warning is added if a test restore ends because the host lacks an
-        etcd release.
+        If an upgrade over several minor versions fails, a line says how to continue. In check mode, a warning is added
+        if a test restore ends because the host lacks an etcd release.
         """
         plan = variables[arguments["plan"]]
         planned = plan["steps"][arguments["number"]]
@@ -70,10 +69,7 @@ class ActionModule(TransferringAction):
         )
         passwords = {name: arguments[name] for name in ("password", "new_password") if arguments[name]}
         login = {"user": spec["auth_user"], **passwords} if spec["auth_user"] else {}
-        try:
-            result = self._call_all(calls, login, variables, arguments["restic"])
-        except QuorumError as error:
-            result = {"failed": True, "msg": str(error)}
+        result = self._call_all(calls, login, variables, arguments["restic"])
         if result.get("needs") and self._task.check_mode:
             release = result["needs"]["release"]
             ends = f"The test restore ends here, because this host lacks {release}, which a real restore installs."
@@ -112,8 +108,8 @@ class ActionModule(TransferringAction):
     ) -> dict[str, t.Any]:
         """Run the modules that ``calls`` yields, with their file transfers, and send each result back to the generator.
 
-        Stop when a module fails or the host is unreachable, and print any ``progress`` that a module returns. These
-        options are added:
+        Stop when a module fails or the host is unreachable, and print any ``progress`` that a module returns. A
+        ``QuorumError`` becomes a failed result. These options are added:
 
         * ``login``, for all modules except ``certificate_files`` and ``proxy``
         * the nonce of this run's observation, for ``member`` and ``server``
@@ -151,6 +147,9 @@ class ActionModule(TransferringAction):
                 call = calls.send(result)
         except StopIteration:
             pass
+        except QuorumError as error:
+            result = {"failed": True, "msg": str(error)}
+            merged.pop("snapshot", None)  # the error may be that the snapshot is not acceptable
         return {**result, **merged, **{name: values for name, values in lists.items() if values}}
 
 

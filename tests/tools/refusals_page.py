@@ -20,8 +20,8 @@ TEXTS = ROOT / "plugins" / "plugin_utils" / "_planner" / "refusals.yml"
 INTRODUCTION = """\
 # Refusals
 
-A refusal is a failed preflight check. If a plan would lose data, the quorum or a member, the run refuses the plan and
-does not change the cluster. The run reports all reasons at once, each with a code and a remedy:
+A refusal is a failed preflight check. If a requested change could lose data, the quorum or a member, the playbook
+stops before it changes the cluster. It reports all reasons together, each with a code in brackets and a remedy:
 
 ```text
 cluster etcd: nothing was changed:
@@ -29,12 +29,13 @@ cluster etcd: nothing was changed:
     → If its data is on another disk or an unmounted file system, make the data available and run again. […]
 ```
 
-This page explains each code. The codes do not change between releases. For use in scripts, the result of the failed
-task contains the list `refusals`, whose entries have the keys `code`, `subject`, `reason` and `remedy`.
+This page explains each refusal code. The codes do not change between releases, so scripts can rely on them. The result
+of the failed Ansible task contains the list `refusals`. Each entry has the keys `code`, `subject` (the affected host,
+member or cluster), `reason` and `remedy`.
 
-All playbooks need Ansible's `linear` strategy. With `free` or `host_pinned`, the run is refused, or Ansible itself
-reports that a task "bypasses the host loop". Remove `strategy` from `ansible.cfg` or the play, or set
-`ANSIBLE_STRATEGY=linear`.
+The collection's playbooks need Ansible's default strategy, `linear`. With the strategy `free` or `host_pinned`, the
+playbook refuses to run, or Ansible reports that a task "bypasses the host loop". Remove `strategy` from `ansible.cfg`
+or from your play, or set `ANSIBLE_STRATEGY=linear`.
 """
 
 

@@ -6,9 +6,9 @@
 Backups and restores:
   data-would-be-lost:
     page: |
-      The cluster, or the disk of a stopped member, may have newer data than the snapshot, and the restore would discard
-      that data. For a running cluster, the message usually says how many revisions would be lost. To restore the
-      snapshot anyway, add `-e etcd_allow_data_loss=true`. A dry run with `--check` does not need this option.
+      The restore could discard data that is newer than the snapshot, either in the running cluster or on the disk of a
+      stopped member. If the cluster is running, the message usually says how many revisions would be lost. To restore
+      the snapshot anyway, add `-e etcd_allow_data_loss=true`. A dry run with `--check` does not need this option.
     revisions:
       reason: the cluster is running at revision {revision}, and {lost} would be lost
       remedy: To restore anyway, add -e etcd_allow_data_loss=true.
@@ -29,13 +29,15 @@ Backups and restores:
 
   snapshot-missing:
     page: |
-      `etcd_restore=latest` found no snapshot of the cluster, neither on the hosts nor next to the inventory.
-      [Choose another source](disaster.md#choose-the-backup) in `etcd_restore`: the path of a snapshot file, `restic`
-      for the restic repository, or `survivors` for the data that remains on the members' disks.
+      You ran a restore with `etcd_restore=latest`, but the playbook found no snapshot of the cluster on the etcd hosts
+      or on the controller. Set `etcd_restore` to [another source](disaster.md#choose-the-backup): the path of a
+      snapshot file, `restic` for backups in a restic repository, or `survivors` for the data that remains on the
+      members' disks.
 
-      The restore is also refused if [several clusters with this name](ownership.md#several-clusters-with-the-same-name)
-      have backups and the choice is ambiguous, for example because the cluster was recently created again. The message
-      lists the cluster IDs. Choose the cluster whose backup you want, as in `etcd_restore=latest@2ae5f1c40c3ad4e5`.
+      If you have destroyed a cluster and created it again, backups of
+      [several clusters with the same name](ownership.md#several-clusters-with-the-same-name) can exist. If the restore
+      cannot tell which cluster you mean, it is refused, and the message lists the cluster IDs. Add the ID that you want
+      to `etcd_restore`, as in `etcd_restore=latest@2ae5f1c40c3ad4e5`.
     none:
       reason: no snapshot of the cluster was found on its hosts or on the controller
       remedy: >-
@@ -54,31 +56,32 @@ Backups and restores:
 
   snapshot-too-new:
     page: |
-      The snapshot was taken with a newer minor version of etcd than `etcd_version`, and the older version cannot read
-      it. Set `etcd_version` to a release of the snapshot's minor version.
+      The snapshot that you want to restore was taken with a newer minor version of etcd than `etcd_version`, and the
+      older etcd cannot read the snapshot. Set `etcd_version` to a release of the snapshot's minor version.
     reason: the snapshot was taken with etcd {version}, and {wanted} on {subject} cannot start with it
     remedy: Set etcd_version to a release of {line}.
 
   quorum-present:
     page: |
-      You ran a restore with `etcd_restore=survivors`, but the cluster has a quorum. That value is only for rebuilding a
-      whole cluster that has lost its quorum. To repair individual members, run `quorum.etcd.site`.
+      A restore with `etcd_restore=survivors` rebuilds a cluster after it has lost its quorum, but your cluster still
+      has a quorum. To repair individual members, run `quorum.etcd.site`.
     reason: the cluster has a quorum, so there is no need to recover it from the data of surviving members
     remedy: Run quorum.etcd.site. To restore a snapshot instead, set etcd_restore to latest or to a file.
 
   backup-directory-unresponsive:
     page: |
-      The file system of `etcd_backup_dir` does not respond on any healthy member, for example because the server of a
-      network share is down. Backups and upgrades are refused, because they must write a snapshot there. Other runs
-      continue with a warning. Repair the file system, or set `etcd_backup_dir` to another directory.
+      A backup or an upgrade must write a snapshot to `etcd_backup_dir`, but that directory's file system hangs on every
+      healthy voter. For example, the directory may be on a network share whose server is down. Repair the file system,
+      or set `etcd_backup_dir` to another directory. Runs that need no snapshot continue with a warning.
     reason: the file system of etcd_backup_dir does not answer on {hosts}, so no snapshot can be written
     remedy: Repair the file server or the disk, or set etcd_backup_dir to another directory.
 
   no-healthy-member:
     page: |
-      Either no voter is healthy, which prevents a backup, a usage report or a restore of individual keys, or the
-      cluster has no quorum, which prevents a defragmentation or a reboot. Run `quorum.etcd.site` to start the members,
-      and then repeat the refused playbook. If the quorum is permanently lost, [restore the cluster](disaster.md).
+      Too few members are healthy for the playbook that you ran. A backup, a report of database usage or a restore of
+      individual keys needs at least one healthy voter. A defragmentation or a reboot needs a quorum. Run
+      `quorum.etcd.site` to start the members, and then repeat the refused playbook. If the quorum is permanently lost,
+      [restore the cluster](disaster.md).
     backup:
       reason: no member is healthy, so no snapshot can be taken
       remedy: >-
@@ -138,9 +141,9 @@ Variables:
 
   installed-version-differs:
     page: |
-      The installed binary or package has a different version than `etcd_version`. The run does not start that binary,
-      because a newer etcd may change the data so that the previous version can no longer read it. Set `etcd_version` to
-      the installed version, or install the desired version.
+      The etcd binary or distribution package on a host has a different version than `etcd_version`. The playbook does
+      not start an unexpected version, because a newer etcd could convert the data to a format that the previous version
+      cannot read. Set `etcd_version` to the installed version, or install the version that you want.
     reason: "{program} is {installed}, but {version} is desired"
     remedy: >-
       Set etcd_version to {installed}, or install {version}. To let the collection install it, set etcd_install to
@@ -148,10 +151,10 @@ Variables:
 
   quota-exceeded:
     page: |
-      The database is larger than the desired `quota-backend-bytes` (2 GiB by default). If even one member exceeds its
-      quota, etcd rejects all writes to the cluster with `database space exceeded`. The quota applies to the size of the
-      database file, including the free space in that file. Set a larger quota in `etcd_settings`, or compact and
-      defragment the database first. In a restore, the snapshot must fit into the quota in the same way.
+      The database, or the snapshot that you want to restore, does not fit into the quota that the inventory sets
+      (`quota-backend-bytes`, 2 GiB by default). If even one member exceeds its quota, etcd rejects all writes to the
+      cluster with `database space exceeded`. Set a larger quota in `etcd_settings`, or compact and defragment the
+      database first. Free space inside the database file counts toward the quota.
     reason: >-
       {subject} would stop all writes to the cluster: its database size is {size}, and quota-backend-bytes is {limit}
       ({limit_text})
@@ -162,16 +165,17 @@ Variables:
   drop-in-overrides-unit:
     page: |
       A systemd drop-in for etcd's unit overrides `ExecStart` or adds `ETCD_*` environment variables, so etcd would run
-      with other settings than the inventory has. Move these settings from the drop-in to `etcd_settings`. Other systemd
-      options can stay in the drop-in.
+      with settings that differ from the inventory. Move these settings from the drop-in to `etcd_settings`. Other
+      systemd options can stay in the drop-in.
     reason: "drop-ins on {subject} override the unit {service}: {overrides}"
     remedy: Remove these lines from the drop-in, and put etcd's settings into etcd_settings.
 
   port-taken:
     page: |
-      Another process uses a port that a server needs. Stop and disable that process (`systemctl disable --now UNIT`),
-      or choose other ports with `etcd_client_port` and `etcd_peer_port`. If the process is the etcd member that you
-      want to manage, and only its unit has a different name, set `etcd_service` to that name.
+      Another process on the host uses a port that etcd needs. Stop and disable that process's service
+      (`systemctl disable --now UNIT`), or choose other ports with `etcd_client_port` and `etcd_peer_port`. If the
+      process is the etcd member that you want to manage, set `etcd_service` to the name of its systemd unit, so that
+      the playbook recognizes the member.
     reason: "{subject}: {conflict}"
     remedy: >-
       Stop and disable the process that uses the port (systemctl disable --now UNIT), or set {settings}. If the process
@@ -179,12 +183,13 @@ Variables:
 
   address-without-interface:
     page: |
-      No network interface of the host has the address on which its server should listen. The message lists the
-      addresses that the host has.
+      etcd is configured to listen on an IP address that none of the host's network interfaces has. Correct
+      `etcd_address`, or check for these causes:
 
-      * If `etcd_address` comes from Ansible facts, the cached facts are outdated. Add `--flush-cache`.
-      * If the address is reached through NAT, keep `etcd_address`, and set `etcd_listen_address` to an address of the
-        host or to `0.0.0.0`.
+      * If you derive `etcd_address` from Ansible facts, Ansible's fact cache may still have the host's old address. Run
+        the playbook with `--flush-cache`.
+      * If other machines reach the host through NAT, keep the external address in `etcd_address`. Set
+        `etcd_listen_address` to the address of one of the host's interfaces, or to `0.0.0.0`.
     setting:
       reason: "{subject} cannot listen on {address}: none of its interfaces has this address (they have {present})"
       remedy: Set {settings} to an address of the host, or to 0.0.0.0.
@@ -196,9 +201,9 @@ Variables:
 
   name-is-loopback:
     page: |
-      On one host, `/etc/hosts` maps the host name of another member to a loopback address, so the host would connect to
-      itself instead of that member. Correct the file, or set `etcd_address` of the other member to another name or an
-      IP address.
+      The file `/etc/hosts` on one member maps another member's host name to a loopback address. The first member would
+      therefore connect to itself instead of the other member. Correct `/etc/hosts`, or set the other member's
+      `etcd_address` to an IP address or a different host name.
     reason: "{subject} resolves {local} to itself: its /etc/hosts has a loopback address for the name of {host}"
     remedy: Correct /etc/hosts on {subject}, or set etcd_address of {host} to another name or an IP address.
 
@@ -217,9 +222,10 @@ Variables:
 
   member-kept-and-removed:
     page: |
-      `etcd_remove_members` names a member whose host stays in the inventory under another `etcd_name`. The run cannot
-      tell whether you want to remove the member or rename it. To remove the member, take its host out of the inventory,
-      or restore the previous `etcd_name`. To rename the member, leave `etcd_remove_members` empty.
+      You named a member in `etcd_remove_members`, but the inventory gives that member's host a different `etcd_name`,
+      which would rename the member. The playbook cannot tell whether you want the removal or the rename. To remove the
+      member, delete its host from the inventory, or set `etcd_name` back to the member's current name. To rename the
+      member, leave `etcd_remove_members` empty.
     same-name:
       reason: >-
         member {subject} ({member_id}) is in etcd_remove_members, but it runs on {host}, which stays in the cluster as
@@ -235,10 +241,10 @@ Variables:
 
   name-ambiguous:
     page: |
-      A name in `etcd_remove_members` matches several members. To remove a member that has no host in the inventory, use
-      its member ID instead of its name. If all matching members have hosts, first run `quorum.etcd.site` without
-      `etcd_remove_members`. That run renames each member to the `etcd_name` of its host, and you can then remove the
-      member by its new name.
+      Several members have the name that you gave in `etcd_remove_members`. If the member that you want to remove has no
+      host in the inventory, give its member ID instead. If all of these members have hosts, first run
+      `quorum.etcd.site` without `etcd_remove_members`. That run renames each member to the `etcd_name` of its host.
+      Then remove the member by its new name.
     without-host:
       reason: "{count} members have the name {subject} (etcd_remove_members): {details}"
       remedy: "To remove the member that has no host in the inventory, use its ID: -e etcd_remove_members={member_id}."
@@ -249,14 +255,14 @@ Variables:
 Hosts:
   hosts-missing:
     page: |
-      A host that the run needs is unreachable or excluded from the run. Creating or destroying a cluster needs all of
-      its hosts. Starting a cluster whose members are down needs enough hosts for a quorum. Make the host reachable, and
-      run for all hosts at once: omit `--limit`, and remove `serial` from the play. If the host no longer exists, remove
-      it from the inventory.
+      A host that the playbook needs is unreachable or excluded from the run. To create or destroy a cluster, the
+      playbook needs all of the cluster's hosts. To start a stopped cluster, it needs enough hosts for a quorum. Make
+      the host reachable, and run the playbook without `--limit` and without `serial`. If the host no longer exists,
+      delete it from the inventory.
 
-      A restore is refused if a majority of the hosts is unreachable or excluded from the run, because these hosts may
-      still serve clients. To restore anyway, make sure that etcd is stopped on these hosts, and add
-      `-e etcd_allow_data_loss=true`. That option accepts the loss of any writes that the backup lacks.
+      A restore is refused if a majority of the hosts is unreachable or excluded from the run, because these hosts could
+      still have a quorum and accept writes. To restore anyway, make sure that etcd is stopped on these hosts, and add
+      `-e etcd_allow_data_loss=true`. With that option, you accept losing all writes that are not in the backup.
     destroy:
       reason: "{absent}, and its member would be left behind"
       remedy: >-
@@ -276,9 +282,10 @@ Hosts:
 
   registry-missing:
     page: |
-      A new cluster has `etcd_bootstrap: discovery`, but the run knows no
-      [discovery service](discovery.md#the-discovery-service) for it. Include a host of the group `etcd_discovery` in
-      the run, or set `etcd_discovery_endpoints` to the client URLs of an existing service.
+      The members of a new cluster are configured to find each other through a
+      [discovery service](discovery.md#the-discovery-service) (`etcd_bootstrap: discovery`), but no such service is
+      configured. Add a host for the service to the inventory group `etcd_discovery` and include it in the run, or set
+      `etcd_discovery_endpoints` to the client URLs of an existing service.
     reason: "{subject}: etcd_discovery_endpoints is empty, so members cannot find each other"
     remedy: >-
       Add a host to the group etcd_discovery and include it in the run, or set etcd_discovery_endpoints to the client
@@ -286,15 +293,18 @@ Hosts:
 
   members-not-observable:
     page: |
-      The servers are running, but they reject the run's requests, for example because a certificate has expired. The
-      cluster may be healthy, so the run does not restart anything. Install valid certificates. If
-      [authentication](authentication.md) is enabled, set `etcd_auth_user` and `etcd_auth_password` to a user with the
-      etcd role `root`. If you know that the cluster is down anyway, stop its servers with `quorum.etcd.stop`, so that
-      the next run can start them again.
+      The etcd servers are running, but the playbook cannot query them. It restarts nothing, because the cluster may be
+      healthy. The remedy depends on why the queries fail:
 
-      The run also cannot query the servers if you use separate CAs for server and client certificates, or if the
-      members' certificates are not valid for client authentication. In these cases,
-      [give the run other certificate files to connect with](certificates.md#separate-cas-for-servers-and-clients).
+      * If a certificate has expired or is invalid, install a valid certificate.
+      * If [authentication](authentication.md) is enabled, set `etcd_auth_user` and `etcd_auth_password` to a user that
+        has the etcd role `root`.
+      * If you use separate CAs for servers and clients, or the members' certificates are not valid for client
+        authentication,
+        [give the playbook its own certificate files](certificates.md#separate-cas-for-servers-and-clients).
+
+      If the playbook cannot query the servers and you know that the cluster is down, stop the servers with
+      `quorum.etcd.stop`. Then run `quorum.etcd.site` to start them again.
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
       remedy: >-
@@ -324,13 +334,14 @@ Hosts:
 
   clusters-mixed:
     page: |
-      Hosts with the same `etcd_cluster_name` belong to different clusters. If that is intended, give each cluster its
-      own name. Otherwise, [resolve the split brain](disaster.md#split-brain-one-name-several-clusters): choose the
-      cluster to keep, and list all members of the other clusters in `-e etcd_replace_members=NAME,…`.
+      Hosts that have the same `etcd_cluster_name` in the inventory are members of different etcd clusters. If that is
+      intended, give each cluster its own `etcd_cluster_name`. Otherwise,
+      [resolve the split brain](disaster.md#split-brain-one-name-several-clusters): choose the cluster to keep, and run
+      `quorum.etcd.site` with all members of the other clusters in `-e etcd_replace_members=NAME,…`.
 
-      Separate clusters can have the same cluster ID, for example if `etcdutl snapshot restore` was run without options
-      on each host. The message then shows the revision of each cluster. A higher revision only means that a cluster has
-      had more writes, not that it has the right data.
+      Separate clusters can have the same cluster ID, for example if someone ran `etcdutl snapshot restore` on each host
+      without `--initial-cluster`. For clusters with the same ID, the refusal message shows each cluster's revision. A
+      higher revision means more writes, but not necessarily the data that you want to keep.
     same-id:
       reason: "the hosts serve as separate clusters with the same ID, and each accepts writes: {details}"
       remedy: >-
@@ -348,15 +359,15 @@ Hosts:
 
   cluster-of-others:
     page: |
-      A new host would join a cluster whose members are mostly missing from the inventory. This can happen when the
-      inventory also has a reused machine that is still a member of another cluster. The run then takes that cluster for
-      the inventory's cluster, and would add the inventory's other hosts to it. In that case, first
-      [remove the machine's member](membership.md#remove-a-member-scale-down) from the other cluster, using that
+      A new host would join a cluster, but most members of that cluster are not in your inventory, so it may be the
+      wrong cluster. For example, you may have added a reused machine to the inventory while it is still a member of its
+      old cluster. The playbook would then add your other hosts to that old cluster. In that case, first
+      [remove the reused machine](membership.md#remove-a-member-scale-down) from its old cluster, using the old
       cluster's inventory.
 
-      If the new host really should join a cluster whose members are mostly missing from the inventory, add the hosts of
-      these members to the inventory. Alternatively, confirm the join with `-e etcd_replace_members=NAME`, where `NAME`
-      is the new host's `etcd_name`.
+      If you do want to add a host to a cluster whose members are mostly not in your inventory, add these members' hosts
+      to the inventory. Alternatively, confirm the join with `-e etcd_replace_members=NAME`, where `NAME` is the new
+      host's `etcd_name`.
     reason: >-
       {subject} would join the cluster of {here}, but most members of that cluster are missing from this inventory:
       {others}
@@ -366,10 +377,11 @@ Hosts:
 
   machine-shared:
     page: |
-      A machine that needs a reboot also runs an etcd server that is not part of this run. That server may belong to
-      another cluster, which could lose its quorum. Run without `--limit`, or add that server to the inventory. If the
-      server is in a separate inventory, run [`etcd-away --reboot`](reboots.md#reboots-by-other-programs) on the
-      machine. That command checks the quorum of every cluster there.
+      `quorum.etcd.reboot` would reboot a machine that also runs an etcd server outside this run. The playbook has not
+      checked whether that server's cluster keeps its quorum during the reboot. Omit `--limit`, or add the server to the
+      inventory. If the server is in a separate inventory, run
+      [`etcd-away --reboot`](reboots.md#reboots-by-other-programs) on the machine instead. That command checks the
+      clusters of all local members before it reboots.
     reason: >-
       the machine of {subject} also runs an etcd server that is not part of this run ({others}), and the quorum of that
       server's cluster was not checked
@@ -379,18 +391,19 @@ Hosts:
 
   machine-runs-ansible:
     page: |
-      `quorum.etcd.reboot` would have to reboot the Ansible controller, which would end the run. Normally, the playbook
-      skips the controller and reboots the other machines. It refuses if the controller is the only machine to reboot,
-      or if the member on the controller is already stopped for a reboot. Reboot the controller yourself with the
-      command in the message.
+      The Ansible controller is itself an etcd host that needs a reboot, and `quorum.etcd.reboot` cannot reboot the
+      machine on which it runs. Reboot the controller yourself with the command in the message. You see this refusal
+      only if no other machine needs a reboot, or if the controller's member has already been stopped for a reboot.
+      Otherwise, the playbook skips the controller and reboots the other machines.
     reason: "{subject} is the machine on which Ansible runs, so its reboot would end the run"
     remedy: "Reboot it yourself, as root on that machine: {command}"
 
   program-not-allowed:
     page: |
-      SELinux is enforcing, and the etcd binary has, or would inherit from its directory, a label that systemd may not
-      execute. This is the case below `/srv`, `/data` and `/home`, for example. The unit would fail with `203/EXEC`.
-      Label the directory for binaries with the commands in the message, or leave `etcd_release_dir` unset.
+      SELinux would not let systemd execute the etcd binary, so the service would fail with `203/EXEC`. A binary
+      inherits its SELinux label from its directory, and directories below `/srv`, `/data` or `/home`, for example, have
+      unsuitable labels. Relabel the directory with the commands in the message. Alternatively, leave `etcd_release_dir`
+      unset, so that etcd is installed in the default directory, `/opt/etcd`.
     reason: "SELinux does not let systemd run {program} on {subject}: {place} has the label {label}"
     remedy: >-
       As root on that host, run mkdir -p {directory} and restorecon -Rv {directory}. If the label does not change, run
@@ -399,10 +412,11 @@ Hosts:
 Data:
   log-beside-others:
     page: |
-      The parent directory of a container's `wal-dir` also contains files of other services. On a host with SELinux, the
-      container engine relabels that whole directory for this container at every start, so the other services would lose
-      access to their files. Give the WAL its own parent directory, as the message suggests. The run moves the WAL of an
-      existing member there. If other services have already lost access, run `restorecon -RF` on their directories.
+      A member runs in a container on a host with SELinux, and the parent directory of its `wal-dir` also contains files
+      of other services. Whenever the container starts, Docker or Podman relabels that whole parent directory, so the
+      other services would lose access to their files. Set `wal-dir` to a path with its own parent directory, as the
+      message suggests. The next run moves the existing WAL there. If other services have already lost access, run
+      `restorecon -RF` on their directories.
     reason: >-
       the container of {subject} would relabel {directory} for SELinux, and other services would lose access to their
       files there: {others}
@@ -410,11 +424,13 @@ Data:
 
   path-untrusted:
     page: |
-      A user other than root can modify the configuration directory, the release directory, an etcd binary, or one of
-      their parent directories. Root reads and executes files there, so that user could gain root privileges. A run
-      corrects [paths that the service user owns](production.md#file-ownership), but not the path in the message. Verify
-      the content of that path and make it owned and writable only by root, or choose other directories. If etcd needs
-      to write there, keep the data and the WAL in different directories from the configuration and the binaries.
+      A user other than root can modify etcd's configuration directory, its binaries, or a directory above them. That
+      user could gain root privileges, because root reads and executes files there. The playbook
+      [corrects some of these paths itself](production.md#file-ownership), but not the path in the message. Check that
+      nobody has tampered with the files at that path, and then make the path owned by root and writable only by root.
+
+      If etcd or another user must write to the directory that holds etcd's configuration or binaries, move these files
+      instead: set `etcd_config_dir` and `etcd_release_dir` to directories that only root can modify.
     reason: "{path} on {subject} {problem}, so another user could replace what root reads or runs"
     remedy: >-
       Verify its content, then run `chown -h root: {path}` and `chmod go-w {path}` on that host. If etcd or other users
@@ -422,18 +438,19 @@ Data:
 
   mount-missing:
     page: |
-      The run would create a member's data below a mount point whose file system is not mounted. A later mount would
-      hide the new data, and the unmounted disk may still contain a member's data. Mount the file system and run again.
-      If the file system no longer exists, remove its entry from `/etc/fstab`, or remove its mount unit.
+      A member's data directory is below a mount point, but the file system is not mounted there. The playbook does not
+      create new data in that directory: mounting the file system later would hide the new data, and the unmounted disk
+      may still hold a member's data. Mount the file system, and run the playbook again. If the file system no longer
+      exists, remove its entry from `/etc/fstab`, or remove its systemd mount unit.
     reason: the new data of {subject} would be created in {path}, but {mounts} should be mounted there, and is not
     remedy: Mount the file system. If it no longer exists, remove it from /etc/fstab, or remove its mount unit.
 
   member-data-lost:
     page: |
-      A member's data was deleted, or its disk is not mounted. The run does not start a member without its data, because
-      the member could contradict its earlier votes. Mount or repair the disk. If the data is lost, run with
-      `-e etcd_replace_members=NAME`. If [`etcd_replace_lost`](membership.md#replace-a-member-that-lost-its-disk) is
-      set, the message says why the member was not replaced automatically.
+      A member's data was deleted, or its disk is not mounted. The playbook does not start a member without its data,
+      because the member has forgotten its raft votes and could vote twice in the same election. Mount or repair the
+      disk. If the data is permanently lost, replace the member with `-e etcd_replace_members=NAME`. If you have enabled
+      [automatic replacement](membership.md#replace-lost-members-automatically), the message says why it did not apply.
     member:
       reason: >-
         {loss}. It is member {member} and has joined the cluster before, so it must not start without its
@@ -447,8 +464,9 @@ Data:
 
   quorum-lost:
     page: |
-      The cluster has no quorum, and too few members still have their data to form a quorum. Mount or repair the disks.
-      If the data is lost, [restore the cluster](disaster.md).
+      The cluster has lost its quorum, and starting the members would not bring it back, because too few of them still
+      have their data. Mount or repair the missing disks. If the data is permanently lost,
+      [restore the cluster](disaster.md).
     cluster:
       reason: >-
         the cluster has no quorum: only {count} of {size} members are known to have their data, and {needed} are needed
@@ -466,12 +484,13 @@ Data:
 
   data-of-another-member:
     page: |
-      The host has the data of another member or another cluster. To let the host join as a new member, run with
-      `-e etcd_replace_members=NAME`. The run keeps the old data in a renamed directory.
+      A host's data directory belongs to a different member or a different cluster. To let the host join as a new
+      member, run `quorum.etcd.site` with `-e etcd_replace_members=NAME`. The playbook keeps the old data in a renamed
+      directory.
 
-      The host's data may come from a more recent restore or failover than the data of the running cluster. For example,
-      you failed over to the host's [data center](datacenters.md), that data center then became unreachable, and the old
-      cluster started again. In that case, the message also says how to keep the newer data.
+      A host whose data belongs to a different cluster may have newer data than the running cluster. For example, you
+      fail over from [data center](datacenters.md) A to B, and B accepts writes. Then B goes down, and the old cluster
+      in A starts again. If a host has such newer data, the message also says how to keep that data.
     listed:
       reason: >-
         {subject} has the data of member {member_id} of cluster {cluster_id} in {path}, but {name} is listed as {listed}
@@ -492,16 +511,16 @@ Data:
 
   member-was-removed:
     page: |
-      The host's member was removed from the cluster, and the host has no data. To let the host join as a new member,
-      run with `-e etcd_replace_members=NAME`.
+      A host in the inventory was a member earlier, but that member has been removed from the cluster, and its data is
+      gone. To let the host join as a new member, run `quorum.etcd.site` with `-e etcd_replace_members=NAME`.
     reason: "{subject} was removed from the cluster, and its data is missing ({path}){obstacles}"
     remedy: To add {subject} as a new member, run with {option}. Its existing data is moved aside.
 
   data-copied:
     page: |
-      Two hosts have the data of the same member, for example because one host was cloned from a disk image of the
-      other. Only one of the two may ever run. Name the host that has the copy in `-e etcd_replace_members=NAME`. That
-      host then joins as a new member.
+      Two hosts have the data of the same member, for example because one host was cloned from the other's disk image. A
+      member must never run on two hosts. Run `quorum.etcd.site` with `-e etcd_replace_members=NAME`, where `NAME` is
+      the `etcd_name` of the host that has the copy. That host then joins as a new member.
     replaceable:
       reason: >-
         {other} and {subject} both have the data of member {member} ({member_id}): one is a copy, and only one may ever
@@ -517,8 +536,9 @@ Data:
 
   data-unreadable:
     page: |
-      The run cannot read a member's data directory. Run with `become: true`. If the disk is damaged, repair it or
-      replace the member.
+      The playbook cannot read a member's data directory. If permissions are the cause, run the playbook with
+      `become: true`. If the disk is damaged, repair the disk or
+      [replace the member](membership.md#replace-a-member-that-lost-its-disk).
     reason: "the data of {subject} in {path} cannot be read: {problem}"
     remedy: >-
       If permissions are missing, run with become: true. If the disk is damaged, repair it, or stop the server and
@@ -526,25 +546,26 @@ Data:
 
   data-dir-changed:
     page: |
-      `etcd_data_dir` of an existing member has changed, but the run
-      [cannot move the data there](membership.md#give-a-member-another-disk). The message gives the cause: there is too
-      little space, the target contains other files, a file system is not mounted, or another tool still runs the
-      server. Fix the cause, or restore the previous value.
+      You changed `etcd_data_dir` of an existing member, but the playbook cannot
+      [move the data](membership.md#give-a-member-another-disk) to the new directory. The message gives the cause: the
+      new disk is too small or not mounted, the new directory contains other files, or the collection does not manage
+      the server yet ([adopt it](takeover.md) first). Fix the cause, or set `etcd_data_dir` back to its previous value.
     reason: "the data of {subject} cannot move from {path} to {target}: {problem}"
     remedy: Fix that problem, or set etcd_data_dir of {subject} to {path}.
 
   wal-dir-changed:
     page: |
-      The setting `wal-dir` of an existing member has changed, but the run cannot move the WAL there. The message gives
-      the cause, such as too little space or an unmounted file system. Fix the cause, or restore the previous value.
+      You changed `wal-dir` in the `etcd_settings` of an existing member, but the playbook cannot move the WAL to the
+      new directory. The message gives the cause, such as too little space or an unmounted file system. Fix the cause,
+      or set `wal-dir` back to its previous value.
     reason: "the WAL of {subject} cannot move from {path} to {target}: {problem}"
     remedy: Fix that problem, or set wal-dir in the etcd_settings of {subject} back to its previous value.
 
   first-start-differs:
     page: |
-      The first start of the cluster was interrupted, and the inventory has changed since. The data that some members
-      have already written no longer matches the inventory. Change the hosts, their addresses and `etcd_bootstrap_token`
-      back to their previous values, and run again.
+      An earlier run was interrupted while it bootstrapped the cluster, and the inventory was changed afterwards. Some
+      members already have data from that bootstrap, which no longer matches the inventory. Change the list of hosts,
+      their addresses and `etcd_bootstrap_token` back to their previous values, and run the playbook again.
     reason: >-
       {subject} has data from an interrupted bootstrap in {path} that does not match the variables: it is member
       {member_id} of cluster {cluster_id}{token}
@@ -569,12 +590,14 @@ Adopting a cluster:
 
   several-servers:
     page: |
-      A host runs several etcd servers.
+      A host runs several etcd servers, and `quorum.etcd.adopt` does not know which server to adopt. Select the server
+      by its systemd unit:
 
-      * If the servers belong to different clusters, adopt one cluster at a time. Select its unit with
-        `-e etcd_service=UNIT`, and the inventory file to write with `-e etcd_inventory_file=FILE`.
-      * If the servers are members of the same cluster, pass `quorum.etcd.adopt` an inventory with one host for each
-        server. Give all these hosts the same `ansible_host`, and each host its own `etcd_service`.
+      * If the host's servers belong to different clusters, adopt one cluster at a time. Each time, pass the server's
+        unit in `-e etcd_service=UNIT`, and a new file for the generated inventory in `-e etcd_inventory_file=FILE`.
+      * If the host's servers are members of the same cluster, give `quorum.etcd.adopt` an inventory with one host entry
+        for each server. Set the same `ansible_host` in all entries, and set `etcd_service` in each entry to that
+        server's unit.
     clusters:
       reason: "{subject} runs {count} etcd servers: {servers}"
       remedy: >-
@@ -588,16 +611,17 @@ Adopting a cluster:
 
   server-without-unit:
     page: |
-      A server was started from a shell or by an unsupported process manager, or one systemd service runs several
-      servers. Run each server in its own systemd unit before you adopt it.
+      The etcd server that you want to [adopt](takeover.md) has no systemd unit of its own. It was started from a shell
+      or by an unsupported process manager, or it shares a unit with other etcd servers. Run each server in its own
+      systemd unit, and then repeat the adoption.
     reason: the etcd server of {subject} does not run in its own systemd service
     remedy: Run the server in its own systemd unit first.
 
   member-without-host:
     page: |
-      The cluster has a member that runs on none of the hosts that you passed to `quorum.etcd.adopt`. Add the member's
-      host to `-i`. If the member is permanently gone, remove it with `etcdctl member remove`. For a cluster in two data
-      centers, pass the hosts of both.
+      The cluster has a member that runs on none of the hosts that you passed to `quorum.etcd.adopt`. Pass the hosts of
+      all members with `-i`, from both data centers if the cluster has two. If the member is permanently gone, remove it
+      with `etcdctl member remove`.
     member:
       reason: member {subject} ({peer_urls}) runs on none of the hosts{absent}
       remedy: >-
@@ -612,10 +636,10 @@ Adopting a cluster:
 
   member-is-learner:
     page: |
-      The cluster that you want to adopt has a learner, and that learner is not a [standby member](datacenters.md) that
-      this collection has set up. Promote the learner with `etcdctl member promote`, or remove it. Never promote a
-      learner in a standby data center: with voters in both data centers, the loss of either data center can stop all
-      writes.
+      The cluster that you want to adopt has a learner. Promote the learner with `etcdctl member promote`, or remove it.
+      A learner can be adopted only if this collection set it up in a [standby data center](datacenters.md). Never
+      promote a learner in a standby data center: with voters in both data centers, losing either data center can cost
+      the cluster its quorum.
     single:
       reason: member {subject} ({member_id}) is a learner, without a vote
       remedy: Promote it first (etcdctl member promote {member_id}), or remove it.
@@ -638,8 +662,9 @@ Adopting a cluster:
 
   inventory-differs:
     page: |
-      The inventory file that `quorum.etcd.adopt` would write already exists with different content, and is never
-      overwritten. Add `--diff` to see the differences, or `-e etcd_inventory_file=FILE` to write another file.
+      `quorum.etcd.adopt` generates an inventory file, but a file with that name and different content already exists.
+      The playbook never overwrites the file. Add `--diff` to see the differences, or `-e etcd_inventory_file=FILE` to
+      write the inventory to another file.
     reason: "{shown} exists, and differs from the running servers"
     remedy: The file is never overwritten. To see the differences, add --diff. To write another file, add {other}.
 
@@ -651,10 +676,10 @@ Adopting a cluster:
 
   unmanaged-member-down:
     page: |
-      A host has the data of an etcd server that the collection did not set up. That server is stopped, is unhealthy or
-      cannot be queried, so the run cannot determine how it is configured. To [adopt](takeover.md) the server, start it,
-      and set `etcd_service` to the name of its unit. To set up a new server instead, set another `etcd_data_dir`, or
-      rename the existing data directory.
+      A host has the data of an etcd server that this collection did not set up. The playbook cannot read that server's
+      configuration, because the server is stopped, unhealthy or unresponsive. To keep the server and
+      [let the collection manage it](takeover.md), start the server, and set `etcd_service` to the name of its systemd
+      unit. To set up a new server instead, choose another `etcd_data_dir`, or rename the existing data directory.
     data:
       reason: "{subject} has the data of a member in {path}, but its server does not run"
       remedy: Start it ({command}). If it is no longer a member, leave the host out.
@@ -676,29 +701,30 @@ Adopting a cluster:
 
   adoption-differs:
     page: |
-      The run would adopt a member that another tool has set up, but the member's name, URLs, directories or file owner
-      differ from the inventory. Set the variables to the member's current values
-      ([how to adopt a cluster](takeover.md)). A new address is accepted only if the member is down and its host no
-      longer has the old address, as after a reinstallation that kept the data.
+      The playbook would [adopt](takeover.md) (start to manage) a member that another tool has set up. However, the
+      inventory does not match the member's current name, URLs, directories or file owner. Set the inventory variables
+      to the member's current values. An adoption can change a member's address only if the member is down and its host
+      no longer has the old address.
 
-      This code is also used if a [member runs in a container](takeover.md#members-in-containers), and its setup in
-      Docker, Podman or the kubelet prevents the adoption. The message then says what to change.
+      If a [member runs in a container](takeover.md#members-in-containers), its setup in Docker, Podman or the kubelet
+      can prevent the adoption. The refusal message says what to change in that setup.
     reason: "{subject} {state} and cannot be adopted: {reason}"
     remedy: "{remedy}"
 
   config-dir-taken:
     page: |
-      `etcd_config_dir` contains an `etcd.env` that another tool, such as etcdadm, has written. The collection does not
-      overwrite that file. Set `etcd_config_dir` to another directory. `quorum.etcd.adopt` does this automatically.
+      The directory `etcd_config_dir` already contains a file `etcd.env` from another tool, such as etcdadm. The
+      collection needs that file name, but does not overwrite the other tool's file. Set `etcd_config_dir` to another
+      directory. `quorum.etcd.adopt` does that for you.
     reason: "{config_dir}/etcd.env on {subject} belongs to another tool"
     remedy: Set etcd_config_dir to another directory, such as {directory}.
 
   local-cluster-in-use:
     page: |
-      The host runs an etcd server that contains keys and only listens on localhost, such as the server that Debian's
-      package starts. Other members cannot join it. Save the keys that you need, stop the server, rename its data
-      directory, and run again. Alternatively, adopt the server as a single-member cluster with
-      `etcd_address: localhost`.
+      The host already runs an etcd server that listens only on localhost, such as the server that Debian's package
+      starts. Other members cannot reach that server, and the playbook does not replace it because it contains keys. To
+      replace the server, save the keys that you need, stop the server, rename its data directory, and run the playbook
+      again. To keep the server, [adopt](takeover.md) it as a single-member cluster with `etcd_address: localhost`.
     reason: >-
       {subject} already runs a separate etcd at localhost that has been written to, and other members could not reach it
       there (data in {path})
@@ -709,9 +735,10 @@ Adopting a cluster:
 
   adoption-before-upgrade:
     page: |
-      The run would [adopt](takeover.md) and upgrade a cluster at the same time. This upgrade needs a raft snapshot
-      first, to replace WAL entries that the new version cannot read. The collection can trigger that snapshot only on a
-      server that it already manages. Adopt the cluster with its current version, and upgrade it in a second run.
+      The playbook would [adopt](takeover.md) (start to manage) a cluster and upgrade it in the same run. A member's WAL
+      has entries that the new version cannot read, so the member must first take a raft snapshot that replaces these
+      entries. The collection can trigger that snapshot only on a server that it already manages. Adopt the cluster with
+      its current version, and upgrade it in a second run.
     reason: >-
       {subject} is not managed by this collection yet, and the upgrade to {new} needs a raft snapshot first, which only
       a managed server can take
@@ -720,8 +747,8 @@ Adopting a cluster:
 Members that join, move or leave:
   quorum-would-be-lost:
     page: |
-      A member cannot be removed or replaced, because too few of the remaining voters are healthy to form a quorum.
-      Start these voters, or remove or replace fewer members.
+      The cluster would lose its quorum if the playbook removed or replaced the members that you named, because too few
+      of the remaining voters are healthy. Start the voters that are down, or remove or replace fewer members.
     reason: "{subject} cannot {word}: only {healthy} of the {others} remaining voters are healthy"
     remedy: Repair the other members first, or name fewer members.
 
@@ -734,8 +761,9 @@ Members that join, move or leave:
 
   members-down:
     page: |
-      A host would join as a voter, but the healthy voters are too few to form a quorum of the enlarged cluster, so etcd
-      would reject the new member. Start the voters that are down, or name them in `etcd_replace_members` or
+      A new member would join directly as a voter, as it does with etcd older than 3.5.20. etcd would reject the new
+      member, because too few of the existing voters are healthy to form a quorum of the enlarged cluster. Start the
+      voters that are down. If they cannot start, replace them with `etcd_replace_members`, or remove them with
       `etcd_remove_members`.
     reason: >-
       {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
@@ -743,9 +771,9 @@ Members that join, move or leave:
 
   learner-in-the-way:
     page: |
-      A new member would join as a learner, but the cluster has reached its limit of learners. The run cannot promote
-      the existing learner, because that learner's host is not available. Make the host available, or remove the learner
-      with `-e etcd_remove_members=ID`.
+      A new member must join as a learner, but the cluster already has as many learners as etcd allows. The playbook
+      cannot make room by promoting an existing learner, because that learner's host is unreachable or not part of the
+      run. Make the host available, or remove the learner by its member ID with `-e etcd_remove_members=ID`.
     reason: "no member can be added: the cluster already has {count} of at most {places} learner(s): {details}"
     remedy: >-
       Make its host available, so that the learner can be promoted, or remove it by its ID: -e
@@ -753,21 +781,22 @@ Members that join, move or leave:
 
   learner-limit-unknown:
     page: |
-      A [standby member](datacenters.md) would join, but the run cannot reach some existing members to check how many
-      learners they allow. Standby members are learners, and a member with etcd's default limit of one learner would
-      silently omit the other learners from its member list. Make the hosts of the existing members available, and run
-      again.
+      Before the playbook adds [standby members](datacenters.md) (learners in a second data center), it must check that
+      every voter allows more than one learner. A voter with etcd's default limit of one would silently omit further
+      learners from its member list. The check is impossible because some voters' hosts are unreachable or excluded from
+      the run. Make these hosts available, and run the playbook again.
     reason: "{subject} cannot join as a standby yet: {members} could not be observed, and may allow only one learner"
     remedy: Make its host available, so that the member can restart with a higher limit, and run again.
 
   datacenter-not-ready:
     page: |
-      You started a switchover while the cluster has no quorum, or while a member of the standby data center is
-      unavailable, unhealthy or lagging behind. Run `quorum.etcd.site`, and then repeat the switchover. If the primary
-      data center is lost, use `quorum.etcd.failover` instead.
+      You ran `quorum.etcd.switchover` to make the [standby data center](datacenters.md) the primary, but the cluster is
+      not ready. Either the cluster has no quorum, or a standby member is unreachable, unhealthy or lagging behind. Run
+      `quorum.etcd.site` to repair the members, and then repeat the switchover. If the primary data center is lost, use
+      `quorum.etcd.failover` instead.
 
-      A switchover is also refused if members run a release of etcd 3.6 before 3.6.4, because these releases may fail to
-      restart afterwards. Upgrade the members first.
+      A switchover between data centers is refused if any member runs etcd 3.6.0 to 3.6.3. A switchover removes members,
+      and these releases can fail to restart after a member has been removed. Upgrade to 3.6.4 or newer first.
     members:
       reason: "{subject} cannot take over: {reasons}"
       remedy: Run quorum.etcd.site, which repairs what it can, and then repeat the switchover.
@@ -784,11 +813,11 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      After a failover, the members of the lost data center have not rejoined. This run would remove the last member
-      whose address they know, or change that address. When the lost members return, they must reach a member at a known
-      address to learn of the failover and stop. Otherwise, they would serve clients again, which is a split brain.
-      [Let the lost members rejoin](datacenters.md#when-the-lost-data-center-returns) first. If they are permanently
-      gone, erase their data and list them in `etcd_remove_members`.
+      After a failover, the members of the lost data center could cause a split brain if they return. A returning member
+      learns of the failover, and stops itself, only if it can reach a current member at an address that it already
+      knows. This run would remove the last such member, or change its address. First
+      [let the lost members rejoin](datacenters.md#when-the-lost-data-center-returns). If the lost members are
+      permanently gone, erase their data and name them in `etcd_remove_members`.
     reason: >-
       {subject} did not rejoin after a failover or restore, and nothing would fence them once {witnesses} leave or
       change their addresses
@@ -799,11 +828,12 @@ Members that join, move or leave:
   datacenter-not-lost:
     page: |
       You ran `quorum.etcd.failover`, but the cluster still has a quorum, so its primary data center is not lost. Use
-      `quorum.etcd.switchover`, which loses no writes. If only the link between the two data centers is broken,
-      [stop the primary's members first](datacenters.md#failover-after-the-primary-data-center-is-lost), and then fail
-      over.
+      `quorum.etcd.switchover` instead, which loses no writes. If the link between the data centers is broken and you
+      want to fail over anyway, first
+      [stop the members in the primary data center](datacenters.md#failover-after-the-primary-data-center-is-lost).
 
-      A failover is also refused if `--limit` or `serial` excludes hosts, because these hosts may still serve clients.
+      A failover is refused if `--limit` or `serial` excludes hosts from the run, because the playbook cannot check
+      whether these hosts still serve clients.
     quorum:
       reason: "{subject} does not take over: the cluster has a quorum, according to {hosts}"
       remedy: >-
@@ -815,8 +845,9 @@ Members that join, move or leave:
 
   peer-url-taken:
     page: |
-      A member would use a peer URL that another member still has, and etcd rejects duplicate peer URLs. First move one
-      of the two members to an unused address. Then set the final addresses, and run again.
+      The inventory gives a member a peer URL that another member still uses, for example because two members swap
+      addresses. etcd rejects duplicate peer URLs, so make the change in two runs of `quorum.etcd.site`. In the first
+      run, move one of the two members to an unused address or peer port. In the second run, set the final addresses.
     move:
       reason: "{subject} cannot move to {urls}: {holder} still has this peer URL at that point"
       remedy: >-
@@ -843,10 +874,13 @@ Members that join, move or leave:
 
   peers-would-lose-tls:
     page: |
-      The new settings would keep the restarted members from connecting to the members that have not restarted yet.
-      Either the peer URLs would change between `http` and `https` in a single run, or `etcd_settings` lacks the
-      certificates that the members currently use. Restore the previous settings, or
-      [move to TLS in two runs](certificates.md#move-a-running-cluster-to-tls).
+      The new TLS settings would split the cluster during the rolling restart: members that have restarted could not
+      connect to members that have not. There are two possible causes:
+
+      * You changed the peer URLs from `http` to `https` before all members run with peer certificates.
+        [Enable TLS in two runs](certificates.md#move-a-running-cluster-to-tls) instead.
+      * You removed the peer certificates from `etcd_settings` while members still use `https` for their peer URLs. Add
+        the certificate settings again.
     moving:
       reason: >-
         {subject} cannot switch to TLS for peers yet: {blind} run without peer-trusted-ca-file and could not connect to
@@ -862,8 +896,9 @@ Members that join, move or leave:
 
   authority-replaced:
     page: |
-      A CA file was replaced, so the members would reject each other's certificates until all of them have restarted.
-      Restore the previous files, and [rotate the CA in three steps](certificates.md#rotate-your-own-ca).
+      You replaced a CA file that the members use. During the rolling restart, members with the new CA and members with
+      the old CA would reject each other's certificates. Restore the previous CA file and certificates, and then
+      [rotate the CA in three steps](certificates.md#rotate-your-own-ca).
     restart:
       reason: >-
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}
@@ -878,12 +913,13 @@ Members that join, move or leave:
 
   member-cannot-be-spared:
     page: |
-      A member must restart, but the cluster would lose its quorum without that member. Start the members that are down,
-      or set `etcd_allow_downtime: true`. If you allow downtime, the cluster accepts no writes until the restarted
-      member is healthy.
+      A member must restart, but the cluster would lose its quorum while that member is stopped. Either other members
+      are down, or the cluster has only two voters. Start the members that are down, or set `etcd_allow_downtime: true`.
+      If you allow downtime, the cluster accepts no writes until the restarted member is healthy.
 
-      `quorum.etcd.reboot` refuses to reboot a machine while any other member is unhealthy, even if the cluster would
-      keep its quorum, because a reboot can take a long time.
+      `quorum.etcd.reboot` reboots a member's machine only while all other voters are healthy. A bare quorum is not
+      enough, because a reboot takes long, and another member could fail meanwhile. Run `quorum.etcd.site` to repair the
+      unhealthy members first.
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Repair the other members first, or set etcd_allow_downtime to true: writes then stop during the restart."
@@ -899,13 +935,13 @@ Members that join, move or leave:
 Versions:
   minor-version-skipped:
     page: |
-      `etcd_version` is more than one minor version away from the cluster's version, and etcd can only change by one
-      minor version at a time. Set `etcd_version` to a release of the next minor version, and repeat until you reach the
-      target.
+      `etcd_version` is more than one minor version away from the cluster's version, but etcd can change by only one
+      minor version at a time. Run the playbook once for each minor version in between.
 
-      With the default `etcd_install: release`, one run of `quorum.etcd.site` upgrades through all intermediate versions
-      by itself. You therefore see this refusal for downgrades, for restores, and with `etcd_install: package` or
-      `existing`.
+      One run of `quorum.etcd.site` normally
+      [upgrades through all intermediate versions](upgrades.md#over-several-minor-versions). You see this refusal only
+      for downgrades, for restores, and if etcd comes from a package or your own binaries (`etcd_install: package` or
+      `existing`).
     up:
       reason: "{subject}: etcd cannot go from {before} to {after} in one step"
       remedy: >-
@@ -919,10 +955,11 @@ Versions:
 
   member-not-upgraded:
     page: |
-      A member is unreachable, excluded from the run, missing from the inventory or stopped for a reboot, and an
-      [upgrade over several minor versions](upgrades.md#over-several-minor-versions) needs all members. Make the member
-      available, and run for all hosts at once: omit `--limit`, and remove `serial` from the play. If the member is
-      permanently gone, remove it.
+      An [upgrade over several minor versions](upgrades.md#over-several-minor-versions) must include every member,
+      because etcd raises the cluster version only after all members are upgraded. The member in the message is
+      unreachable, excluded from the run, not in the inventory, or stopped for a reboot. Make the member available, and
+      run the playbook without `--limit` and without `serial`. If the member is permanently gone, remove it with
+      `etcd_remove_members`.
     reason: "{subject} would not be upgraded, because {reason}, and would block the second step of the upgrade"
     remedy: >-
       Bring it back, and run for all hosts of the cluster at once. If the member is permanently gone, remove it:
@@ -931,17 +968,18 @@ Versions:
   release-too-old:
     page: |
       A member's patch release is too old for an upgrade to the next minor version. An upgrade to 3.6 must start from
-      3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. A run normally upgrades to the required release
-      first. It cannot do so if `etcd_upgrade_through` names an older release, or if `etcd_install` is `package` or
-      `existing`. Correct `etcd_upgrade_through`, or upgrade to the required release in a separate run.
+      3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. If you have listed the intermediate releases in
+      `etcd_upgrade_through`, put a newer patch release there. If etcd comes from a package or your own binaries
+      (`etcd_install: package` or `existing`), upgrade to a newer patch release in a separate run.
     reason: "{subject}: an upgrade to {new} must start from {floor} or newer, not from {before}"
     remedy: First upgrade to {floor} or a newer release of {old}, with etcd_upgrade_through or etcd_version.
 
   downgrade-not-allowed:
     page: |
-      `etcd_version` is older than the running version, for example because your checkout of the inventory predates an
-      upgrade. To downgrade, take a backup, and set `etcd_allow_downgrade: true`. You do not need this variable to
-      revert an incomplete upgrade.
+      `etcd_version` is an older minor version than the cluster runs, and the playbook does not downgrade without
+      confirmation. If you did not intend a downgrade, your copy of the inventory may be out of date. To downgrade, take
+      a backup, and set `etcd_allow_downgrade: true`. You need no confirmation to revert an unfinished upgrade, in which
+      some members still run the older version.
     reason: "{subject}: {after} is older than the running {old}, and downgrades are not allowed"
     remedy: >-
       If you did not intend a downgrade, your inventory is out of date: update it, or set etcd_version to a release of
@@ -949,9 +987,9 @@ Versions:
 
   downgrade-not-supported:
     page: |
-      The run would downgrade the cluster from 3.5 to a release before 3.4.32, which does not start with the data of
-      3.5. Set `etcd_version` to 3.4.32 or a newer release of 3.4, keep the current version, or restore a snapshot that
-      was taken with the older version.
+      The playbook would downgrade the cluster from 3.5 to a release older than 3.4.32, and these releases cannot start
+      with data that 3.5 has written. Set `etcd_version` to 3.4.32 or a newer 3.4 release. If you need an older release,
+      restore a snapshot that was taken with 3.4.
     reason: "{subject}: {after} is older than the running {old}, and etcd can only be downgraded to {oldest} or newer"
     remedy: >-
       If you did not intend a downgrade, your inventory is out of date: update it, or set etcd_version to a release of
@@ -959,23 +997,25 @@ Versions:
 
   downgrade-needs-quorum:
     page: |
-      `etcd_version` asks for a downgrade, but the cluster has no quorum, which etcd needs to lower the cluster version.
-      Set `etcd_version` back to the current version, and run `quorum.etcd.site` to start the cluster. Then downgrade.
+      You set `etcd_version` to an older minor version, but the cluster has no quorum, and etcd cannot downgrade without
+      a quorum. Set `etcd_version` back to the version that the members have, and run `quorum.etcd.site` to start the
+      cluster. Then downgrade in a second run.
     reason: "{subject}: {after} is older than the running {old}, and a downgrade needs a cluster with quorum"
     remedy: "Start the cluster with its current version first: set etcd_version to a release of {old}."
 
   downgrade-needs-member:
     page: |
-      `etcd_version` asks for a downgrade, but a member is down, and etcd lowers the cluster version only while all
-      members are running. Start that member with its current version, and then downgrade.
+      You set `etcd_version` to an older minor version, but a member is down, and etcd can downgrade only while all
+      members are running. Start that member with the version that it already has, and then repeat the downgrade.
     reason: "{subject} is down, and must run {old} before it can be downgraded to {new}"
     remedy: Start {service} on that host, or set its etcd_version to a release of {old} first.
 
   snapshot-needs-quorum:
     page: |
-      The cluster has no quorum, and the run would upgrade a member whose WAL has entries that the new version cannot
-      read. A raft snapshot must replace these entries first, and taking that snapshot needs a quorum. Set
-      `etcd_version` back to the current version, and run `quorum.etcd.site` to start the cluster. Then upgrade.
+      The playbook would upgrade a member whose WAL has entries that the new version cannot read. A raft snapshot must
+      replace these entries first, but the cluster lacks the quorum that this snapshot requires. Set `etcd_version` back
+      to the version that the members have, and run `quorum.etcd.site` to start the cluster. Then upgrade in a second
+      run.
     reason: >-
       {subject}: {new} cannot read the older WAL entries in {path} (up to index {index}), and {old} can only take the
       raft snapshot that replaces them while the cluster has quorum
@@ -985,10 +1025,10 @@ Versions:
 
   address-before-upgrade:
     page: |
-      The run would change a member's address and upgrade the member at the same time. The new version cannot read some
-      of the member's WAL entries, so the member must first take a raft snapshot with its current version and
-      configuration. That configuration no longer works, because the machine has a new address. First change the address
-      without changing the version, and then upgrade.
+      You changed a member's address and its `etcd_version` at the same time, but this upgrade needs the old address.
+      The member's WAL has entries that the new version cannot read, so the member must first run with its old version
+      and configuration to take a raft snapshot. The old configuration listens on an address that the machine no longer
+      has. Change only the address in one run, and upgrade in a second run.
     reason: >-
       {subject}: the upgrade to {new} needs a raft snapshot first, but {before}, which must take it, can no longer
       listen on {addresses}
@@ -996,16 +1036,17 @@ Versions:
 
   log-not-checked:
     page: |
-      The run would upgrade a member to 3.6 or newer, but the member's WAL was not searched for entries that the new
-      version cannot read. The module `quorum.etcd.server_info` does that search. If you call the module yourself, set
-      its option `version` to the new version.
+      Before an upgrade to 3.6 or newer, the module `quorum.etcd.server_info` must check each member's WAL for entries
+      that the new version cannot read. That check was not done. If you call the module in your own tasks, pass the new
+      version in its option `version`.
     reason: "{subject}: the WAL in {path} was not checked for compatibility with {new}"
     remedy: Pass the desired version to the module quorum.etcd.server_info.
 
   v2-data-left:
     page: |
-      The run would upgrade a member to etcd 3.6, but the member's data contains keys or write requests of the v2 API,
-      with which 3.6 does not start. [Migrate and delete the v2 data](upgrades.md#data-of-the-v2-api) first.
+      The playbook would upgrade a member to etcd 3.6, but the member's data contains keys or write requests of the old
+      v2 API. etcd 3.6 does not start with such data. [Migrate and delete the v2 data](upgrades.md#data-of-the-v2-api)
+      first.
     keys:
       reason: "{subject}: {path} contains keys made through etcd's v2 API, and {new} refuses to start with them"
       remedy: >-
@@ -1022,17 +1063,17 @@ Versions:
 
   v2-api-enabled:
     page: |
-      The run would upgrade the cluster from 3.5 while a member still runs with `enable-v2`, and v2 requests would crash
-      the members that already run the new version. First set `enable-v2: false` in `etcd_settings`, and run
-      `quorum.etcd.site` with `etcd_version` still at 3.5. Then upgrade in a second run.
+      The playbook would upgrade the cluster from 3.5 to 3.6 while a member still serves the v2 API (`enable-v2`). A v2
+      request sent to that member would crash the members that already run 3.6. First set `enable-v2: false` in
+      `etcd_settings`, and run `quorum.etcd.site` with `etcd_version` still at 3.5. Then upgrade in a second run.
     reason: "{subject} runs with enable-v2, and v2 requests crash members that run {new}"
     remedy: First set etcd_version to {before}, take enable-v2 out of etcd_settings, and run. Then upgrade.
 
   upgrade-with-authentication:
     page: |
-      The run would upgrade from 3.4 to 3.5, or downgrade from 3.5 to 3.4, while authentication is enabled. etcd does
-      not support that. Restore the previous `etcd_version`, and
-      [disable authentication for the version change](authentication.md#upgrade-from-etcd-34-with-authentication).
+      etcd does not support an upgrade from 3.4 to 3.5, or a downgrade from 3.5 to 3.4, while authentication is enabled.
+      Set `etcd_version` back, and follow the steps to
+      [change the version with authentication disabled](authentication.md#upgrade-from-etcd-34-with-authentication).
     reason: "{subject}: etcd does not support a change from {before} to {after} with authentication enabled"
     remedy: >-
       First run with the previous etcd_version and -e etcd_auth=false. Then change the version with -e etcd_auth=false
@@ -1041,16 +1082,19 @@ Versions:
 TLS:
   clients-would-be-cut-off:
     page: |
-      `etcd_tls` was changed to `true` while clients connect without TLS, or to `false` while they connect with TLS.
-      First set it to `optional`, so that the members accept both kinds of connections. Then reconfigure the clients,
-      and set the final value ([details](tls.md#enable-tls-on-a-running-cluster)).
+      Changing `etcd_tls` directly between `false` and `true` would disconnect the clients, which are still configured
+      for the previous value. First run the playbook with `etcd_tls: optional`, so that the members accept connections
+      with and without TLS. Then reconfigure the clients, and run the playbook with the final value
+      ([details](tls.md#enable-tls-on-a-running-cluster)).
 
-      The run is also refused if clients use TLS without a client certificate, and the members would start to require
-      client certificates (mTLS). First give each application a certificate. Then run once with
-      `-e etcd_allow_downtime=true` to confirm the change, because the run cannot see which clients have a certificate.
+      If the members would start to require client certificates (mTLS), clients without a certificate would be
+      disconnected. The playbook cannot see which clients have a certificate, so it needs your confirmation. Give each
+      application a certificate, and then confirm the change with `-e etcd_allow_downtime=true` for one run.
 
-      An adoption is refused while other containers connect to the name or address of the member's container, which the
-      adoption stops. First [point these containers to an address of the host](takeover.md#members-in-containers).
+      If you adopt a member that runs in a container, the collection replaces that container with a systemd unit. Other
+      containers that connect to the etcd container's name or IP address would be disconnected, so the adoption is
+      refused. First
+      [configure these containers to connect to an address of the host](takeover.md#members-in-containers).
     mode:
       reason: the clients of {subject} connect {served} TLS, and would be cut off
       remedy: >-
@@ -1070,17 +1114,19 @@ TLS:
 
   authority-missing:
     page: |
-      The members trust a CA that is missing from this controller's CA directory (`etcd_tls_dir`), or another controller
-      has started to create the cluster with its own CAs. Copy the CA directory from the controller that set up the
-      cluster, or point `etcd_tls_dir` to it. AWX and CI jobs that start from a fresh checkout can pass the contents of
-      the files in [`etcd_tls_authorities`](tls.md#the-ca-directory).
+      The controller does not have the cluster's CA in its CA directory (`etcd_tls_dir`), so it cannot issue
+      certificates that the members trust. This happens if the cluster was created, or is being created, from another
+      controller. Copy the CA directory from that controller, or set `etcd_tls_dir` to the directory's location. In an
+      AWX or CI job that keeps no files between runs, pass the contents of the CA files in
+      [`etcd_tls_authorities`](tls.md#the-ca-directory).
 
-      If the cluster's CA directory is lost, [create new CAs](tls.md#rotate-the-ca) by running once with
-      `-e etcd_tls_new_authority=true`. If `etcd_tls_dir` contains other CAs, such as an outdated copy, rename that
-      directory first.
+      If the cluster's CA directory (`etcd_tls_dir`) is permanently lost, [create new CAs](tls.md#rotate-the-ca) with
+      `-e etcd_tls_new_authority=true` for one run. If that path holds the wrong CAs, such as an outdated copy, rename
+      the directory first.
 
-      If another tool has issued the members' certificates, either leave `etcd_tls` unset to keep them, or
-      [replace them](tls.md#replace-certificates-of-another-tool).
+      If another tool has issued the members' certificates, the collection does not have their CA. To keep these
+      certificates, leave `etcd_tls` unset. Otherwise,
+      [replace them with certificates from the collection](tls.md#replace-certificates-of-another-tool).
     directory:
       reason: "{location} a certificate authority that {state} {subject}"
       remedy: >-
@@ -1117,15 +1163,15 @@ TLS:
 
   authority-changed:
     page: |
-      The CA files in `etcd_tls_dir` on the controller changed after the run had computed its plan. Run the playbook
-      again, so that it plans with the current files.
+      The CA files on the controller (in `etcd_tls_dir`) changed while the playbook was running, so its plan is based on
+      outdated files. Run the playbook again.
     reason: the certificate authorities in {subject} have changed since the plan was made
     remedy: Run again.
 
   clocks-differ:
     page: |
-      The clocks of a host and of the controller differ by more than a day, so a new certificate would not be valid on
-      both machines. Correct the clock that is wrong.
+      A host's clock differs from the controller's clock by more than a day. One of the two machines could therefore
+      reject a newly issued certificate as not yet valid or expired. Correct the clock that is wrong.
     reason: >-
       the clock of {subject} is {difference} {side} the controller's, so new certificates would not be valid for both
     remedy: Correct the clock that is wrong, for example with chrony, and run again.

@@ -23,10 +23,11 @@ ROLES = ("etcd", "proxy", "dnsmasq")
 INTRODUCTION = """\
 # Variables
 
-This page summarizes all role variables. `ansible-doc -t role quorum.etcd.etcd` has the full descriptions.
+This page summarizes the variables of the collection's roles. For the full descriptions, run
+`ansible-doc -t role quorum.etcd.ROLE`, where `ROLE` is `etcd`, `proxy` or `dnsmasq`.
 
-The playbooks work on the inventory group `etcd`. To use another group, pass `-e etcd_inventory_group=GROUP`, which all
-playbooks except `site`, `adopt` and `unadopt` support.
+By default, the collection's playbooks run on the hosts in the inventory group `etcd`. To use another group, pass
+`-e etcd_inventory_group=GROUP`. The playbooks `site`, `adopt` and `unadopt` do not support that variable.
 
 `tests/tools/variables_page.py` generates this page from the roles' argument specifications.
 """

@@ -507,14 +507,14 @@ Data:
     unlisted:
       reason: >-
         {subject} is not a member of this cluster, but has data of member {member_id} of cluster {cluster_id} in {path}
-      remedy: To add {subject} as a new member, run with {option}. Its existing data is moved aside.
+      remedy: To add {subject} as a new member, run with {option}.
 
   member-was-removed:
     page: |
       A host in the inventory was a member earlier, but that member has been removed from the cluster, and its data is
       gone. To let the host join as a new member, run `quorum.etcd.site` with `-e etcd_replace_members=NAME`.
     reason: "{subject} was removed from the cluster, and its data is missing ({path}){obstacles}"
-    remedy: To add {subject} as a new member, run with {option}. Its existing data is moved aside.
+    remedy: To add {subject} as a new member, run with {option}.
 
   data-copied:
     page: |

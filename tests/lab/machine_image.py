@@ -71,6 +71,14 @@ vm.dirty_background_ratio = 60
 vm.dirty_ratio = 80
 """
 
+# The kernel reboots by executing its argv[0] again, and then cannot open the TAP device that it has left open.
+_BOOT_LOADER = """\
+#!{python} -IS
+import os, sys
+os.closerange(3, 1024)
+os.execv({kernel!r}, sys.argv)
+"""
+
 _FILES = {
     "etc/fstab": "",
     "etc/hosts": "127.0.0.1 localhost\n",
@@ -125,10 +133,13 @@ def prepare_image() -> Image:
 
 
 def kernel_command(image: Image, runtime_directory: Path) -> list[str]:
-    """Return the start of the command that boots the kernel, with its console on standard output."""
+    """Write a boot loader, and return the start of the command that boots the kernel with its console on stdout."""
+    boot_loader = runtime_directory / "boot"
+    boot_loader.write_text(_BOOT_LOADER.format(python=os.path.realpath(sys.executable), kernel=str(image.kernel)))
+    boot_loader.chmod(0o700)
     memory_directory = _SHARED_MEMORY if _has_room_for_memory(_SHARED_MEMORY) else runtime_directory
     return [
-        *("env", f"TMPDIR={memory_directory}", "setpriv", "--pdeathsig=TERM", "--", str(image.kernel)),
+        *("env", f"TMPDIR={memory_directory}", "setpriv", "--pdeathsig=TERM", "--", str(boot_loader)),
         *(f"uml_dir={runtime_directory}", "umid=uml", "root=/dev/ubda"),
         *("console=tty0", "con=null", "con0=null,fd:1", "ssl=null"),
     ]

@@ -19,7 +19,9 @@
       password: "{{ etcd_auth_password if __etcd_observed.spec.auth_user else omit }}"
   vars:
     __etcd_rebooted: >-
-      {{ 'rebooted' if hostvars[__etcd_together | first].__etcd_machine.rebooted | default(false) else 'not rebooted' }}
+      {{ 'rebooted' if hostvars[__etcd_together | first].__etcd_machine.rebooted | default(false)
+      or hostvars[__etcd_together | first].__etcd_machine_unscheduled.rebooted | default(false) else 'not rebooted' }}
+    __etcd_cannot_schedule: "{{ 'Failed to schedule shutdown' in __etcd_machine.msg | default('') }}"
   block:
     - name: Stop the member
       quorum.etcd.server:
@@ -49,9 +51,19 @@
       ansible.builtin.reboot:
         reboot_timeout: "{{ etcd_reboot_timeout | default(600, true) }}"
       register: __etcd_machine
+      failed_when: __etcd_machine is failed and not __etcd_cannot_schedule | bool
       when:
         - __etcd_reboots_it
         - not __etcd_reboot.step.stays
+
+    # The module's default command asks systemd-logind to schedule the reboot, which Debian's SELinux policy prevents.
+    - name: Reboot without scheduling the shutdown
+      ansible.builtin.reboot:
+        reboot_command: systemctl reboot
+        search_paths: [/usr/bin, /bin]
+        reboot_timeout: "{{ etcd_reboot_timeout | default(600, true) }}"
+      register: __etcd_machine_unscheduled
+      when: __etcd_cannot_schedule | bool
 
     - name: Wait until the member is healthy
       quorum.etcd.server:

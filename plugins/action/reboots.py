@@ -143,6 +143,6 @@ def host_step_result(planned: t.Mapping[str, t.Any], turn: int, variables: t.Map
         return {"changed": False, "step": {}}
     missing = [other for other in step["after"] if other not in variables["ansible_play_hosts"]]
     if missing:
-        text = f"{', '.join(missing)} did not come back after its reboot, or failed earlier. {host} was not rebooted."
+        text = f"{host} was not rebooted, because the run has failed on or lost contact with {', '.join(missing)}."
         return {"failed": True, "left": True, "msg": text}
     return {"changed": False, "step": step}

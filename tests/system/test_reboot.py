@@ -192,7 +192,7 @@ def test_a_machine_that_does_not_come_back(cluster: Cluster, writer: Writer) -> 
     FIRMWARE[name].terminate()
     FIRMWARE[name].wait()
     run = cluster.play(REBOOT, fails=True, etcd_reboot="all", etcd_reboot_timeout=60)
-    assert f"{name} did not come back after its reboot, or failed earlier." in run.output
+    assert f"was not rebooted, because the run has failed on or lost contact with {name}" in run.output
     subprocess.run([LAB / "podman", "start", container_of(cluster.hosts[name])], check=True)
     eventually(lambda: cluster.hosts[name].run("systemctl is-active etcd", check=False) == "active\n", "it is back")
     FIRMWARE[name] = power(cluster.hosts[name])

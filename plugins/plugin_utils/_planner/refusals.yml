@@ -507,7 +507,7 @@ Data:
     unlisted:
       reason: >-
         {subject} is not a member of this cluster, but has data of member {member_id} of cluster {cluster_id} in {path}
-      remedy: To add {subject} as a new member, run with {option}.
+      remedy: To add {subject} as a new member, run with {option}. Its existing data is moved aside.
 
   member-was-removed:
     page: |

@@ -310,7 +310,9 @@ server:
           version_added: 1.1.0
           sample: [network-online.target, systemd-networkd-wait-online.service]
         error:
-          description: The fatal error with which the server has exited, if it is not running.
+          description:
+            - The fatal error with which the server has exited.
+            - Only determined if the server is not running, or was restarted automatically and does not answer.
           type: str
           version_added: 1.1.0
           sample: ""
@@ -488,7 +490,7 @@ server:
           description:
             - The free space in bytes on the file system of the data directory, or on the file system of the WAL if that
               has less.
-            - Only determined if the server is down.
+            - Only determined if the server is not running, or was restarted automatically and does not answer.
           type: int
           version_added: 1.1.0
           sample: 21474836480

@@ -424,6 +424,11 @@ class ObservedEndpoint:
         """
         return self.healthy or (self.denied and self.versions is None)
 
+    @property
+    def has_answered(self) -> bool:
+        """Whether the server has reported good health, its versions or its status."""
+        return self.healthy or self.versions is not None or self.status is not None
+
 
 @dataclasses.dataclass(frozen=True)
 class ObservedCertificate:

@@ -183,12 +183,7 @@ def observe(
         desired=DataDirectories.of(instance.data_dir, wal_dir) if wal_dir else None,
     )
     if unhealthy and data.initialised:
-        state, data = _with_logged_causes(service, state, data)
-    if process is None and data.initialised:
-        free = _measure_free_bytes(data)
-        database = os.path.join(data.path, "member", "snap", "db")
-        size = os.path.getsize(database) if os.path.isfile(database) else 0
-        data = dataclasses.replace(data, held=_datadir.is_database_locked(data.path), free=free, size=size)
+        state, data = _diagnose_unhealthy_server(service, state, data, process, local)
     if not data.initialised or data.unused:
         places = (instance.data_dir, wal_dir, data.path, data.wal_path)
         data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
@@ -235,6 +230,30 @@ def observe(
         wal_neighbours=_wal_neighbours(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
     )
+
+
+def _diagnose_unhealthy_server(
+    service: Service,
+    state: ObservedService,
+    data: ObservedData,
+    process: ObservedProcess | None,
+    local: ObservedEndpoint | None,
+) -> tuple[ObservedService, ObservedData]:
+    """Return the service state and the data of a member, with the facts that may explain why it is not healthy.
+
+    The causes in the server's log are always added. If the server is down or keeps exiting, the free disk space is
+    measured. If it is down, the size of the database is measured, and ``held`` says whether another process uses it.
+    """
+    # A server that systemd restarts every second often has a process, which exits before it answers.
+    is_failing = process is None or (state.restarts > 0 and local is not None and not local.has_answered)
+    state, data = _with_logged_causes(service, state, data, is_failing=is_failing)
+    if is_failing:
+        data = dataclasses.replace(data, free=_measure_free_bytes(data))
+    if process is None:
+        database = os.path.join(data.path, "member", "snap", "db")
+        size = os.path.getsize(database) if os.path.isfile(database) else 0
+        data = dataclasses.replace(data, held=_datadir.is_database_locked(data.path), size=size)
+    return state, data
 
 
 def _measure_free_bytes(data: ObservedData) -> int | None:
@@ -627,19 +646,21 @@ def _observe_data(
 
 
 def _with_logged_causes(
-    service: Service, state: ObservedService, data: ObservedData
+    service: Service, state: ObservedService, data: ObservedData, *, is_failing: bool
 ) -> tuple[ObservedService, ObservedData]:
     """Return the service state and the data, with the causes of an unhealthy server added from the server's log.
 
     Only the lines since the last change of the WAL directory are read. That directory changes at every start.
 
-    The causes are the fatal error of a server that has exited, a message about damaged data, and the raft term in which
-    the member is stuck.
+    The causes are the fatal error of a failing server, a message about damaged data, and the raft term in which the
+    member is stuck.
+
+    :param is_failing: the server is not running, or was restarted automatically and does not answer.
     """
     changed = inode_change_time(data.wal_path)
     log = service.log(since=changed - _LOG_MARGIN_SECONDS, lines=_MAX_LOG_LINES) if changed else ()
     return (
-        dataclasses.replace(state, error="" if state.main_pid else fatal_error(log)),
+        dataclasses.replace(state, error=fatal_error(log) if is_failing else ""),
         dataclasses.replace(
             data, damage=find_damage_message(log), stuck_term=stuck_term(data) if failed_to_publish(log) else 0
         ),

@@ -288,10 +288,13 @@ def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
 def has_wal_open(pid: int, *, root: str = "/proc") -> bool:
     """Return whether a process has a WAL file open that has not been deleted, even if the file has been moved.
 
-    Also return true if the open files of the process cannot be read.
+    Also return true if the process is running, but its open files cannot be read.
     """
     paths = open_files(pid, root=root)
-    return not paths or any(path.endswith(".wal") for path in paths)
+    if not paths:
+        status = stat(pid, root=root)
+        return status is not None and status.alive and status.loaded
+    return any(path.endswith(".wal") for path in paths)
 
 
 def descendants(pid: int, *, root: str = "/proc") -> list[int]:

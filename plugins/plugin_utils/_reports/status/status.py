@@ -11,68 +11,23 @@ import math
 import typing as t
 
 from ....module_utils._backup.wal_archive.pieces import merge_spans
-from ....module_utils._cluster.health import ServersView, combine_endpoints, member_health
+from ....module_utils._cluster.health import combine_endpoints
 from ....module_utils._cluster.quorum import listed_members, quorum
 from ....module_utils._core.finding import Finding, ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
-from ....module_utils._core.model import Member, ObservedHost, Space, fill, size_text
+from ....module_utils._core.model import ObservedHost, Space
 from ....module_utils._data_directory.catching_up import rejection_text, rejects_leader
-from ....module_utils._machine.systemd_jobs import queued_text
-from ..._controller_state.tls.own import first_expiry
-from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import cluster_id_history, observed_cluster_id
 from ..._pipeline.restore_source import HostBackup, list_host_backups, newest_snapshot, own_backups
 from ..._planner.connected import NameAddresses, name_no_addresses
-from ..._planner.data_directory import describe_missing_mounts
 from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
 from ..._planner.split import label_clusters
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from .clients import summarize_clients
+from .rows import Row, find_member, observed_row, unobserved_row, why_unobservable
 
 _MAX_SHOWN_CHANGES = 3
 _HOUR_SECONDS = 3600
-_WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file
-HIDDEN = "cannot be observed without become: true"
-
-
-@dataclasses.dataclass(frozen=True)
-class Row:
-    """The status of one member, or of a host that is not a member.
-
-    ``role`` is one of:
-
-    * ``leader``, ``follower`` or ``learner``
-    * ``unstarted``: listed, but has never started
-    * ``unobserved``: listed, but not observed on any host of the inventory
-    * ``learner (unobserved)``: the same, and listed as a learner
-    * ``proxy``: a host that has a proxy instead of a member
-    * ``none``: a host without a listed member
-    * ``unknown``: running but not responding, or impossible to observe
-    * ``down``: not running
-
-    :ivar lag: the number of Raft entries that the member is behind the leader.
-    :ivar since: when the process started, in seconds since the epoch.
-    :ivar denied: the server requires authentication.
-    :ivar valid_until: when the first of the server's certificates expires, in seconds since the epoch.
-    :ivar stands_by: the data center of a standby member, and otherwise empty.
-    """
-
-    name: str
-    host: str
-    role: str
-    healthy: bool
-    id: str = ""
-    version: str = ""
-    db_size: int = 0
-    db_size_in_use: int = 0
-    raft_index: int = 0
-    lag: int | None = None
-    alarms: tuple[str, ...] = ()
-    since: float | None = None
-    problem: str = ""
-    denied: bool = False
-    valid_until: float | None = None
-    stands_by: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -322,11 +277,11 @@ def _single_cluster_status(
     cluster = next((status.cluster_id for status in statuses), "")
     rows, listed_ids = [], set()
     for host in [*observed, *absent]:
-        member = _find_member(observed.get(host), names[host], members)
+        member = find_member(observed.get(host), names[host], members)
         if member is not None:
             listed_ids.add(member.id)
         if host in observed:
-            row = _observed_row(host, names[host], observed[host], member, view, cluster)
+            row = observed_row(host, names[host], observed[host], member, view, cluster)
             applied = performance[host].after.series.get(APPLIED) if host in performance else None
             # With authentication on, a learner's applied index is only available from its metrics.
             if row.lag is None and applied:
@@ -339,9 +294,9 @@ def _single_cluster_status(
                 row = dataclasses.replace(row, problem=problem)
             rows.append(row)
         else:
-            rows.append(_unobserved_row(member, names[host], host, absent[host]))
+            rows.append(unobserved_row(member, names[host], host, absent[host]))
     rows += [
-        _unobserved_row(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids
+        unobserved_row(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids
     ]
     backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
     kept = list(list_host_backups(observed))
@@ -385,58 +340,6 @@ def _single_cluster_status(
     )
 
 
-def _find_member(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
-    """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``.
-
-    The ID in the host's data wins over the ID that its server reports.
-    """
-    identity = observed.data.member_id if observed is not None else ""
-    if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
-        identity = observed.local.status.member_id
-    if identity:
-        return next((member for member in members if member.id == identity), None)
-    return next((member for member in members if member.name == name), None)
-
-
-def _unobserved_row(member: Member | None, name: str, host: str, problem: str) -> Row:
-    """Build an unhealthy row for a host or a listed member that was not observed, with ``problem`` as the reason.
-
-    The role is ``unobserved``, or ``learner (unobserved)`` for a listed learner. A listed member supplies the row's ID
-    and replaces ``name``.
-    """
-    if member is None:
-        return Row(name, host, "unobserved", healthy=False, problem=problem)
-    role = "learner (unobserved)" if member.is_learner else "unobserved"
-    return Row(member.label, host, role, healthy=False, id=member.id, problem=problem)
-
-
-def _why_unobservable(observed: ObservedHost) -> str:
-    """Return why the state of a host's server cannot be observed, or an empty string.
-
-    The string is empty if the endpoint was observed, or if the server is known not to run. For an observed process, the
-    reason is missing root privileges if its data or binary is unreadable to a non-root user, and otherwise an unknown
-    client URL.
-
-    Without an observed process, only a non-root user can miss a server. The reason is missing root privileges if the
-    unit has a main process, or if the data is unreadable and systemd does not show that the server is stopped.
-    """
-    service, process = observed.service, observed.process
-    if observed.local is not None:
-        return ""
-    if process is not None:
-        if observed.system.uid and (observed.data.problem or not process.executable):
-            return HIDDEN
-        return "its client URL is unknown"
-    if not observed.system.uid:
-        return ""
-    if service.main_pid:
-        return HIDDEN
-    # systemd reports inactive units to all users; processes of a Procfile and containers are only visible to root.
-    by_unit = service.exists and not (observed.files.unit or "").startswith(f"{service.name}:")
-    runs = service.state in ("active", "reloading")
-    return HIDDEN if observed.data.problem and (runs or not by_unit) else ""
-
-
 def _may_serve(observed: ObservedHost) -> bool:
     """Return whether the observation leaves it possible that the server is healthy.
 
@@ -445,8 +348,8 @@ def _may_serve(observed: ObservedHost) -> bool:
     """
     local = observed.local
     if local is None:
-        return bool(_why_unobservable(observed))
-    return local.healthy or (local.versions is None and local.status is None)
+        return bool(why_unobservable(observed))
+    return local.healthy or not local.has_answered
 
 
 def _quorum_without_member_list(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
@@ -467,94 +370,3 @@ def _is_voter(observed: ObservedHost) -> bool:
     if observed.local is not None and observed.local.status is not None:
         return not observed.local.status.is_learner
     return observed.process is not None or observed.data.initialised
-
-
-def _observed_row(
-    host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str
-) -> Row:
-    """Build the status row of an observed host, with its role, health, alarms, start time and certificate expiry.
-
-    The row's problem is the first of these that applies:
-
-    1. The data of the running server was removed. The row is then unhealthy.
-    2. The endpoint was observed: its problem, if any.
-    3. The host is a proxy: no problem.
-    4. Why the server cannot be observed, or else why it is down, which is omitted for a member that has never started
-       and has no queued start. A full disk, missing mounts and data of another cluster are added.
-
-    :param member: the host's entry in the member list, if it has one.
-    :param cluster: the ID of the cluster, to recognize a host that has another cluster's data.
-    """
-    local = observed.local
-    status = local.status if local is not None else None
-    is_other = bool(cluster) and observed_cluster_id(observed) not in ("", cluster)
-    identity = status.member_id if status else "" if is_other else observed.data.member_id
-    server = member_health(member or Member(identity, name, peer_urls=()), local, view)
-    role = server.role if status or (member and not member.started) else _role_of_host(observed, member)
-    data = observed.data
-    lost = observed.process is not None and data.held and not data.initialised
-    if lost:
-        problem = f"its data in {data.path} was removed, and it will stop: run quorum.etcd.site"
-    elif local is not None:
-        problem = local.problem
-    elif role == "proxy":
-        problem = ""
-    else:
-        is_unstarted = member is not None and not member.started and not observed.service.queued
-        causes = [_why_unobservable(observed) or ("" if is_unstarted else _why_down(observed))]
-        if data.free is not None and data.free < _WAL_SEGMENT_BYTES:
-            place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
-            causes.append(f"the disk of {place} is full ({size_text(data.free)} free)")
-        if any(causes) and data.missing_mounts:
-            causes.append(describe_missing_mounts(data))
-        if is_other:
-            causes.append(
-                f"its data belongs to another cluster ({observed_cluster_id(observed)}): run quorum.etcd.site"
-            )
-        problem = ", and ".join(filter(None, causes))
-    expiry = first_expiry(observed)
-    settings = observed.environment or {}
-    return fill(
-        Row,
-        vars(server),
-        name=server.label,
-        host=host,
-        role=role,
-        healthy=server.healthy and not lost,
-        alarms=tuple(sorted(server.alarms)),
-        since=observed.process.started if observed.process else None,
-        problem=problem,
-        denied=local is not None and local.denied,
-        valid_until=expiry.timestamp() if expiry is not None else None,
-        stands_by=settings.get(STANDS_BY, ""),
-    )
-
-
-def _why_down(observed: ObservedHost) -> str:
-    """Explain why a server is not running, with the first reason that applies.
-
-    The server is drained for a reboot, its start is queued behind other systemd jobs, or its data is damaged or
-    outdated. Otherwise, the text only says that the server is not running, with the error that etcd logged, if any.
-    """
-    service = observed.service
-    if service.away:
-        return "stopped for a reboot of its machine"
-    if service.queued:
-        return f"its server has not started yet: systemd waits for {queued_text(service.queued_behind)}"
-    if observed.data.damage:
-        return f"its server is not running: its data is damaged or outdated ({service.error or observed.data.damage})"
-    return "its server is not running" + (f" (etcd logged: {service.error})" if service.error else "")
-
-
-def _role_of_host(observed: ObservedHost, member: Member | None) -> str:
-    """Return the role of a host whose server reports no status.
-
-    If the endpoint was observed or the server cannot be observed, the role is ``learner`` for a listed learner, and
-    otherwise ``unknown``. Any other host is ``down`` if it has a listed member or data, ``proxy`` if it has a proxy,
-    and otherwise ``none``.
-    """
-    if observed.local is not None or _why_unobservable(observed):
-        return "learner" if member is not None and member.is_learner else "unknown"
-    if member is not None or observed.data.initialised:
-        return "down"
-    return "proxy" if observed.files.proxy else "none"

@@ -14,7 +14,8 @@ from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
 from ..._planner.defragment import MIN_FREE_PERCENT, MIN_SIZE_BYTES
-from .status import HIDDEN, ClusterChange, ClusterStatus, Row
+from .rows import HIDDEN, Row
+from .status import ClusterChange, ClusterStatus
 
 _REMEDIES = {
     "NOSPACE": "run quorum.etcd.defragment, or raise quota-backend-bytes in etcd_settings and run quorum.etcd.site",

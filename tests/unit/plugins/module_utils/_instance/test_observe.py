@@ -352,6 +352,25 @@ def test_either_disk_of_a_member_can_be_full(instance: Instance, monkeypatch: py
         assert observe(instance, run=no_command, connect=no_server).data.free == 1
 
 
+@pytest.mark.parametrize(("restarts", "is_failing"), [(3, True), (0, False)])
+def test_a_server_that_keeps_exiting_is_examined_while_it_has_a_process(
+    instance: Instance, monkeypatch: pytest.MonkeyPatch, restarts: int, is_failing: bool
+) -> None:
+    wal = Path(instance.data_dir, "member", "wal")
+    wal.mkdir(parents=True)
+    (wal / "0.wal").touch()
+    state = ObservedService("m1", exists=True, main_pid=7, restarts=restarts)
+    log = ['{"level":"fatal","msg":"failed to commit tx","error":"no space left on device"}']
+    refused = ObservedEndpoint("u", healthy=False, problem="Connection refused.")
+    monkeypatch.setattr(ProcfileService, "observed", lambda _self: state)
+    monkeypatch.setattr(ProcfileService, "log", lambda _self, **_options: log)
+    monkeypatch.setattr(_process, "observe", lambda _pid: process({"ETCD_DATA_DIR": instance.data_dir}))
+    monkeypatch.setattr(_observe, "_observe_local", lambda _process, _connect: refused)
+    observed = observe(instance, run=no_command, connect=no_server)
+    assert ("no space left" in observed.service.error) is is_failing
+    assert (observed.data.free is not None) is is_failing
+
+
 def test_what_has_to_move(instance: Instance, tmp_path: Path) -> None:
     """Only data does."""
     assert observe(instance, run=no_command, connect=no_server, wal_dir=f"{tmp_path}/wal").data.moves == ()

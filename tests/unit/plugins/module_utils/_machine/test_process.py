@@ -345,7 +345,14 @@ def test_connection_refused(proc: Proc) -> None:
     assert _process.listeners(root=proc.root) == ()
 
 
-def test_a_log_that_was_deleted_is_not_open(tmp_path: Path) -> None:
+def test_a_process_that_has_exited_has_no_wal_open(proc: Proc) -> None:
+    proc.add(7, state="Z")
+    assert not _process.has_wal_open(7, root=proc.root)
+    assert not _process.has_wal_open(8, root=proc.root)
+
+
+def test_a_log_that_was_deleted_is_not_open(proc: Proc, tmp_path: Path) -> None:
+    proc.add(7)
     files = tmp_path / "7" / "fd"
     files.mkdir(parents=True)
     assert _process.has_wal_open(7, root=str(tmp_path)), "its files cannot be read"

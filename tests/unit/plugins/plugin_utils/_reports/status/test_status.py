@@ -28,11 +28,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import (
-    ClusterStatus,
-    Row,
-    cluster_status,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.rows import Row
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
 
 SYSTEM = ObservedSystem("h", "192.0.2.1", ("192.0.2.1",), "amd64", "Debian", "debian", "12", "systemd")
@@ -334,13 +331,30 @@ def test_members_without_a_host_count_without_a_quorum_too() -> None:
     assert [row.problem for row in status.rows[1:]] == ["not in the inventory"] * 2
 
 
-def test_a_server_whose_data_was_removed_is_not_healthy() -> None:
+@pytest.mark.parametrize(("held", "problem"), [(False, "was removed"), (True, "was moved, or is hidden by a mount")])
+def test_a_server_whose_data_is_missing_is_not_healthy(held: bool, problem: str) -> None:
     """It still answers for a while."""
     running = host(2)
-    data = dataclasses.replace(running.data, state="absent", held=True, member_id="")
+    data = dataclasses.replace(running.data, state="absent", held=held, member_id="")
     status = status_of({"etcd1": host(1), "etcd2": dataclasses.replace(running, data=data), "etcd3": host(3)})
     assert ": 2 of 3 healthy" in table(status)
-    assert "its data in" in status.rows[1].problem
+    assert problem in status.rows[1].problem
+
+
+@pytest.mark.parametrize(
+    ("error", "data", "causes"),
+    [
+        ("", {"state": "empty", "missing_mounts": ("/srv",)}, "no file system is mounted at /srv"),
+        ("read-only file system", {}, "its server exits and is restarted (etcd logged: read-only file system)"),
+        ("", {"free": 0}, "the disk of /var/lib/etcd is full (0 B free)"),
+    ],
+)
+def test_a_server_that_keeps_exiting_has_its_causes_named(error: str, data: dict[str, t.Any], causes: str) -> None:
+    starting = answering(1, problem="u cannot be reached: Connection refused.")
+    service = dataclasses.replace(starting.service, error=error)
+    failing = dataclasses.replace(starting, service=service, data=dataclasses.replace(starting.data, **data))
+    (row,) = status_of({"etcd1": failing}).rows
+    assert row.problem == f"u cannot be reached: Connection refused, and {causes}"
 
 
 @pytest.mark.parametrize(("log", "disk"), [("/var/lib/etcd/member/wal", ""), ("/srv/wal", " or /srv/wal")])

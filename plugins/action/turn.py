@@ -156,7 +156,8 @@ class ActionModule(TransferringAction):
 def last_change(variables: t.Mapping[str, t.Any]) -> float:
     """Return the time of the instance's last recorded change in the plan's observation, or 0 if there is none."""
     files = variables.get(OBSERVED, {}).get("server", {}).get("files", {})
-    return max((change["time"] for change in files.get("past_changes") or ()), default=0.0)
+    changes = files.get("past_changes")
+    return float(changes[-1]["time"]) if changes else 0.0
 
 
 def active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], plan: str) -> set[str]:

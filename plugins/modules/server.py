@@ -232,7 +232,7 @@ options:
     default: []
   last_change:
     description:
-      - The time of the newest entry in RV(quorum.etcd.server_info#module:server.files.past_changes) when the update was
+      - The time of the last entry in RV(quorum.etcd.server_info#module:server.files.past_changes) when the update was
         planned, or V(0) if there was no entry.
       - If another O(run) has changed the server since then, and the server differs from these options, the module fails
         without changes.

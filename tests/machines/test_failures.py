@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import datetime as dt
+import re
 import time
 import typing as t
 from pathlib import Path
@@ -33,6 +34,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SITE, VER
 
 pytestmark = soak
 
+BACKUP = "quorum.etcd.backup"
 STATUS = "quorum.etcd.status"
 DATA = "/var/lib/etcd"
 TLS = "/etc/etcd/tls"
@@ -255,7 +257,7 @@ def test_a_data_disk_is_full_after_the_boot(cluster: MachineCluster, witness: Wi
 
 
 def test_clocks_jump_by_a_day(cluster: MachineCluster) -> None:
-    """The leader's clock jumps forward and a follower's back, and both are corrected after a rolling restart."""
+    """The leader's clock jumps forward and a follower's back, and both are corrected after a restart and a backup."""
     ahead, behind = cluster.machines[cluster.leader], cluster.machines[cluster.followers[0]]
     before = pids(cluster)
     set_clock(ahead, DAY_SECONDS)
@@ -266,9 +268,12 @@ def test_clocks_jump_by_a_day(cluster: MachineCluster) -> None:
     cluster.variables["etcd_settings"]["snapshot-count"] = 30000
     cluster.site()
     assert {server.environment["ETCD_SNAPSHOT_COUNT"] for server in cluster.servers().values()} == {"30000"}
+    cluster.play(BACKUP)
     set_clock(ahead, 0)
     set_clock(behind, 0)
     assert not cluster.site().changes
+    cluster.play(BACKUP)
+    assert re.search(r"backup: \d+ (s|min) ago on \w+, revision \d+, verified", cluster.play(STATUS).output)
 
 
 def set_clock(machine: Machine, offset_seconds: int) -> None:

@@ -95,6 +95,18 @@ def past_changes(config_dir: str) -> tuple[PastChange, ...]:
     return tuple(_parse_change_log(read_text(os.path.join(config_dir, CHANGE_LOG)).splitlines()))
 
 
+def has_changed_since(changes: t.Sequence[PastChange], seen_time: float) -> bool:
+    """Return whether the last of the ``changes`` was logged after the entry that has the time ``seen_time``.
+
+    The order of the entries decides, because the clock may have been set back in between. If no entry has that time,
+    the times are compared.
+    """
+    times = [change.time for change in changes]
+    if seen_time in times:
+        return times[-1] != seen_time
+    return bool(times) and times[-1] > seen_time
+
+
 def _parse_change_log(lines: t.Iterable[str]) -> t.Iterator[PastChange]:
     """Parse lines of ``changes.log``, and skip lines that do not start with a timestamp."""
     for line in lines:

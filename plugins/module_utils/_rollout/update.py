@@ -261,16 +261,15 @@ class ServerUpdate:
     def _refuse_outdated_plan(self, host: _HostState) -> None:
         """Raise ``Refused`` if another run has changed the server since the plan, and the update may undo that.
 
-        The error is raised if the last entry of another run in ``changes.log`` is newer than the request's
-        ``last_change``, and this update would change the environment or the release. Without ``last_change``, nothing
-        is checked.
+        The error is raised if another run has added an entry to ``changes.log`` after the request's ``last_change``,
+        and this update would change the environment or the release. Without ``last_change``, nothing is checked.
 
         This run's own entries are ignored: it may have removed a member through this host.
         """
         seen, run = self._request.last_change, self._request.run
         changes = [change for change in host.files.past_changes if not (run and change.run == run)]
         differs = {"environment", "release"} & self._result.before.keys()
-        if seen is not None and changes and changes[-1].time > seen and differs:
+        if seen is not None and differs and _instance.has_changed_since(changes, seen):
             raise Refused(
                 f"Another run has changed {host.service.name} since the plan was made: {changes[-1].text}.",
                 remedy="Run again, if this run's settings are still the ones you want.",

@@ -88,7 +88,7 @@ def test_results_are_merged() -> None:
 
 def test_a_server_is_only_changed_as_the_plan_has_seen_it() -> None:
     changes = [{"time": 1000.0, "text": "start"}, {"time": 1007.0, "text": "restart"}]
-    for seen, expected in ((changes, 1007.0), ([], 0.0)):
+    for seen, expected in ((changes, 1007.0), (changes[::-1], 1000.0), ([], 0.0)):
         turn = Turn([{}])
         observed = {"__etcd_observed": {"server": {"files": {"past_changes": seen}}}}
         turn.run(task_vars={**variables(Step("etcd1", "restart", "x")), **observed})

@@ -71,6 +71,15 @@ def test_a_plan_from_before_another_runs_change_is_refused(formed: Host) -> None
     assert not update(formed, wanted).changed, "the change is the desired one"
 
 
+def test_another_runs_change_is_noticed_after_the_clock_was_set_back(formed: Host) -> None:
+    wanted = dataclasses.replace(request_for(formed, "3.6.16"), last_change=90_000.0)
+    note_change(formed.files.config_dir, "start (is down)", 90_000.0)
+    note_change(formed.files.config_dir, "restart (runs with different settings)", 1001.0)
+    with pytest.raises(Refused, match="Another run has changed etcd since the plan was made: restart"):
+        update(formed, wanted)
+    assert update(formed, dataclasses.replace(wanted, last_change=1001.0)).changed
+
+
 def test_a_run_accepts_what_it_has_done_itself(formed: Host) -> None:
     """It has removed another member through this host, and noted that here."""
     wanted = dataclasses.replace(request_for(formed, "3.6.16"), last_change=1000.0, run="a1")

@@ -222,10 +222,10 @@ Variables:
 
   member-kept-and-removed:
     page: |
-      You named a member in `etcd_remove_members`, but the inventory gives that member's host a different `etcd_name`,
-      which would rename the member. The playbook cannot tell whether you want the removal or the rename. To remove the
-      member, delete its host from the inventory, or set `etcd_name` back to the member's current name. To rename the
-      member, leave `etcd_remove_members` empty.
+      You asked to remove a member, but the inventory keeps that member under a new name. For example, you set
+      `etcd_remove_members=etcd2`, but the host of etcd2 now has `etcd_name: etcd9`. To remove the member, delete its
+      host from the inventory, or set `etcd_name` back to the member's current name. To rename the member, leave
+      `etcd_remove_members` empty.
     same-name:
       reason: >-
         member {subject} ({member_id}) is in etcd_remove_members, but it runs on {host}, which stays in the cluster as
@@ -303,8 +303,8 @@ Hosts:
         authentication,
         [give the playbook its own certificate files](certificates.md#separate-cas-for-servers-and-clients).
 
-      If the playbook cannot query the servers and you know that the cluster is down, stop the servers with
-      `quorum.etcd.stop`. Then run `quorum.etcd.site` to start them again.
+      If you know that the cluster serves no clients although its etcd processes are running, a restart does no harm.
+      Stop the processes with `quorum.etcd.stop`, and then run `quorum.etcd.site` to start them again.
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
       remedy: >-
@@ -339,9 +339,10 @@ Hosts:
       [resolve the split brain](disaster.md#split-brain-one-name-several-clusters): choose the cluster to keep, and run
       `quorum.etcd.site` with all members of the other clusters in `-e etcd_replace_members=NAME,…`.
 
-      Separate clusters can have the same cluster ID, for example if someone ran `etcdutl snapshot restore` on each host
-      without `--initial-cluster`. For clusters with the same ID, the refusal message shows each cluster's revision. A
-      higher revision means more writes, but not necessarily the data that you want to keep.
+      Hosts can form separate clusters even though they report the same cluster ID, for example if someone ran
+      `etcdutl snapshot restore` on each host without `--initial-cluster`. To help you choose the cluster to keep, the
+      message then shows each cluster's revision. A higher revision means more writes, but not necessarily the data that
+      you want.
     same-id:
       reason: "the hosts serve as separate clusters with the same ID, and each accepts writes: {details}"
       remedy: >-
@@ -359,10 +360,10 @@ Hosts:
 
   cluster-of-others:
     page: |
-      A new host would join a cluster, but most members of that cluster are not in your inventory, so it may be the
-      wrong cluster. For example, you may have added a reused machine to the inventory while it is still a member of its
-      old cluster. The playbook would then add your other hosts to that old cluster. In that case, first
-      [remove the reused machine](membership.md#remove-a-member-scale-down) from its old cluster, using the old
+      A new host would join a cluster whose members are mostly not in your inventory, so it may be the wrong cluster.
+      This happens, for example, if your inventory includes a reused machine that is still a member of its old cluster.
+      The playbook finds that cluster on the machine, and treats it as the cluster that your other hosts must join.
+      First [remove the reused machine](membership.md#remove-a-member-scale-down) from its old cluster, using the old
       cluster's inventory.
 
       If you do want to add a host to a cluster whose members are mostly not in your inventory, add these members' hosts
@@ -392,9 +393,10 @@ Hosts:
   machine-runs-ansible:
     page: |
       The Ansible controller is itself an etcd host that needs a reboot, and `quorum.etcd.reboot` cannot reboot the
-      machine on which it runs. Reboot the controller yourself with the command in the message. You see this refusal
-      only if no other machine needs a reboot, or if the controller's member has already been stopped for a reboot.
-      Otherwise, the playbook skips the controller and reboots the other machines.
+      machine on which it runs. Reboot the controller yourself with the command in the message.
+
+      If other machines also need a reboot, the playbook normally reboots them and skips the controller. However, if the
+      controller's member is already stopped for a reboot, you must reboot the controller first.
     reason: "{subject} is the machine on which Ansible runs, so its reboot would end the run"
     remedy: "Reboot it yourself, as root on that machine: {command}"
 
@@ -488,9 +490,10 @@ Data:
       member, run `quorum.etcd.site` with `-e etcd_replace_members=NAME`. The playbook keeps the old data in a renamed
       directory.
 
-      A host whose data belongs to a different cluster may have newer data than the running cluster. For example, you
-      fail over from [data center](datacenters.md) A to B, and B accepts writes. Then B goes down, and the old cluster
-      in A starts again. If a host has such newer data, the message also says how to keep that data.
+      Before you replace a member, check whether the message says that its host has newer data than the running cluster.
+      For example, you failed over from [data center](datacenters.md) A to B, but later B went down and the old cluster
+      in A started again. The writes since the failover then exist only on B's hosts. The message says how to keep these
+      writes.
     listed:
       reason: >-
         {subject} has the data of member {member_id} of cluster {cluster_id} in {path}, but {name} is listed as {listed}
@@ -636,10 +639,10 @@ Adopting a cluster:
 
   member-is-learner:
     page: |
-      The cluster that you want to adopt has a learner. Promote the learner with `etcdctl member promote`, or remove it.
-      A learner can be adopted only if this collection set it up in a [standby data center](datacenters.md). Never
-      promote a learner in a standby data center: with voters in both data centers, losing either data center can cost
-      the cluster its quorum.
+      The cluster that you want to adopt has a learner that this collection did not set up as a
+      [standby member](datacenters.md). Promote the learner with `etcdctl member promote`, or remove it. If that learner
+      is in a standby data center, remove it instead of promoting it: with voters in both data centers, losing either
+      data center can cost the cluster its quorum.
     single:
       reason: member {subject} ({member_id}) is a learner, without a vote
       remedy: Promote it first (etcdctl member promote {member_id}), or remove it.
@@ -703,11 +706,12 @@ Adopting a cluster:
     page: |
       The playbook would [adopt](takeover.md) (start to manage) a member that another tool has set up. However, the
       inventory does not match the member's current name, URLs, directories or file owner. Set the inventory variables
-      to the member's current values. An adoption can change a member's address only if the member is down and its host
-      no longer has the old address.
+      to the member's current values. There is one exception: if the member is down and its host has a new IP address,
+      use the new address.
 
-      If a [member runs in a container](takeover.md#members-in-containers), its setup in Docker, Podman or the kubelet
-      can prevent the adoption. The refusal message says what to change in that setup.
+      You can also see this refusal if Docker, Podman or the kubelet
+      [runs the member in a container](takeover.md#members-in-containers) in a way that the collection cannot adopt. The
+      message says what to change.
     reason: "{subject} {state} and cannot be adopted: {reason}"
     remedy: "{remedy}"
 
@@ -761,10 +765,10 @@ Members that join, move or leave:
 
   members-down:
     page: |
-      A new member would join directly as a voter, as it does with etcd older than 3.5.20. etcd would reject the new
-      member, because too few of the existing voters are healthy to form a quorum of the enlarged cluster. Start the
-      voters that are down. If they cannot start, replace them with `etcd_replace_members`, or remove them with
-      `etcd_remove_members`.
+      A new member cannot join, because too many voters are down. With etcd older than 3.5.20, a new member joins
+      directly as a voter. etcd accepts that member only if the healthy voters alone form a quorum of the enlarged
+      cluster. Start the voters that are down. If they cannot start, replace them with `etcd_replace_members`, or remove
+      them with `etcd_remove_members`.
     reason: >-
       {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
     remedy: Start them first, or name them in etcd_replace_members or etcd_remove_members.
@@ -781,10 +785,10 @@ Members that join, move or leave:
 
   learner-limit-unknown:
     page: |
-      Before the playbook adds [standby members](datacenters.md) (learners in a second data center), it must check that
-      every voter allows more than one learner. A voter with etcd's default limit of one would silently omit further
-      learners from its member list. The check is impossible because some voters' hosts are unreachable or excluded from
-      the run. Make these hosts available, and run the playbook again.
+      The playbook cannot add [standby members](datacenters.md) (learners in a second data center) while a voter's host
+      is unreachable or excluded from the run. That voter may still have etcd's default limit of one learner, and would
+      then silently omit the other learners from its member list. Make the host available, and run the playbook again,
+      so that it can check and raise the limit.
     reason: "{subject} cannot join as a standby yet: {members} could not be observed, and may allow only one learner"
     remedy: Make its host available, so that the member can restart with a higher limit, and run again.
 
@@ -795,8 +799,9 @@ Members that join, move or leave:
       `quorum.etcd.site` to repair the members, and then repeat the switchover. If the primary data center is lost, use
       `quorum.etcd.failover` instead.
 
-      A switchover between data centers is refused if any member runs etcd 3.6.0 to 3.6.3. A switchover removes members,
-      and these releases can fail to restart after a member has been removed. Upgrade to 3.6.4 or newer first.
+      A switchover between data centers is refused if any member runs etcd 3.6.0 to 3.6.3. The switchover removes the
+      previous voters from the member list, and these releases can fail to restart after such a removal. Upgrade to
+      3.6.4 or newer first.
     members:
       reason: "{subject} cannot take over: {reasons}"
       remedy: Run quorum.etcd.site, which repairs what it can, and then repeat the switchover.
@@ -813,11 +818,13 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      After a failover, the members of the lost data center could cause a split brain if they return. A returning member
-      learns of the failover, and stops itself, only if it can reach a current member at an address that it already
-      knows. This run would remove the last such member, or change its address. First
-      [let the lost members rejoin](datacenters.md#when-the-lost-data-center-returns). If the lost members are
-      permanently gone, erase their data and name them in `etcd_remove_members`.
+      After a failover, the members of the lost data center must stop themselves when they return, or they could cause a
+      split brain. To learn of the failover, they contact the current members at the addresses from before the failover.
+      After this run, no member would be left at any of these addresses.
+
+      Before you remove the current members or change their addresses,
+      [let the members of the lost data center rejoin](datacenters.md#when-the-lost-data-center-returns). If the lost
+      members are permanently gone, erase their data and name them in `etcd_remove_members`.
     reason: >-
       {subject} did not rejoin after a failover or restore, and nothing would fence them once {witnesses} leave or
       change their addresses
@@ -936,12 +943,12 @@ Versions:
   minor-version-skipped:
     page: |
       `etcd_version` is more than one minor version away from the cluster's version, but etcd can change by only one
-      minor version at a time. Run the playbook once for each minor version in between.
+      minor version at a time. Set `etcd_version` to the adjacent minor version, run the playbook, and repeat until you
+      reach your target.
 
-      One run of `quorum.etcd.site` normally
-      [upgrades through all intermediate versions](upgrades.md#over-several-minor-versions). You see this refusal only
-      for downgrades, for restores, and if etcd comes from a package or your own binaries (`etcd_install: package` or
-      `existing`).
+      For an upgrade, `quorum.etcd.site` normally
+      [goes through the intermediate versions](upgrades.md#over-several-minor-versions) by itself. It cannot do that for
+      a downgrade, or if etcd comes from a package or your own binaries (`etcd_install: package` or `existing`).
     up:
       reason: "{subject}: etcd cannot go from {before} to {after} in one step"
       remedy: >-
@@ -1012,10 +1019,10 @@ Versions:
 
   snapshot-needs-quorum:
     page: |
-      The playbook would upgrade a member whose WAL has entries that the new version cannot read. A raft snapshot must
-      replace these entries first, but the cluster lacks the quorum that this snapshot requires. Set `etcd_version` back
-      to the version that the members have, and run `quorum.etcd.site` to start the cluster. Then upgrade in a second
-      run.
+      The cluster has no quorum, but this upgrade needs one. A member's WAL has old entries that the new version cannot
+      read. The member must take a raft snapshot so that etcd no longer replays these entries, and that requires a
+      quorum. Set `etcd_version` back to the version that the members have, and run `quorum.etcd.site` to start the
+      cluster. Then upgrade in a second run.
     reason: >-
       {subject}: {new} cannot read the older WAL entries in {path} (up to index {index}), and {old} can only take the
       raft snapshot that replaces them while the cluster has quorum
@@ -1025,10 +1032,12 @@ Versions:
 
   address-before-upgrade:
     page: |
-      You changed a member's address and its `etcd_version` at the same time, but this upgrade needs the old address.
-      The member's WAL has entries that the new version cannot read, so the member must first run with its old version
-      and configuration to take a raft snapshot. The old configuration listens on an address that the machine no longer
-      has. Change only the address in one run, and upgrade in a second run.
+      You changed a member's address and its `etcd_version` at the same time. Change only the address in one run, and
+      upgrade in a second run.
+
+      This upgrade cannot be combined with an address change, because the member's WAL has entries that the new version
+      cannot read. The member must first take a raft snapshot with its old version and configuration, and that
+      configuration listens on an address that the machine no longer has.
     reason: >-
       {subject}: the upgrade to {new} needs a raft snapshot first, but {before}, which must take it, can no longer
       listen on {addresses}
@@ -1087,9 +1096,9 @@ TLS:
       with and without TLS. Then reconfigure the clients, and run the playbook with the final value
       ([details](tls.md#enable-tls-on-a-running-cluster)).
 
-      If the members would start to require client certificates (mTLS), clients without a certificate would be
-      disconnected. The playbook cannot see which clients have a certificate, so it needs your confirmation. Give each
-      application a certificate, and then confirm the change with `-e etcd_allow_downtime=true` for one run.
+      Making client certificates mandatory (mTLS) disconnects every client that has no certificate. The playbook cannot
+      see which clients have a certificate, so it needs your confirmation. Give each application a certificate, and then
+      confirm the change with `-e etcd_allow_downtime=true` for one run.
 
       If you adopt a member that runs in a container, the collection replaces that container with a systemd unit. Other
       containers that connect to the etcd container's name or IP address would be disconnected, so the adoption is
@@ -1120,9 +1129,9 @@ TLS:
       AWX or CI job that keeps no files between runs, pass the contents of the CA files in
       [`etcd_tls_authorities`](tls.md#the-ca-directory).
 
-      If the cluster's CA directory (`etcd_tls_dir`) is permanently lost, [create new CAs](tls.md#rotate-the-ca) with
-      `-e etcd_tls_new_authority=true` for one run. If that path holds the wrong CAs, such as an outdated copy, rename
-      the directory first.
+      If you have no copy of the cluster's current CAs, [create new CAs](tls.md#rotate-the-ca) with
+      `-e etcd_tls_new_authority=true` for one run. If the CA directory (`etcd_tls_dir`) contains other CAs, such as
+      outdated ones, rename the directory before that run.
 
       If another tool has issued the members' certificates, the collection does not have their CA. To keep these
       certificates, leave `etcd_tls` unset. Otherwise,

@@ -91,7 +91,6 @@ releases:
         - backup playbook - back up large databases, for which ``etcdctl`` needs more than 15 seconds.
         - backup playbook - an unmounted share or a mistyped location no longer becomes a new restic repository.
         - >-
-        - >-
           restore playbook - select the newest backup by revision instead of by the clock, and never select the backup
           of another cluster only because it has the same name.
         - restore playbook - a cluster that is restored on new machines keeps its CAs and its backup schedule.

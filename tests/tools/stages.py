@@ -221,7 +221,7 @@ STAGES = (
 )
 
 _SOAK = (
-    *("long", "machines", "failures", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16", "unit-newest"),
+    *("long", "failures", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16", "unit-newest"),
     *(stage.name for stage in STAGES if stage.name.endswith(_BETWEEN)),
 )
 

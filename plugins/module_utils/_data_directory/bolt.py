@@ -186,7 +186,10 @@ class Database:
         return Leaf(self.read(root * self._page_size, size * self._page_size), root * self._page_size)
 
     def _entries_below(self, root: int, since: bytes = b"") -> t.Iterator[Entry]:
-        """Yield the entries of a tree in key order, skipping pages whose keys are all lower than ``since``."""
+        """Yield the entries of the tree at the page number ``root`` in key order.
+
+        Subtrees whose keys are all lower than ``since`` are skipped, but the first leaf may still yield lower keys.
+        """
         kind, size = self._kind_and_size(root)
         if kind == _LEAF:
             position = root * self._page_size

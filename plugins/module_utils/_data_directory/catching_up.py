@@ -58,10 +58,11 @@ def usage_of(pid: int) -> Usage:
 def useful_work(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
     """Return a measure of a server's progress: the sum of CPU seconds, megabytes of disk I/O and megabytes received.
 
-    CPU time and disk I/O are capped at what the size of the data can explain, so that a server in a loop stops making
-    progress.
+    CPU time and disk I/O are capped at what ``stored_bytes`` plus ``received_bytes`` can explain, so that a server in a
+    loop stops making progress.
 
-    Time in the run queue counts as CPU time, up to ``_QUEUE_FACTOR`` times the real CPU time.
+    Time in the run queue counts as CPU time, up to ``_QUEUE_FACTOR`` times the real CPU time. The sizes are the results
+    of ``stored_size`` and ``received_size``.
     """
     megabytes = (stored_bytes + received_bytes) / 1e6
     computed = usage.cpu_seconds + min(usage.queued_seconds, _QUEUE_FACTOR * usage.cpu_seconds)

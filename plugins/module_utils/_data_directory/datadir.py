@@ -74,7 +74,7 @@ def read_v2_store(snapshot: str) -> Node:
 
 
 def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]:
-    """Return the peer URLs of all members by member ID, from a raft snapshot and the membership changes after it.
+    """Return the peer URLs of all members by hexadecimal ID, from a raft snapshot and later membership changes.
 
     Removed members are omitted. A raft snapshot or a change whose content is invalid is ignored.
 
@@ -120,7 +120,10 @@ def forgotten_promotion(path: str, wal: str, begin: int) -> int:
 
 
 def read_members(path: str) -> dict[str, dict[str, t.Any]]:
-    """Return etcd's JSON record of each member by member ID, from the database in the data directory ``path``."""
+    """Return etcd's JSON record of each member by hexadecimal ID, from the database in the data directory ``path``.
+
+    :raises DataError: the database is missing, unreadable or not safe to open.
+    """
     database_path = os.path.join(path, "member", "snap", "db")
     with reporting_os_errors(database_path, "read", DataError):
         os.close(open_pinned(database_path, os.O_RDONLY))  # refuses a named pipe or an unsafe link
@@ -151,7 +154,11 @@ def _v2_store_members(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
 
 
 def _membership_changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
-    """Yield raft index, type, member ID and JSON context of each membership change after the index ``begin``."""
+    """Yield raft index, type, member ID and JSON context of each membership change after the index ``begin``.
+
+    ``wal`` is the WAL directory. The type is raft's ``ConfChangeType``, the ID is hexadecimal, and a missing context is
+    ``b"{}"``.
+    """
     for entry in map(fields, entries(segments_after(wal, begin))):
         index = number(entry.get(3))
         if number(entry.get(1)) and index > begin:
@@ -261,10 +268,12 @@ def is_database_locked(path: str) -> bool:
 def move_aside(path: str, *, now: float) -> str | None:
     """Rename a directory to ``PATH.aside-YYYYmmddTHHMMSSZ``. Return the new path, or ``None`` if there was no data.
 
-    If ``path`` is a mount point or a symbolic link, its content moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, so
-    that the data stays on the same disk. ``observe`` ignores that directory.
+    The timestamp is ``now``, in seconds since the epoch, and a number is appended if the name is taken. If ``path`` is
+    a mount point or a symbolic link, its content moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, so that the data
+    stays on the same disk. ``observe`` ignores that directory.
 
-    :raises DataError: the directory cannot be moved. Nothing is ever deleted.
+    :raises DataError: the directory cannot be moved, or root was given a link that another user owns. Nothing is ever
+        deleted.
     """
     stamp = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(now))
     path = path.rstrip("/") or "/"
@@ -338,7 +347,7 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
     After an interrupted restore, data with this note is preferred to the previous data of other members.
 
     :param former_ids: the previous IDs of the cluster, by which the cluster still recognizes its backups.
-    :param more: the note's fields ``end`` and ``members``, see ``restore_note``.
+    :param more: the values of ``RestoreNote.end`` (a term and a raft index) and ``members`` (a peer URL by name).
     """
     text = "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)])
     with pinned_directory(path) as directory:
@@ -349,9 +358,9 @@ def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] 
     """Return the previous IDs of a restored cluster, newest first, read from the data that the restore moved aside.
 
     Early releases did not write these IDs into the restore note. The data is the first readable ``.aside-TIMESTAMP``
-    directory, next to ``path`` or else inside it, whose timestamp is not before ``restored_at``. The result is the
-    cluster ID of that data, followed by the IDs in its own restore note. If that note has no IDs, the search is
-    repeated for the time in the note.
+    directory, next to ``path`` or else inside it, whose timestamp is not before ``restored_at`` (seconds since the
+    epoch). The result is the cluster ID of that data, followed by the IDs in its own restore note. If that note has no
+    IDs, the search is repeated for the time in the note.
 
     The result is empty if ``restored_at`` is 0, if no such data can be read, or if the search reaches a directory in
     ``visited``, which belongs to a later restore.
@@ -400,7 +409,7 @@ def delete(path: str) -> None:
     If ``path`` is a mount point or a symbolic link, only the content is deleted, except for ``lost+found`` and data
     that was moved aside or staged there.
 
-    :raises DataError: the directory cannot be deleted.
+    :raises DataError: the directory cannot be deleted, or root was given a link that another user owns.
     """
     path = path.rstrip("/") or "/"
     if not os.path.lexists(path):
@@ -470,7 +479,7 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
 def _has_client_requests(wal: str) -> bool:
     """Return whether the WAL has a request that etcd does not write by itself, or more than one membership change.
 
-    The first membership change adds the member itself.
+    ``wal`` is the WAL directory. The first membership change adds the member itself.
     """
     changes = 0
     for entry in map(fields, entries(segments(wal))):

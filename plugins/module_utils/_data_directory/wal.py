@@ -52,7 +52,10 @@ def segments(wal: str) -> list[str]:
 
 
 def segments_after(wal: str, index: int) -> list[str]:
-    """Return the paths of the WAL files that can hold entries after a raft index, judging by the file names."""
+    """Return the paths of the files in the directory ``wal`` that can hold entries after a raft index, by their names.
+
+    If the WAL does not reach back to that index, all its files are returned.
+    """
     all_segments = segments(wal)
     starts = [re.search(r"-([0-9a-f]{16})\.wal\Z", name) for name in all_segments]
     first = [position for position, start in enumerate(starts) if start and int(start.group(1), 16) <= index + 1]
@@ -60,7 +63,7 @@ def segments_after(wal: str, index: int) -> list[str]:
 
 
 def identity(wal: str) -> tuple[str, str]:
-    """Return the hexadecimal member ID and cluster ID from the first WAL file.
+    """Return the hexadecimal member ID and cluster ID from the first WAL file in the directory ``wal``.
 
     :raises DataError: a WAL file is empty, or the first file has no metadata record with a valid checksum.
     """
@@ -82,8 +85,8 @@ def identity(wal: str) -> tuple[str, str]:
 def last_entry(wal: str, end: int | None = None) -> tuple[int, int]:
     """Return the term and raft index at the end of the WAL, or ``(0, 0)`` if the WAL has neither entry nor snapshot.
 
-    The end is the last written entry, which replaces all earlier entries from its index on, or a later raft snapshot
-    with a higher index. Files before the newest file with an entry are not read.
+    ``wal`` is the WAL directory. The end is the last written entry, which replaces all earlier entries from its index
+    on, or a later raft snapshot with a higher index. Files before the newest file with an entry are not read.
 
     :param end: the offset at which the valid part of the last file ends, if the rest of the file must be ignored.
     """
@@ -102,8 +105,8 @@ def last_entry(wal: str, end: int | None = None) -> tuple[int, int]:
 def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
     """Return the term and index of the raft snapshots that etcd would load, provided that their files are complete.
 
-    etcd loads a raft snapshot only if the WAL records it and its index is committed. Only the WAL files with entries
-    after ``index`` are searched.
+    etcd loads a raft snapshot only if the WAL records it and its index is committed. Only the files in the directory
+    ``wal`` with entries after the raft index ``index`` are searched.
     """
     after = segments_after(wal, index)
     states = (record for segment in reversed(after) for record in _read_backwards(segment) if record.get(1) == STATE)
@@ -119,7 +122,8 @@ def commit_all_entries(wal: str) -> int:
     Without its peers, a member cannot know whether its last entries were committed. Acknowledged entries must be
     applied, and etcd's guarantees allow unacknowledged entries to be applied too.
 
-    The new records overwrite any incomplete record at the end of the last WAL file.
+    The last file in the directory ``wal`` is changed in place. The new records overwrite any incomplete or damaged
+    records at its end.
 
     :raises DataError: the WAL has no readable entries.
     """
@@ -168,7 +172,7 @@ def _find_valid_end(path: str) -> tuple[int, int, Fields]:
 
 
 def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
-    """Yield the decoded records of a WAL file, or only the records of the type ``kind``.
+    """Yield the decoded records of a WAL file, or only the records of the type ``kind`` unless that is 0.
 
     An incomplete last record is omitted. Only the first ``_RECORD_HEAD_BYTES`` bytes of each record are read.
     """
@@ -183,7 +187,10 @@ def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
 
 
 def _read_backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
-    """Yield the records of a WAL file like ``frames``, but last first, and only those before the offset ``end``."""
+    """Yield the records of a WAL file like ``frames``, but last first, and only those before the offset ``end``.
+
+    If ``end`` is ``None``, all records are yielded.
+    """
     starts = _frame_offsets(path)
     with open(path, "rb", opener=open_pinned) as stream:
         for start in reversed(starts if end is None else starts[: bisect.bisect_left(starts, end)]):
@@ -191,7 +198,10 @@ def _read_backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
 
 
 def _read_record(stream: t.BinaryIO, start: int, most: int | None = None) -> tuple[Fields, int]:
-    """Decode at most ``most`` bytes of the record at the offset ``start``. Return its fields and its end offset."""
+    """Decode at most ``most`` bytes of the record at the offset ``start``. Return its fields and its end offset.
+
+    If ``most`` is ``None``, the whole record is decoded.
+    """
     stream.seek(start)
     size, padding = decode_frame_length(int.from_bytes(stream.read(8), "little"))
     return fields(stream.read(size if most is None else min(size, most))), start + 8 + size + padding
@@ -200,7 +210,7 @@ def _read_record(stream: t.BinaryIO, start: int, most: int | None = None) -> tup
 def _frame_offsets(path: str, kind: int = 0) -> t.Sequence[int]:
     """Return the offset of each complete frame in a WAL file, or only of the frames with records of the type ``kind``.
 
-    A file may have a million frames, so the records are not decoded.
+    A ``kind`` of 0 selects all frames. A file may have a million frames, so the records are not decoded.
     """
     starts = array.array("Q")
     with open(path, "rb", opener=open_pinned) as stream:

@@ -116,6 +116,8 @@ def is_whole_raft_snapshot(data: bytes) -> bool:
 def find_start_position(log: str, index: int) -> tuple[Position, bytes]:
     """Return the position at the start of the WAL file that holds the entry after ``index``, and the WAL's metadata.
 
+    ``log`` is the WAL directory. The metadata is the encoded message with the member ID and the cluster ID.
+
     :raises Gap: the WAL does not reach back to that entry, or the file does not begin like a WAL file.
     """
     starts = ((name, _SEGMENT.match(name)) for name in segment_names(log))
@@ -203,7 +205,10 @@ def _read_block(stream: t.BinaryIO, start: int) -> bytes:
 
 
 def _frames(block: bytes) -> list[_Frame]:
-    """Parse the records that fit completely into a block of bytes."""
+    """Parse the records that fit completely into a block of bytes.
+
+    Parsing stops at a length of zero. Checksums are not verified, and the data of long records is truncated.
+    """
     frames = []
     start = 0
     while start + 8 <= len(block):
@@ -218,7 +223,10 @@ def _frames(block: bytes) -> list[_Frame]:
 
 
 def entries(records: bytes) -> t.Iterator[tuple[int, int]]:
-    """Yield the raft index and term of each entry in a block of WAL records."""
+    """Yield the raft index and term of each entry in a block of WAL records.
+
+    Fillers count as entries with the index 0 and the term 0.
+    """
     for frame in _frames(records):
         if frame.kind == ENTRY:
             entry = fields(frame.data)
@@ -277,8 +285,10 @@ def _build_new_records(
 ) -> NewRecords:
     """Build the ``NewRecords`` for the frames in a block that was read at ``position``.
 
-    Raft snapshot records are replaced with fillers. See ``read_new_records`` for ``reached`` and ``raft``.
+    Raft snapshot records are replaced with fillers.
 
+    :param reached: the raft index of the last entry before ``position``.
+    :param raft: the index of a raft snapshot. If there are entries, the result's ``last`` is at least this index.
     :raises Gap: entries are missing, or the member received a snapshot from its leader.
     """
     parts = []

@@ -82,6 +82,7 @@ def snapshot_from_archive(
     :param moment: the point in time in seconds since the epoch; by default the latest state.
     :param members: a function that observes the running cluster, for the verification.
     :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
+    :param cluster: the cluster's name.
     :raises SnapshotError: the point in time cannot be restored, or a file is damaged.
     :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
     """
@@ -94,7 +95,8 @@ def _write_snapshot(
     """Replay the WAL with a temporary server, write the result to ``file``, and return its description.
 
     The result is verified if ``members`` observes a cluster with the same hash. Otherwise its ``problem`` says why it
-    is not verified. Its ``cluster_id`` is empty, and the IDs of the base snapshot become its ``former_ids``.
+    is not verified. Its ``cluster_id`` is empty, and the IDs of the base snapshot become its ``former_ids``. Its time
+    is the restored point in time. ``cluster`` is the cluster name to use if the base snapshot has none.
 
     :raises SnapshotError: the replay failed, or the members had different data.
     :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
@@ -166,8 +168,11 @@ def _release_location(programs: Binaries, version: str) -> str:
 
 
 def plan_replay(backups: str, cluster: str, moment: float | None, ids: t.Collection[str]) -> Replay:
-    """Choose the base snapshot and the pieces for a point in time. See ``snapshot_from_archive`` for the parameters.
+    """Choose an intact base snapshot and the pieces for a point in time, from the backup directory ``backups``.
 
+    :param cluster: the cluster's name.
+    :param moment: seconds since the epoch, or ``None`` for the latest state.
+    :param ids: IDs that the cluster has had; may be empty if no other cluster in the directory has that name.
     :raises SnapshotError: the point in time cannot be restored.
     """
     all_chains, taken = find_cluster_backups(backups, cluster, ids)
@@ -185,13 +190,15 @@ def snapshot_from_repository(
     """Write a snapshot of a point in time to ``file`` from a restic repository, and return its description.
 
     The base snapshot and the WAL archives are downloaded to the directory of ``file``. The archives are tried in turn
-    until a replay succeeds, and each archive that fails is deleted again.
+    until a replay succeeds, and each archive that fails is deleted again. A replayed snapshot is not verified against
+    the members. ``cluster`` is the cluster's name, and ``moment`` is in seconds since the epoch.
 
     Without ``moment``, the latest state is restored, and a replay only counts if it does not end before the newest
     snapshot. If no archive can be replayed, ``file`` is then the newest snapshot itself, and its ``problem`` says why.
     With ``moment``, there is no such fallback.
 
     :raises SnapshotError: no base snapshot can be fetched, or no archive can restore ``moment``.
+    :raises Refused: there is too little space for a download, or the backup needs another release of etcd.
     """
     directory = os.path.dirname(file)
     snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
@@ -232,8 +239,8 @@ def _stored_replay(
     ``snapshot`` is tried first. If it does not fit, up to ``_MAX_OTHER_BASES`` other snapshots that may fit are fetched
     into ``directory`` and tried in turn, and those that fail are deleted again.
 
-    Other snapshots are only tried if a chain with the cluster ID of ``snapshot`` covers the time. Without ``moment``,
-    such a chain must also contradict ``snapshot``, which then belongs to another timeline.
+    Other snapshots are only tried if a chain with the cluster ID of ``snapshot`` covers the time. Without ``moment``
+    (for the latest state), such a chain must also contradict ``snapshot``, which then belongs to another timeline.
 
     :raises SnapshotError: restic failed, a piece is damaged, or no archiver was reading the WAL at that time.
     """
@@ -281,9 +288,10 @@ def _covers_time(chain: Chain, moment: float | None) -> bool:
 def _compare_with_members(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
     """Compare a hash with the running members. Return why it is not verified, or an empty string if it matches.
 
-    The hash is not verified if ``members`` is ``None``, the cluster has no quorum, or no member can compare it.
+    The hash is not verified if ``members`` is ``None``, the cluster has no quorum, hashing would block the members for
+    too long, no member can compare it, or a minority of the members differs.
 
-    :raises SnapshotError: the members had different data.
+    :raises SnapshotError: at least half of the compared members had different data.
     """
     if members is None:
         return "not compared with the members"
@@ -300,6 +308,9 @@ def choose_intact_replay(
     """Return the result of ``choose_replay``, repeating the call without each base snapshot that is damaged.
 
     The result is ``None`` if no intact base fits. A replay from the bootstrap has no snapshot file to check.
+
+    :param moment: seconds since the epoch, or ``None`` for the latest state.
+    :raises SnapshotError: a piece is damaged, or no archiver was reading the WAL at that time.
     """
     while True:
         replay = choose_replay(all_chains, taken, moment)
@@ -320,6 +331,8 @@ def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], mo
     The newest chain must come last, and the newest snapshot first, both by raft state. If ``moment`` is ``None``, the
     latest state is chosen by that order, timestamps are ignored, and only chains with the cluster ID of the first
     snapshot are tried.
+
+    :raises SnapshotError: a piece is damaged, or no archiver was reading the WAL at ``moment``.
     """
     newest_first = list(taken) if moment is None else sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
     oldest: Replay | None = None

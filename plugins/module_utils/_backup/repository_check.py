@@ -29,6 +29,7 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
     schedule's etcd binaries if they are installed, with the new etcd login. Outside check mode, it also writes to the
     repository and records its outcome on the host.
 
+    :param files: the content of the schedule's files by kind, such as ``config`` and ``environment``.
     :raises Unresponsive: the file system of the backup directory does not answer.
     """
     if not files or schedule.has_secrets(files):

@@ -90,6 +90,7 @@ def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids 
     The binaries of an image are copied into ``config_dir``, by the image ID from the first container engine that has
     the image.
 
+    :param owner: the user ID and group ID with which etcd and etcdutl run; by default, see ``find_owner``.
     :raises SnapshotError: no container engine has the image.
     """
     if release.startswith("/"):
@@ -101,7 +102,9 @@ def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids 
 def prepare(
     programs: Binaries, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
 ) -> Hash | None:
-    """Restore a snapshot into the staging directories of a member's data and WAL. The current data is not changed.
+    """Restore a snapshot file into the staging directories of a member's data and WAL.
+
+    The current data is not changed.
 
     Previously staged data is discarded. The WAL only gets its own staging directory if ``wal_dir`` is set. The new data
     belongs to ``owner``, and gets a restore note with the previous cluster IDs and the members that the current data
@@ -194,7 +197,7 @@ def work_directory(data_dir: str) -> t.Iterator[str]:
 
 
 def discard(data_dir: str, wal_dir: str) -> None:
-    """Remove the staging directories of the data directory and the WAL directory, ignoring errors."""
+    """Remove the staging directories of ``data_dir`` and, unless it is empty, of ``wal_dir``, ignoring errors."""
     for path in filter(None, (data_dir, wal_dir)):
         parent, name = os.path.split(datadir.staging_path(path))
         with contextlib.suppress(OSError), open_directory(parent) as directory:
@@ -220,6 +223,8 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
     earlier pending snapshot is deleted. The new snapshot and its description are written to a hidden subdirectory of
     the backup directory, where they stay until ``publish_base_snapshot`` moves them. If there is not enough space, no
     snapshot is written, and the member takes its own base snapshot later.
+
+    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
     """
     cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
     prepared = datadir.staging_path(data_dir)
@@ -275,6 +280,8 @@ def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
 
     The server must be stopped. The WAL is moved first, and is skipped if no separate WAL directory is staged.
 
+    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
+    :param now: seconds since the epoch, for the names of the directories that are moved aside.
     :raises DataError: no data was staged, or a directory cannot be moved.
     """
     if not os.path.isdir(datadir.staging_path(data_dir)):
@@ -295,6 +302,7 @@ def snapshot_of_data(programs: Binaries, data_dir: str, wal_dir: str, file: str)
     The member does not know which of its last WAL entries were committed, so all entries of the copy are treated as
     committed. No write on this disk is lost. An unacknowledged write may appear, as after any lost connection.
 
+    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
     :raises DataError: the data is incomplete, or is still changing.
     :raises SnapshotError: etcd does not start with the data.
     """
@@ -354,11 +362,11 @@ def _copy_member_data(data_dir: str, log_dir: str, copy: str) -> None:
 def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> list[str]:
     """Check a restored cluster, and return the actions.
 
-    Disarm the alarms of members that no longer exist, write, read and delete a test key, and compare the hashes of the
-    members for at most ``limit`` seconds. Members that have not answered by then, or that would be asked after a member
-    that took more than ``MAX_STALL_SECONDS``, are not compared. A database above ``_MAX_COMPARED_BYTES`` is not
-    compared, because hashing would block the members for up to minutes. All members have restored the same file, whose
-    checksum was verified.
+    Through the first client, disarm the alarms of members that no longer exist, and write, read and delete a test key.
+    Then compare the hashes of the members, which each have one client, for at most ``limit`` seconds. Members that have
+    not answered by then, or that would be asked after a member that took more than ``MAX_STALL_SECONDS``, are not
+    compared. A database above ``_MAX_COMPARED_BYTES`` is not compared, because hashing would block the members for up
+    to minutes. All members have restored the same file, whose checksum was verified.
 
     :raises ClientError: the cluster does not accept writes.
     :raises DataError: the members have different data.
@@ -386,11 +394,11 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
 def _collect_hashes(
     clients: t.Sequence[Client], revision: int, clock: Clock, limit: float
 ) -> dict[str, tuple[int, int]]:
-    """Return the result of ``hash_kv`` at a revision by endpoint, asking one member at a time and retrying on errors.
+    """Return the hash at ``revision`` and the compacted revision by endpoint, asking one member at a time.
 
-    A member accepts no writes while it computes the hash. The remaining members are therefore skipped once a member has
-    taken more than ``MAX_STALL_SECONDS``, or after ``limit`` seconds in total. The hashes collected until then are
-    returned.
+    Failed requests are retried. A member accepts no writes while it computes the hash. The remaining members are
+    therefore skipped once a member has taken more than ``MAX_STALL_SECONDS``, or after ``limit`` seconds in total. The
+    hashes collected until then are returned.
     """
     hashes: dict[str, tuple[int, int]] = {}
     waiting = Waiting("the hashes of the members", clock.monotonic(), limit)

@@ -48,14 +48,18 @@ _MANAGED = "# Managed by quorum.etcd"  # the first line of units
 
 
 def diff_text(files: t.Mapping[str, str]) -> str:
-    """Return the text of the timer unit and the configuration in ``files`` for a diff. Secrets are left out."""
+    """Return the text of the timer unit and the configuration in ``files`` for a diff. Secrets are left out.
+
+    ``files`` has the content of the files by kind. The result joins ``timer`` and ``config``, if present.
+    """
     return "".join(files.get(name, "") for name in _DIFF_FILES)
 
 
 def _reporting_settings(config: str) -> dict[str, str]:
     """Extract the settings that determine the repository note and the metrics files from the text of ``backup.json``.
 
-    Missing settings are empty strings, as are all settings if the text is not valid JSON.
+    These are ``directory``, ``cluster``, ``config_dir``, ``metrics`` and ``service``. Missing settings are empty
+    strings, as are all settings if the text is not valid JSON.
     """
     with contextlib.suppress(ValueError):
         values = json.loads(config)
@@ -86,8 +90,8 @@ def report_certificates(config_dir: str) -> None:
 def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, check_mode: bool) -> list[str]:
     """Give the backup directory to root if it belongs to the service user. Return the actions.
 
-    The directory is the one in ``files["config"]``. The result is empty if there is no such directory, or if only root
-    can change it. Check mode only returns the actions.
+    The directory is named in ``files["config"]``, the text of ``backup.json``. The result is empty if no directory is
+    named, or if only root can change it. Check mode only returns the actions.
 
     :raises Refused: another user can change the directory.
     :raises Unresponsive: the file system of the directory does not answer.
@@ -224,7 +228,7 @@ class Schedule:
         return is_stable_interpreter(python)
 
     def has_secrets(self, files: t.Mapping[str, str]) -> bool:
-        """Return whether the installed ``backup.env`` already has the content that it has in ``files``."""
+        """Return whether the installed ``backup.env`` already has the content ``files["environment"]``."""
         return read_text(self._paths[_SECRET]) == files[_SECRET]
 
     def has_failed(self) -> bool:
@@ -245,6 +249,7 @@ class Schedule:
         :raises Refused: another tool has units with the same names, or a directory belongs to a user other than root
             and ``service_user``.
         :raises ServiceError: a ``systemctl`` command failed.
+        :raises Unresponsive: the file system of the backup directory does not answer.
         """
         foreign = self.foreign_units()
         if foreign:
@@ -333,7 +338,10 @@ class Schedule:
         self._remove_metrics("log_archive")
 
     def _remove_metrics(self, *subjects: str) -> None:
-        """Remove the metrics files for these subjects. Stale metrics would make an alert fire forever."""
+        """Remove the metrics files for these subjects, such as ``backup``, according to the installed ``backup.json``.
+
+        Stale metrics would make an alert fire forever.
+        """
         remove_metrics(_reporting_settings(read_text(self._paths["config"])), *subjects)
 
     def _systemctl(self, *words: str) -> None:

@@ -133,7 +133,10 @@ class Access:
 
 
 def _add(entries: dict[bytes, frozenset[t.Any]], name: bytes) -> bool:
-    """Add a user without roles, or a role without permissions. Return false if the name is empty or exists."""
+    """Add ``name`` to the users or roles in ``entries``. Return false if the name is empty or exists.
+
+    A new user has no roles, and a new role has no permissions.
+    """
     if not name or name in entries:
         return False
     entries[name] = frozenset()

@@ -93,7 +93,7 @@ def match_writes(
     both interpretations are followed until later requests decide, up to a difference of ``_MAX_AMBIGUOUS_WRITES``
     writes. At the end, the interpretations that explain the most writes count.
 
-    :param leases: the lease of each key before the first write. This dictionary is updated.
+    :param leases: the lease ID by key before the first write. This dictionary is updated.
     :param read: a function that reads bytes from the database file by offset and size.
     :param accepted: whether it is certain that etcd rejected none of the requests.
     """
@@ -118,7 +118,11 @@ def match_writes(
         return found if ahead[made] is not _NONE else _NOTHING
 
     def made_before(end: int, possible: t.Collection[int]) -> t.Iterator[Made]:
-        """Yield the pending writes before ``end`` with their possible requests, drop them, and update ``leases``."""
+        """Yield the pending writes before ``end`` with their possible requests, drop them, and update ``leases``.
+
+        ``end`` is the number of a write, counted from 0. ``possible`` are the numbers of writes that the requests so
+        far can have made.
+        """
         makers = _possible_requests(steps, possible)
         for number in range(min(ahead), end):
             write = ahead.pop(number)

@@ -33,9 +33,9 @@ def choose_parts(
 ) -> tuple[list[Part], list[Span]]:
     """Return the parts to replay for the time from ``since`` to ``until``, and the gaps between them, both in order.
 
-    Starting at ``since``, the chain that can restore the earliest remaining time is used to its end. Among several such
-    chains, the chain that continues longest wins. Each chain is used at most once, and is skipped if no replay can be
-    planned for it.
+    The times, including each gap's ``(begin, end)``, are in seconds since the epoch. Starting at ``since``, the chain
+    that can restore the earliest remaining time is used to its end. Among several such chains, the chain that continues
+    longest wins. Each chain is used at most once, and is skipped if no replay can be planned for it.
 
     Each part starts at the last snapshot before its time, so it also contains earlier entries. The gaps include
     uncovered time at both ends. Gaps of less than a second are ignored.
@@ -84,7 +84,10 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
 
 
 def _first_read_time(chain: Chain) -> float:
-    """Return when the archiver first read this chain's WAL, or 0 if the first piece is gone or has no entries."""
+    """Return when the archiver first read this chain's WAL, or 0 if the first piece is gone or has no entries.
+
+    The time is in seconds since the epoch. A damaged first piece raises ``SnapshotError``.
+    """
     moments = _read_cached_content(chain.pieces[0].path).moments if not chain.pieces[0].number else ()
     return moments[0][0] if moments else 0.0
 
@@ -110,9 +113,12 @@ def measure_coverage(kept: ClusterBackups, since: float, until: float) -> dict[s
 def find_entry_time(all_chains: t.Iterable[Chain], entry: str) -> float | None:
     """Return when the archiver saw a WAL entry, or ``None`` if the chains lack the entry or its exact time.
 
-    ``entry`` has the form ``CLUSTER_ID-INDEX``. Of several entries with this index, the last entry counts, because a
-    new leader has replaced the others. A time is not exact if it is from the archiver's first read of the chain, or is
-    before the piece's ``timed_from``.
+    ``entry`` has the form ``CLUSTER_ID-INDEX``, with a decimal index, or is empty, which gives ``None``. The time is in
+    seconds since the epoch. Of several entries with this index, the last entry counts, because a new leader has
+    replaced the others. A time is not exact if it is from the archiver's first read of the chain, or is before the
+    piece's ``timed_from``.
+
+    :raises SnapshotError: a piece is damaged.
     """
     cluster_id, _dash, number = entry.partition("-")
     index, found = int(number or 0), None  # an unknown entry is an empty string

@@ -277,7 +277,8 @@ class Reader:
     def _read_initial_state(self, path: str) -> tuple[tuple[int, int], State, dict[bytes, int]]:
         """Read the starting state from the database at ``path``, which may not exist yet, and record the member names.
 
-        Return the applied index and revision, the users, roles and members, and the lease of each key.
+        Return the applied index and revision, the users, roles and members, and the lease ID of each key that has a
+        lease. Without a database, these are zeros or empty.
         """
         leases: dict[bytes, int] = {}
         if not os.path.exists(path):
@@ -293,7 +294,7 @@ class Reader:
         self._record_names({member_id: about.get("name", "") for member_id, about in members.items()})
 
     def _record_names(self, names: t.Mapping[str, str]) -> None:
-        """Record non-empty member names by ID, and by the ID's last four digits, which is all that a request has."""
+        """Record non-empty member names by hexadecimal ID, and by its last four digits, all that a request has."""
         for member_id, name in names.items():
             if name:
                 self._names.update({member_id: name, member_id.zfill(16)[-4:]: name})
@@ -342,9 +343,10 @@ class Reader:
         Events that an earlier part has covered are skipped. Each match increases ``total``, but is only added while
         ``is_full`` is false, and only the last ``limit`` matches of a call are added.
 
-        An effect has the event's time, users and members and, for a write, its keys with their previous revisions. If
-        the requests that can have caused an event are ``_POLL_SECONDS`` or more apart, the effect has no WAL entry, and
-        its time is not exact.
+        An effect has the event's time, users and members and, for a write, its keys with their previous revisions. An
+        event without a write gets the revision of the last write before it in ``events``, or 0. If the requests that
+        can have caused an event are ``_POLL_SECONDS`` or more apart, the effect has no WAL entry, and its time is not
+        exact.
         """
         picked: collections.deque[tuple[_Event, _Time, int]] = collections.deque(maxlen=self._wanted.limit)
         revision, former_part = 0, self._reached.get(portion.cluster_id, -1)

@@ -158,7 +158,7 @@ def outcome(
     false, and the request is from a user other than root or is a put that needs an existing key. Other requests change
     no keys.
 
-    :param leases: the lease of each key before the write.
+    :param leases: the lease ID by key before the write.
     :param read: a function that reads bytes from the database file by offset and size.
     :param accepted: whether it is certain that etcd did not reject the request.
     """
@@ -221,7 +221,10 @@ def _after_delete(body: bytes, write: Write, begins: Ends) -> Ends:
 
 
 def _after_transaction(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, int], bytes]) -> Ends:
-    """Return the positions in the write's changes that either branch of a transaction can reach from ``begins``."""
+    """Return the positions in the write's changes that either branch of a transaction can reach from ``begins``.
+
+    The positions are indexes into ``write.changes``. The transaction's conditions are not evaluated.
+    """
     operations = list(parts(body))
     ends = set()
     for branch in _BRANCHES:
@@ -245,7 +248,7 @@ def _after_transaction(body: bytes, write: Write, begins: Ends, read: t.Callable
 def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str, str]:
     """Return the kind and a description of a request that changes no keys, or two empty strings if it is not reported.
 
-    ``names`` are the member names by ID.
+    ``names`` are the member names by hexadecimal ID. The kind is one of ``KINDS``.
 
     Reported requests are changes of members, users, roles, permissions, authentication, alarms and the cluster version,
     and compactions.
@@ -273,7 +276,11 @@ def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str,
 
 
 def _describe_member_change(change: Fields, names: t.Mapping[str, str]) -> str:
-    """Describe a membership change for users, such as ``member etcd3 added as a learner``."""
+    """Describe a membership change for users, such as ``member etcd3 added as a learner``.
+
+    The member is called by its name in the change, or else its name in ``names`` (by hexadecimal ID), its peer URLs, or
+    its ID.
+    """
     member = format(number(change.get(3)), "x")
     about = json.loads(message(change, 4) or b"{}")
     name = about.get("name") or names.get(member) or ", ".join(about.get("peerURLs") or ()) or member

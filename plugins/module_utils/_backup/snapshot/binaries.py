@@ -79,8 +79,9 @@ class Binaries:
     ) -> None:
         """Store the arguments, and prepare etcdctl's environment without inherited ``ETCD*`` variables or a proxy.
 
-        ``owner`` defaults to the result of ``find_owner`` for ``data_dir``. ``endpoint`` is the first of
-        ``ETCDCTL_ENDPOINTS``, or ``http://127.0.0.1:2379``.
+        ``directory`` has the binaries, and ``environment`` has the ``ETCDCTL_*`` variables. ``owner`` defaults to the
+        result of ``find_owner`` for ``data_dir``. ``endpoint`` is the first of ``ETCDCTL_ENDPOINTS``, or
+        ``http://127.0.0.1:2379``.
         """
         self.owner = owner or find_owner(data_dir)
         self.directory, self.data_dir, self.image = directory, data_dir, image
@@ -99,9 +100,10 @@ class Binaries:
     def ask(self, *words: str, endpoint: str = "") -> t.Any:
         """Run ``etcdctl`` with these arguments, and return its parsed JSON output.
 
-        The exit code is ignored, so if some endpoints fail, the answers of the other endpoints are returned.
+        An empty ``endpoint`` means ``self.endpoint``. The exit code is ignored, so if some endpoints fail, the answers
+        of the other endpoints are returned.
 
-        :raises SnapshotError: etcdctl printed no JSON.
+        :raises SnapshotError: etcdctl printed no JSON, cannot be run, or makes no progress.
         """
         code, out, problem = self._run("etcdctl", _COMMAND_TIMEOUT_OPTION, "-w", "json", *words, endpoint=endpoint)
         try:
@@ -121,7 +123,9 @@ class Binaries:
         return value in out + problem
 
     def save(self, path: str, endpoint: str = "") -> None:
-        """Save a snapshot of the local member, or of the member at ``endpoint``. This does not block its clients.
+        """Save a snapshot of the member at ``endpoint``, by default ``self.endpoint``, to the file ``path``.
+
+        This does not block the member's clients.
 
         :raises SnapshotError: etcdctl failed.
         """
@@ -137,6 +141,7 @@ class Binaries:
         again without that option and ``--mark-compacted``. The parent of ``data_dir`` must be private, see
         ``scratch_directory``.
 
+        :param options: further arguments for ``snapshot restore``.
         :raises SnapshotError: the snapshot is damaged or unreadable, there is not enough disk space, or the binary
             fails for another reason.
         """
@@ -165,7 +170,7 @@ class Binaries:
     def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
         """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr.
 
-        :param endpoint: the endpoint to use instead of the default endpoint.
+        :param endpoint: the endpoint for etcdctl; if empty, ``self.endpoint``.
         :raises SnapshotError: the binary is not trusted, cannot be started, or makes no progress.
         """
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
@@ -246,7 +251,10 @@ def instance_binaries(config_dir: str) -> Binaries:
 def scheduled_binaries(path: str, config: t.Mapping[str, t.Any]) -> Binaries:
     """Return the binaries for scheduled backups: the binaries that ``config`` names, or else those of the instance.
 
-    ``config`` is the content of ``backup.json``, and ``path`` is its path.
+    ``config`` is the content of ``backup.json``, and ``path`` is its path. The user and password come from this
+    process's environment.
+
+    :raises SnapshotError: ``config`` names no binaries, and no instance is installed in the directory of ``path``.
     """
     if config.get("programs"):
         return Binaries(config["programs"], {**config["connection"], **_login()}, config["data_dir"])
@@ -307,6 +315,7 @@ def copy_image_binaries(image: str, config_dir: str) -> str:
 def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
     """Copy the binaries of the instance's image in a transient systemd unit, and return ``directory``.
 
+    The unit runs the host tool's ``copy-binaries`` for ``config_dir``, and ``directory`` is where the copy must appear.
     podman cannot work in the sandbox of the backup units.
 
     :raises SnapshotError: the binaries were not copied.
@@ -348,7 +357,7 @@ def _make_root_owned(directory: str) -> None:
 
 
 def _remove_unused(directory: str) -> None:
-    """Remove the copies of binaries that were not used for a day, such as the copies from before an upgrade."""
+    """Remove the subdirectories of ``directory`` that are older than a day: copies of binaries that are not in use."""
     for copy in os.scandir(directory):
         if time.time() - copy.stat().st_mtime > _MAX_UNUSED_SECONDS:
             shutil.rmtree(copy.path, ignore_errors=True)

@@ -109,7 +109,7 @@ def is_intact(path: str) -> bool:
 
 
 def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
-    """List the snapshots in a directory, newest first: all of them, or only those with the cluster name ``cluster``.
+    """List the snapshots in a directory by timestamp, newest first: all, or those with the cluster name ``cluster``.
 
     A file is ignored if it has no valid description (``NAME.db.json`` next to ``NAME.db``), or a different size than
     its description says.
@@ -154,8 +154,9 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
 def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
     """Return how many of the snapshots with these times must be kept: ``least``, or all but one after a clock jump.
 
-    A clock jump is assumed if a gap between two consecutive times is longer than both ``keep`` seconds and three times
-    the median gap, and ended at most ``keep`` seconds before ``now``. The result is never less than ``least``.
+    All times are in seconds since the epoch. A clock jump is assumed if a gap between two consecutive times is longer
+    than both ``keep`` seconds and three times the median gap, and ended at most ``keep`` seconds before ``now``. The
+    result is never less than ``least``.
     """
     gaps = [later - earlier for later, earlier in zip(newest_first, newest_first[1:])]
     usual = sorted(gaps)[(len(gaps) - 1) // 2] if gaps else 0
@@ -178,7 +179,7 @@ def _snapshots_under_any_name(directory: str, newest: Snapshot, since: float) ->
 
 
 def filter_by_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) -> t.Iterator[Snapshot]:
-    """Yield the snapshots of the cluster that had one of ``ids``, whatever the cluster's name is.
+    """Yield the snapshots of the cluster that had one of the cluster IDs ``ids``, whatever the cluster's name is.
 
     Each matching snapshot adds its previous IDs to the search, so snapshots from before a restore are found too.
     """

@@ -35,7 +35,8 @@ _VALIDITY = re.compile(rb"\x30.(?:\x17\x0d\d{12}Z|\x18\x0f\d{14}Z)(?:\x17\x0d(\d
 def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -> None:
     """Write the time, size and revision of a successful snapshot, and the backup interval, as metrics.
 
-    See ``write_gauges`` for ``strict``.
+    ``config`` is the content of ``backup.json``. Nothing is written if its metrics directory is missing. Errors that
+    another user's files there can cause are only logged, unless the call is ``strict``. Other errors raise ``OSError``.
     """
     values = {
         "last_success_timestamp_seconds": snapshot.time,
@@ -114,7 +115,7 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
     is recognized by having this cluster's name as its only label. A missing or unsafe directory and unreadable files
     are ignored.
 
-    :param except_of: keep the files with this cluster ID.
+    :param except_of: if not empty, keep the files with this cluster ID.
     :param except_file: keep the file with this name.
     """
     cluster = config["cluster"]

@@ -79,6 +79,8 @@ def check_new_variables(
     Outside check mode, the host's repository metrics are then removed, even if nothing was tested. If there is or was a
     problem and the backup directory is safe, the result replaces the recorded problem, and a new problem is also
     written as metrics.
+
+    :param config: the content of ``backup.json``.
     """
     note = note_path(config["directory"], config["cluster"], config["config_dir"])
     former, problem = read_store_outcome(note), ""
@@ -106,7 +108,10 @@ def _id_file(note: str) -> str:
 
 
 def _used_id(note: str) -> str:
-    """Return the ID of the repository in which this host has last stored a backup, or an empty string."""
+    """Return the ID of the repository in which this host has last stored a backup, or an empty string.
+
+    ``note`` is the path of the host's outcome file, next to which the ID is saved.
+    """
     return read_text(_id_file(note))
 
 
@@ -171,7 +176,7 @@ def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None,
     only remembers repositories at other locations, the message lists their IDs. Otherwise, it says that the cluster's
     repository was not found.
 
-    :param known: the repository IDs that the cluster remembers.
+    :param known: the repository IDs that the cluster remembers, by etcd key; ``None`` if the member did not answer.
     :param remembered: the ID that the cluster remembers for ``location``, or an empty string.
     """
     if known is None:

@@ -59,7 +59,8 @@ def tagged_cluster_ids(entry: Entry) -> tuple[str, ...]:
 def stored_numbers(entry: Entry) -> tuple[int, ...]:
     """Return the numbers that are stored in an entry's exclude pattern, or an empty tuple if there are none.
 
-    For a snapshot, the numbers are its ``RaftState``.
+    For a snapshot, the numbers are its ``RaftState``: revision, term and raft index. For a WAL archive, they are its
+    ``LogEnd``.
     """
     matches = filter(None, map(_NUMBERS_PATTERN.fullmatch, entry.get("excludes") or ()))
     return next((tuple(map(int, match[1].split("_"))) for match in matches), ())
@@ -116,6 +117,9 @@ class Restic:
 
         The variables in ``environment`` replace this process's variables of the same name in any letter case. Periodic
         progress output is turned off by default. ``cluster`` is the cluster's name, which entries have as their host.
+
+        :param patience: how many seconds to wait for a lock that is not renewed.
+        :param silence: after how many seconds without progress a call is terminated.
         """
         own = {name.lower() for name in environment}  # restic reads proxy variables in both cases
         inherited = {name: value for name, value in os.environ.items() if name.lower() not in own}
@@ -260,8 +264,8 @@ class Restic:
     ) -> None:
         """Add ``directory``, the whole WAL archive of a member, to the repository as a new entry.
 
-        The entry is tagged with the member, the timeline if there is one, and the cluster IDs in ``ids``. ``numbers``
-        are stored with the entry for ``stored_numbers``.
+        The entry is tagged with ``member`` (a member ID), ``timeline`` unless it is empty, and the cluster IDs in
+        ``ids``. ``numbers`` are stored with the entry for ``stored_numbers``.
 
         :raises SnapshotError: there is no repository yet, or restic failed.
         """
@@ -269,7 +273,10 @@ class Restic:
         self._call("backup", *self._logs, *tags, *self._cluster_tag_options(ids), *_numbers_option(numbers), directory)
 
     def list_logs(self, member: str = "") -> list[dict[str, t.Any]]:
-        """List the entries with the WAL archives of a member, or of all members of clusters with this name."""
+        """List the entries with WAL archives under this cluster name.
+
+        :param member: a member ID, or an empty string for all members.
+        """
         return self._list_entries("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
 
     def forget_logs(self, entry_ids: t.Sequence[str]) -> None:
@@ -317,7 +324,8 @@ class Restic:
     def _snapshot_with_ids(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
         """Describe an entry as a ``Snapshot`` from its tags, or from its description file if it has no ID tags.
 
-        Entries of earlier releases have no ID tags. If ``read`` is false, the description file is never read.
+        The result's ``path`` is the entry's ID. Entries of earlier releases have no ID tags. If ``read`` is false, the
+        description file is never read.
         """
         tagged = self._snapshot_from_tags(entry)
         return self._read_description(entry) if read and not tagged.ids else tagged

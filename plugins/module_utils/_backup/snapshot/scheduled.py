@@ -106,7 +106,11 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, fir
 
 
 def _ends_in_this_period(process: subprocess.Popen[bytes], config: t.Mapping[str, t.Any]) -> bool:
-    """Wait until a process ends or the next period begins. Return whether the process has ended."""
+    """Wait until a process ends or the next period begins. Return whether the process has ended.
+
+    ``config`` is the content of ``backup.json``. Periods last ``every`` seconds, and start at the epoch plus
+    ``offset``.
+    """
     try:
         process.wait(config["every"] - (time.time() - config["offset"]) % config["every"])
     except subprocess.TimeoutExpired:
@@ -122,7 +126,10 @@ def host_tool_command(*words: str) -> list[str]:
 def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | None:
     """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn.
 
-    In both cases, backup metrics with a cluster ID from before a restore are removed.
+    ``config`` is the content of ``backup.json``. The snapshot is not stored in the repository or reported yet.
+    Whoever's turn it is, backup metrics with a cluster ID from before a restore are removed.
+
+    :raises SnapshotError: the member does not answer or has no quorum, or the snapshot could not be taken.
     """
     seen = Cluster(programs)
     # Metrics with a cluster ID from before a restore would look overdue until it is this member's turn.
@@ -136,6 +143,7 @@ def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | N
 def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> str:
     """Take a snapshot, prune old snapshots, ``store`` the new snapshot with its metrics, and return a message.
 
+    :param voters: the number of voters, which share the snapshots that must be kept whatever their age.
     :raises SnapshotError: the snapshot could not be taken or stored.
     """
     snapshot = _take(config, programs, voters)
@@ -146,8 +154,8 @@ def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> s
 def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot, *, is_late: bool = False) -> None:
     """Store a snapshot in the restic repository if there is one, and then report it in the metrics as a backup.
 
-    The repository is verified first and pruned afterwards, and both outcomes are recorded. A failure to prune is only
-    logged and reported in the metrics.
+    The repository is configured by this process's environment. It is verified first and pruned afterwards, and both
+    outcomes are recorded. A failure to prune is only logged and reported in the metrics.
 
     :param is_late: whether a newer snapshot was already reported. If so, pruning and the backup metrics are skipped.
     :raises SnapshotError: the snapshot could not be stored.
@@ -187,6 +195,8 @@ def take_and_prune(
 
     :param least: how many snapshots are kept whatever their age.
     :param prove: whether to verify the snapshot against the members.
+    :param cluster: the cluster's name.
+    :param keep: the retention time in seconds.
     :raises SnapshotError: the snapshot could not be taken.
     """
     removed: list[str] = []

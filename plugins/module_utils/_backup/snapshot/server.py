@@ -130,13 +130,14 @@ class TemporaryServer:
         return Hash(*values, seconds=cpu_seconds(self._process.pid) - before)
 
     def peer_urls(self) -> dict[str, tuple[str, ...]]:
-        """Return the peer URLs of all members by ID, from this server's member list."""
+        """Return the peer URLs of all members by hexadecimal ID, from this server's member list."""
         return {format(int(member["id"]), "x"): tuple(member["peerURLs"]) for member in self._ask("/members")}
 
     def _ask(self, path: str, body: str | None = None) -> t.Any:
-        """Send a request to the peer API, which needs no login, and return the parsed JSON response.
+        """Send a GET request to the peer API, which needs no login, and return the parsed JSON response.
 
         :raises SnapshotError: the server has exited or stalled.
+        :raises ValueError: the response is not JSON, like etcd's error messages.
         """
         self.verify_running()
         with contextlib.closing(_UnixConnection(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
@@ -173,10 +174,11 @@ def serving(
 
     The server listens only on Unix sockets, has no quota, and does not sync its writes. It is stopped after the block.
 
-    :param owner: the user ID and group ID of a ``connected`` server.
+    :param owner: the user ID and group ID of a ``connected`` server, or ``None`` for the current user.
     :param connected: use the member's own data, and allow connections to the other members.
     :param leaderless: elect no leader for about this many seconds, because a leader expires leases and deletes their
-        keys. Leases that the server grants from its WAL in the meantime last at least 1.5 times this long.
+        keys. Leases that the server grants from its WAL in the meantime last at least 1.5 times this long. 0 means no
+        delay.
     :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: the server does not start.
     """

@@ -88,7 +88,8 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
     It is created in ``directory``, or in /var/tmp if ``directory`` is on a share on which root cannot change the owner
     of files.
 
-    Before /var/tmp is used, the directories that killed processes have left there are removed.
+    Without ``owner``, ``directory`` is always used. Before /var/tmp is used, the directories that killed processes have
+    left there are removed.
 
     :raises SnapshotError: /var/tmp is needed, and has less than ``needed_bytes`` free.
     """

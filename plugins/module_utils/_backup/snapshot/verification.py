@@ -76,7 +76,7 @@ class Cluster:
 
     @classmethod
     def known_ids(cls, programs: Binaries) -> tuple[str, ...]:
-        """Return all IDs of the cluster that ``programs`` connects to, or an empty tuple if it does not answer."""
+        """Return the current and then the previous cluster IDs, or ``()`` if the member is down or has no quorum."""
         try:
             return cls(programs).ids
         except SnapshotError:
@@ -85,7 +85,8 @@ class Cluster:
     def is_next(self, period: int) -> bool:
         """Return whether it is this member's turn in the period with this number.
 
-        The healthy voters take turns in the order of their IDs.
+        The healthy voters take turns in the order of their IDs, so a learner never has a turn. Each call checks the
+        health with etcdctl.
         """
         healthy = sorted(self._healthy())
         return healthy[period % len(healthy)] == self._own
@@ -140,9 +141,10 @@ class Cluster:
 def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
-    The directory is created if needed, and is locked meanwhile. The snapshot only appears there after the verification.
-    A database above ``LARGE_DATABASE_BYTES`` is verified against a second snapshot from another member. If ``prove`` is
-    false, or there is no space for a test restore, only the checksum is verified.
+    ``cluster`` is the cluster's name. The directory is created if needed, and is locked meanwhile. The snapshot only
+    appears there after the verification. A database above ``LARGE_DATABASE_BYTES`` is verified against a second
+    snapshot from another member. If ``prove`` is false, or there is no space for a test restore, only the checksum is
+    verified, and the result's revision and hash are 0.
 
     If a compaction makes the hashes incomparable, the snapshot is taken up to ``MAX_ATTEMPTS`` times, unless an attempt
     takes more than ``_MAX_REPEATABLE_SECONDS``. A snapshot that could not be compared is still kept, and its
@@ -237,9 +239,9 @@ def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str
 def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0) -> Hash:
     """Restore a snapshot below ``directory``, start a temporary server on it, and return the server's hash.
 
-    The hash is taken at ``revision``, by default the latest revision.
+    The hash is taken at ``revision``, or at the latest revision if that is 0. The restored data is removed afterwards.
 
-    :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
+    :raises SnapshotError: the snapshot is damaged, etcd does not start with it, or it lacks ``revision``.
     """
     size = os.path.getsize(path) if os.path.exists(path) else 0
     with scratch_directory(directory, programs.owner, required_space(size) + _NEW_WAL_BYTES) as scratch:

@@ -128,6 +128,8 @@ class Archive:
         :param backups: the backup directory.
         :param log: the WAL directory.
         :param data: the directory with the member's database and raft snapshots.
+        :param cluster: the cluster's name.
+        :param clock: a function that returns seconds since the epoch.
         :raises Gap: the WAL is not complete yet.
         """
         self._log, self._data, self._clock = log, data, clock
@@ -296,7 +298,7 @@ class Archive:
 
 
 def read_applied(path: str) -> tuple[int, int]:
-    """Read the applied raft index and its revision from the database of a running member.
+    """Read the applied raft index and its revision from ``path``, the database file of a running member.
 
     etcd may reuse a page while the page is being read, so a result only counts if two successive readable results
     agree. Return ``(0, 0)`` if that does not happen within ``_MAX_DATABASE_READS`` attempts.
@@ -364,8 +366,8 @@ def archive(config: Config, stopping: threading.Event) -> None:
 def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -> bool:
     """Return whether maintenance is due: for a restic repository, for pruning, or for a missing base snapshot.
 
-    With a repository, maintenance is always due. Pruning is due only in the first ``every`` seconds of each hour,
-    because finding the old pieces in an archive of 90 days takes seconds.
+    ``now`` is in seconds since the epoch. With a repository, maintenance is always due. Pruning is due only in the
+    first ``every`` seconds of each hour, because finding the old pieces in an archive of 90 days takes seconds.
     """
     return is_repository_configured(os.environ) or now % _PRUNE_INTERVAL_SECONDS < every or not has_base(config, chain)
 
@@ -393,7 +395,8 @@ def has_base(config: Config, chain: Chain, *, stored: bool = False) -> bool:
 def rotate_turn(turn: int, voters: int) -> int:
     """Shift a turn number by one for each completed round of ``voters`` turns, so that the order of members rotates.
 
-    On a busy machine, a member may run only in every third period, and could otherwise always miss its turn.
+    The result is ``turn + turn // voters``. On a busy machine, a member may run only in every third period, and could
+    otherwise always miss its turn.
     """
     return turn + turn // voters
 
@@ -401,8 +404,8 @@ def rotate_turn(turn: int, voters: int) -> int:
 def next_period(now: float, every: float, offset: float) -> float:
     """Return the start time of the next period of ``every`` seconds.
 
-    Periods are aligned to the epoch plus ``offset``. They are the same on every host, so that one host in each period
-    can store its WAL archive.
+    ``now`` and the result are in seconds since the epoch. Periods are aligned to the epoch plus ``offset`` seconds.
+    They are the same on every host, so that one host in each period can store its WAL archive.
     """
     return (now - offset) // every * every + every + offset
 
@@ -416,7 +419,7 @@ def _verify_space(directory: str) -> None:
 def _remove_partial_files(directory: str, member_id: str) -> None:
     """Remove the partial files that a killed archiver of this member has left.
 
-    Other members may share the directory.
+    ``directory`` is the cluster's WAL archive, which other members may share.
     """
     for chain in (name for name in list_directory(directory) if f"-{member_id}-" in name):
         for name in list_directory(os.path.join(directory, chain)):
@@ -460,7 +463,7 @@ def maintain_archive(config: Config, member_id: str) -> str:
     2. With a restic repository, store the WAL archive there, and record the outcome and the time. Once in
        ``_FORGET_INTERVAL_PERIODS`` periods, also forget the replaced and expired entries of the repository.
 
-    :raises SnapshotError: taking the snapshot or storing the archive failed.
+    :raises SnapshotError: the member has no quorum, or taking the snapshot or storing the archive failed.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     make_directory(backups)
@@ -497,7 +500,8 @@ def maintain_archive(config: Config, member_id: str) -> str:
 def _expired_before(config: Config, now: float) -> float:
     """Return the time before which no backups are kept: ``keep`` seconds ago, or the oldest snapshot's time if earlier.
 
-    The oldest snapshot guards against a clock that is ahead.
+    ``keep`` is the retention time in ``config``. ``now`` and the result are in seconds since the epoch. The oldest
+    snapshot guards against a clock that is ahead.
     """
     taken = snapshots(config.values["directory"], config.values["cluster"])
     return float(min([now - config.values["keep"], *(snapshot.time for snapshot in taken)]))

@@ -34,7 +34,10 @@ class Candidate:
     revision: int = 0
 
     def described(self, now: float) -> str:
-        """Describe the cluster for users: ``etcd (2ae5f1c40c3ad4e5, etcd1, etcd2), 2 h old, revision 53,201``."""
+        """Describe the cluster for users: ``etcd (2ae5f1c40c3ad4e5, etcd1, etcd2), 2 h old, revision 53,201``.
+
+        The newest backup's age is measured at ``now``, which is in seconds since the epoch. A revision of 0 is omitted.
+        """
         revision = f", revision {self.revision:,}" if self.revision else ""
         return f"{self.cluster} ({self.identity.label}), {duration_text(max(now - self.last, 0))} old{revision}"
 

@@ -66,7 +66,11 @@ class OwnBackups(Restic):
         option: str = "-e etcd_restore=restic@ID",
         **limits: float,
     ) -> None:
-        """Configure restic for the cluster name ``cluster``, and store the identity that selects its backups."""
+        """Configure restic for the cluster name ``cluster``, and store the identity that selects its backups.
+
+        :param option: the option for choosing a cluster by its ID, which remedies show.
+        :param limits: ``patience`` and ``silence`` in seconds, see ``Restic``.
+        """
         super().__init__(cluster, environment, program, **limits)
         self._identity = identity
         self._option = option
@@ -74,7 +78,10 @@ class OwnBackups(Restic):
         self.compared: list[Compared] = []
 
     def others(self) -> list[Candidate]:
-        """Return the other clusters with this name that have snapshots in the repository."""
+        """Return the other clusters with this name that have snapshots in the repository.
+
+        If it is not certain which cluster is this cluster, all clusters with this name are returned.
+        """
         return self._own_and_others()[1]
 
     def verified_others(self) -> list[Candidate]:
@@ -134,9 +141,10 @@ class OwnBackups(Restic):
     def _own_snapshots(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
         """Yield the snapshots among these entries that belong to the cluster.
 
-        A cluster with IDs is matched by these IDs alone, including the IDs from before a restore. A cluster that has
-        lost its data has no ID, so it is matched by the names and addresses of its members. If nothing matches in that
-        way but all entries are from one cluster, they count as this cluster's snapshots.
+        Each snapshot's ``path`` is its entry's ID. A cluster with IDs is matched by these IDs alone, including the IDs
+        from before a restore. A cluster that has lost its data has no ID, so it is matched by the names and addresses
+        of its members. If nothing matches in that way but all entries are from one cluster, they count as this
+        cluster's snapshots.
 
         :raises SnapshotError: the cluster has no ID, and there are snapshots of several clusters, of which none or more
             than one match.
@@ -201,7 +209,8 @@ class OwnBackups(Restic):
         """List the cluster's snapshots that may have the newest state, the newest raft state first.
 
         Older entries without a raft state in their ``stored_numbers`` are left out, see ``_comparable``. If ``before``
-        is set, list all the cluster's snapshots up to that time instead, the latest timestamp first.
+        is set, list all the cluster's snapshots up to that time (seconds since the epoch) instead, the latest timestamp
+        first.
 
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
@@ -244,10 +253,11 @@ class OwnBackups(Restic):
     def fetch(self, directory: str, before: float | None = None) -> Snapshot:
         """Restore the newest snapshot of the cluster into ``directory``, or the last snapshot ``before`` a time.
 
-        Return the snapshot with its local path. Without ``before``, the other snapshots with the same cluster ID are
-        added to ``compared``.
+        Return the snapshot with its local path. ``before`` is in seconds since the epoch. Without ``before``, the other
+        snapshots with the same cluster ID are added to ``compared``.
 
         :raises SnapshotError: there is no snapshot, it is not certain which belong to the cluster, or restic failed.
+        :raises Refused: there is too little disk space.
         """
         listed = self.list_snapshots(before)
         newest = next(listed, None)
@@ -267,6 +277,7 @@ class OwnBackups(Restic):
         """Restore a listed snapshot into ``directory``, and return the snapshot with its local path.
 
         :raises SnapshotError: restic failed, or the entry has no snapshot.
+        :raises Refused: there is too little disk space.
         """
         self._restore(listed.snapshot.path, directory)
         for folder, _folders, _files in os.walk(directory):
@@ -278,8 +289,8 @@ class OwnBackups(Restic):
         """Fetch the WAL archives that may cover the time ``moment``, by default the latest state, one at a time.
 
         Yield the local backup directory of each archive, in the order of ``logs_to_read``. Each archive has its own
-        directory below ``directory``, because the pieces of two timelines have the same numbers. Archives of clusters
-        with IDs other than ``ids`` are skipped.
+        directory below ``directory``, because the pieces of two timelines have the same numbers. Archives that are
+        tagged with cluster IDs, but with none of ``ids``, are skipped.
 
         The chosen archives with the cluster's most recent ID, ``ids[0]``, are added to ``compared``.
         """
@@ -292,7 +303,10 @@ class OwnBackups(Restic):
             yield self._fetch_log(log, tempfile.mkdtemp(prefix="wal-", dir=directory))
 
     def _fetch_log(self, log: StoredLog, directory: str) -> str:
-        """Restore a stored WAL archive into ``directory``, and return the backup directory that contains it."""
+        """Restore a stored WAL archive into ``directory``, and return the backup directory that contains it.
+
+        If the entry has no archive with this cluster's name, return ``directory``.
+        """
         self._restore(log.id, directory)
         archives = (folder for folder, folders, _files in os.walk(directory) if self._archive_name in folders)
         return next(archives, directory)

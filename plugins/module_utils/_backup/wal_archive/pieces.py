@@ -145,12 +145,18 @@ def _parse_hour(hour: str) -> int:
 
 
 def chains(backups: str, cluster: str) -> tuple[Chain, ...]:
-    """List all chains of a cluster, ordered by their end time. A missing piece splits a chain in two."""
+    """List the chains under the cluster name ``cluster`` in the backup directory ``backups``, by their end time.
+
+    A missing piece splits a chain in two.
+    """
     return _list_chains(archive_directory(backups, cluster))
 
 
 def chains_before_rename(backups: str, cluster: str, cluster_ids: t.Container[str]) -> tuple[Chain, ...]:
-    """List the chains with one of ``cluster_ids`` that were archived under another name, before a rename."""
+    """List the chains in the directory ``backups`` with one of ``cluster_ids`` and a name other than ``cluster``.
+
+    Such chains were archived before a rename.
+    """
     others = [chains for name, chains in chains_by_name(backups).items() if name != plain_name(cluster)]
     return tuple(chain for of_name in others for chain in of_name if chain.cluster_id in cluster_ids)
 
@@ -179,7 +185,8 @@ def _list_chains(directory: str) -> tuple[Chain, ...]:
 def replaced_pieces(backups: str, cluster: str, before: float) -> list[Piece]:
     """List the pieces that a later piece with the same number has replaced, and that are older than ``before``.
 
-    More recent replaced pieces are omitted, because a restore may be reading them.
+    ``backups`` is the backup directory, ``cluster`` is the cluster's name, and ``before`` is in seconds since the
+    epoch. More recent replaced pieces are omitted, because a restore may be reading them.
     """
     directory = archive_directory(backups, cluster)
     pieces = []
@@ -270,7 +277,7 @@ def _index_of_base(snapshot: Snapshot, chain: Chain) -> int:
     """Return the last raft index that was archived by the time of a snapshot.
 
     If the snapshot is older than the chain, as the first snapshot of a restored cluster is, read the index from the
-    snapshot file.
+    snapshot file. The result is -1 if that file is damaged.
     """
     index = index_at(chain.pieces, snapshot.time)
     return raft_index(snapshot.path) if index is None else index
@@ -296,9 +303,9 @@ def first_base(chain: Chain, snapshots: t.Iterable[Snapshot]) -> Snapshot | None
 def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -> tuple[tuple[float, float], ...]:
     """Return the time spans ``(since, until)`` in which any point in time can be restored, merged and oldest first.
 
-    A chain's span ends with its last piece. It begins at the end of its first piece if the chain starts at the
-    bootstrap. Otherwise, it begins at that time or at its oldest base snapshot, whichever is later. Such a chain has no
-    span without a base snapshot.
+    The times are in seconds since the epoch. A chain's span ends with its last piece. It begins at the end of its first
+    piece if the chain starts at the bootstrap. Otherwise, it begins at that time or at its oldest base snapshot,
+    whichever is later. Such a chain has no span without a base snapshot.
     """
     spans = []
     for chain in all_chains:
@@ -310,7 +317,11 @@ def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -
 
 
 def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
-    """Return a sentence that tells the user which time spans can be restored."""
+    """Return a sentence that tells the user which time spans can be restored.
+
+    The spans, ``(since, until)`` in seconds since the epoch, are merged. Without spans, the sentence says that there is
+    no usable WAL archive.
+    """
     kept = ", ".join(f"from {time_text(since)} to {time_text(until)}" for since, until in merge_spans(spans))
     return f"Any point in time can be restored {kept}." if kept else "There is no usable WAL archive."
 
@@ -399,6 +410,8 @@ def _needed_for(chain: Chain, taken: t.Iterable[Snapshot], moment: float) -> tup
 
 def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> Piece:
     """Write a piece into the directory ``chain`` atomically, and return ``piece`` with its path set.
+
+    The file goes into a subdirectory for the hour of ``piece.until``, which is created if needed.
 
     :raises OSError: the piece could not be written. No file is left behind.
     """
@@ -525,6 +538,8 @@ def committed_index(piece: Piece, following: t.Iterable[Piece]) -> int:
     """Return the highest raft index up to the end of ``piece`` that the ``following`` pieces do not overwrite.
 
     The search ends with the first piece with entries that ends more than ``_MAX_UNCOMMITTED_SECONDS`` after ``piece``.
+
+    :raises SnapshotError: a piece is damaged.
     """
     return min(
         [piece.last, *(first - 1 for first in _first_indexes(following, piece.until + _MAX_UNCOMMITTED_SECONDS))]
@@ -532,7 +547,10 @@ def committed_index(piece: Piece, following: t.Iterable[Piece]) -> int:
 
 
 def _first_indexes(pieces: t.Iterable[Piece], until: float) -> t.Iterator[int]:
-    """Yield the lowest index of each piece with entries, up to and including the first such piece after ``until``."""
+    """Yield the lowest index of each piece with entries, up to and including the first such piece after ``until``.
+
+    ``until`` is a time in seconds since the epoch, and is compared with the end of each piece.
+    """
     for piece in pieces:
         first = read_content(piece.path).first
         if first:

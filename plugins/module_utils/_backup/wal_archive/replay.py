@@ -66,6 +66,7 @@ def replay_archive(
 
     :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
+    :param index: the raft index of the last entry to apply.
     :raises SnapshotError: a file is damaged, or etcd does not start with the data.
     """
     create_data_dir(base, raft, data_dir)
@@ -208,7 +209,7 @@ def _has_snapshot(database: str, index: int) -> bool:
 def _snapshot_record(raft: str) -> dict[int, int | bytes]:
     """Return the fields of the WAL record for the raft snapshot file ``raft``: index, term and member IDs.
 
-    If there is no such file, index and term are 0.
+    Their field numbers are 1, 2 and 3. If there is no such file, index and term are 0, and field 3 is missing.
     """
     data = read_file(raft) if os.path.isfile(raft) else b""
     metadata = fields(message(fields(message(fields(data), 2)), 2))
@@ -217,7 +218,11 @@ def _snapshot_record(raft: str) -> dict[int, int | bytes]:
 
 
 def _wal_header(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
-    """Build the checksum, metadata and snapshot records that start a WAL file, so that a piece's records can follow."""
+    """Build the checksum, metadata and snapshot records that start a WAL file, so that a piece's records can follow.
+
+    ``content`` is the header of that piece, and ``mark`` is the result of ``_snapshot_record``. The metadata has the
+    piece's cluster ID, but ``_UNKNOWN_MEMBER_ID``. A final filler leads back to the piece's checksum.
+    """
     cluster_id = number(fields(bytes.fromhex(content.metadata)).get(2))
     metadata, raft = encode_message({1: _UNKNOWN_MEMBER_ID, 2: cluster_id}), encode_message(mark)
     first = crc32c(metadata, content.checksum)

@@ -56,8 +56,8 @@ class ClusterBackups(t.NamedTuple):
 def find_cluster_backups(backups: str, cluster: str, ids: t.Collection[str]) -> ClusterBackups:
     """Return the merged and sorted backups in a directory of the clusters that have or had the name ``cluster``.
 
-    If ``ids`` is not empty, only the clusters that had one of these IDs count. The result is empty if no cluster
-    matches.
+    If ``ids`` is not empty, only the clusters that had one of these cluster IDs count. The result is empty if no
+    cluster matches.
 
     :raises SnapshotError: ``ids`` is empty, and several clusters have this name.
     """
@@ -152,9 +152,9 @@ class State:
 def state_at(all_chains: t.Sequence[Chain], moment: float) -> State:
     """Return a member's raft term, raft index and range of possible revisions at the time ``moment``.
 
-    Only one chain counts, because raft indexes start again in a restored cluster: the last chain that covers this time,
-    or else the last chain that began before it. If that chain ends before ``moment``, the highest revision is 0
-    (unknown), because later entries may not be archived yet.
+    ``moment`` is in seconds since the epoch. Only one chain counts, because raft indexes start again in a restored
+    cluster: the last chain that covers this time, or else the last chain that began before it. If that chain ends
+    before ``moment``, the highest revision is 0 (unknown), because later entries may not be archived yet.
 
     The state is all zeros if no chain had begun by then, a piece is damaged, or no archiver was reading the WAL at that
     time.

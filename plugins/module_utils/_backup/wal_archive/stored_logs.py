@@ -64,8 +64,9 @@ class StoredLog:
 def parse_log(entry: Entry) -> StoredLog:
     """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``.
 
-    The tags give the member (the tags without ``=``), the timeline and the cluster IDs. The archive's ``end`` comes
-    from ``stored_numbers``, and is ``None`` if numbers are missing, as in entries of earlier releases.
+    ``member`` joins all tags without ``=`` with commas: the member ID and ``quorum.etcd.log``. ``timeline`` is the
+    whole ``timeline=`` tag, or empty. The cluster IDs come from tags too. The archive's ``end`` comes from
+    ``stored_numbers``, and is ``None`` if numbers are missing, as in entries of earlier releases.
     """
     tags, numbers = entry["tags"], stored_numbers(entry)
     size = len(LogEnd._fields)
@@ -83,7 +84,8 @@ def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
     """Return the last entry of each timeline of each member.
 
     The highest serial number wins, and an entry without ``end`` has the serial number 0. Among equal serial numbers,
-    the entry that was stored last wins, but entries dated after ``now`` lose against the others.
+    the entry that was stored last wins, but entries dated more than ``CLOCK_SKEW_SECONDS`` after ``now`` lose against
+    the others.
     """
 
     def order(log: StoredLog) -> tuple[int, bool, float]:
@@ -139,7 +141,7 @@ def store_archive(
     :param own: the chains of the member, with the current chain last.
     :param ids: the IDs that the cluster has had.
     :param expired_before: if set, forget up to ``_MAX_FORGOTTEN`` of the member's earlier entries. Only the last entry
-        of each other timeline is kept, and only if it ends at this time or later.
+        of each other timeline is kept, and only if it ends at this time (seconds since the epoch) or later.
     :raises SnapshotError: restic failed, or the last piece is damaged.
     """
     present = own[-1]

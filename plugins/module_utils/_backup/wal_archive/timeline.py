@@ -52,8 +52,9 @@ def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
 def contradicts_snapshot(chain: Chain, snapshot: RaftState, taken_at: float) -> bool:
     """Return whether a chain contradicts a snapshot, so that its entries must not be replayed on that snapshot.
 
-    The result is always false if the snapshot's raft index is unknown or beyond the end of the chain. Otherwise, each
-    of these signs is a contradiction, and a damaged piece ends the checks with false:
+    ``taken_at`` is the snapshot's time in seconds since the epoch. The result is always false if the snapshot's raft
+    index is unknown or beyond the end of the chain. Otherwise, each of these signs is a contradiction, and a damaged
+    piece ends the checks with false:
 
     1. The snapshot's revision is outside the range that the chain allows at the snapshot's index.
     2. The chain ended before the snapshot was taken, but with a higher revision. This sign is ignored if ``taken_at``

@@ -21,6 +21,7 @@ def grpc_transport(endpoint: str, connection: Connection) -> Transport:
     """Import the gRPC transport, and create it for an endpoint.
 
     :raises LibraryMissing: this Python cannot import the gRPC libraries.
+    :raises InvalidInput: the URL or a certificate file is not valid, or ``validate_certs`` is off for an https URL.
     """
     from .grpc import GrpcTransport  # imported late: few modules need it, and hosts compile it at each import
 

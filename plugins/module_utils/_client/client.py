@@ -79,7 +79,9 @@ class KeyPage:
 
 
 class Client:
-    """A client for one server. Every method may raise a ``ClientError``, and each ``timeout`` is in seconds.
+    """A client for one server. Calls may raise ``ClientError``. Timeouts are seconds, or ``None`` for the default.
+
+    The default is the timeout of the connection.
 
     :param cluster_id: the ID of the expected cluster. If it is set and the server belongs to another cluster, calls
         that read or change the cluster raise ``OtherCluster``. Calls that only return the server's own state still
@@ -117,7 +119,8 @@ class Client:
     def _change(self, rpc: str, request: t.Mapping[str, t.Any], timeout: float | None) -> dict[str, t.Any]:
         """Check that the server belongs to the expected cluster, then make a modifying call and return the response.
 
-        The check is a separate request over the same connection, because etcd's API has no condition on the cluster ID.
+        The check is a separate status request with its own ``timeout``, because etcd's API has no condition on the
+        cluster ID. The check is skipped if no particular cluster is expected.
         """
         if self._cluster_id:
             self.verify_cluster(self.status(timeout=timeout).cluster_id)
@@ -144,7 +147,7 @@ class Client:
         because in etcd 3.4 to 3.7 every member reports that alarm, whichever member has it. A learner can be healthy
         too.
 
-        :raises Unreachable: the server did not answer.
+        :raises ClientError: the server did not answer, TLS failed, or the answer is not from etcd.
         """
         path = "/health?exclude=NOSPACE" + ("" if strict else "&exclude=CORRUPT")
         status, text = self._transport.get(path, timeout=timeout)
@@ -177,7 +180,10 @@ class Client:
         )
 
     def server_id(self, *, timeout: float | None = None) -> str:
-        """Return the server's member ID from its metrics. Needs no credentials, and works for learners."""
+        """Return the server's member ID from its metrics. Needs no credentials, and works for learners.
+
+        :raises NotFound: the metrics have no server ID.
+        """
         match = _SERVER_ID.search(self.metrics(timeout=timeout))
         if match is None:
             raise not_etcd_error(self.endpoint, "/metrics")
@@ -200,7 +206,7 @@ class Client:
         return tuple(member.id for member in members if member.id not in reached)
 
     def metrics(self, *, timeout: float | None = None) -> str:
-        """Return the text of the server's Prometheus metrics page. Needs no credentials."""
+        """Return the body of the server's ``/metrics`` page, whatever the HTTP status. Needs no credentials."""
         return self._transport.get("/metrics", timeout=timeout)[1]
 
     def move_leader(self, member_id: str, *, timeout: float | None = None) -> None:
@@ -214,7 +220,7 @@ class Client:
         """Validate, enable or cancel a downgrade of the whole cluster (etcd 3.6 and newer).
 
         :param action: ``VALIDATE``, ``ENABLE`` or ``CANCEL``.
-        :param target: the minor version below the cluster's version, such as ``3.6``.
+        :param target: the minor version below the cluster's version, such as ``3.6``. Empty for ``CANCEL``.
         :raises Rejected: ``invalid downgrade target version``, or ``cluster has a downgrade job in progress``.
         """
         request = {"action": action, "version": target}
@@ -316,7 +322,7 @@ class Client:
     # --- keys ---
 
     def get(self, key: bytes, *, revision: int = 0, timeout: float | None = None) -> KeyValue | None:
-        """Return a key with its value, at ``revision`` if that is set, or ``None`` if the key does not exist."""
+        """Return a key with its value, at ``revision`` (0: the latest), or ``None`` if the key does not exist."""
         entries = self.get_range(KeyRange(key), revision=revision, timeout=timeout).entries
         return entries[0] if entries else None
 
@@ -330,7 +336,7 @@ class Client:
         serializable: bool = False,
         timeout: float | None = None,
     ) -> KeyPage:
-        """Read the first ``limit`` keys of a range (0: all keys) in one request, at ``revision`` if that is set.
+        """Read the first ``limit`` keys of a range (0: all keys) in one request, at ``revision`` (0: the latest).
 
         With ``serializable``, the server reads its local copy, which may be stale.
         """
@@ -346,7 +352,9 @@ class Client:
         return KeyPage(entries, int(answer.get("count", 0)), revision or _revision(answer))
 
     def get_prefix(self, prefix: bytes, *, limit: int = 0) -> KeyPage:
-        """Return the keys that begin with ``prefix``, or the first ``limit`` of them. ``b""`` matches all keys.
+        """Return the keys that begin with ``prefix``, or the first ``limit`` of them (0: all).
+
+        ``b""`` matches all keys.
 
         The keys are read in pages of bounded size, all at the same revision. If a compaction removes that revision, the
         read starts again, for at most ``_MAX_READ_ATTEMPTS`` attempts in total.
@@ -362,7 +370,7 @@ class Client:
         return self._get_prefix(prefix, limit)
 
     def _get_prefix(self, prefix: bytes, limit: int) -> KeyPage:
-        """Read the keys with a prefix, or the first ``limit`` of them, in pages at the revision of the first page.
+        """Read the keys with a prefix, or the first ``limit`` (0: all), in pages at the revision of the first page.
 
         The result has all entries that were read, and the ``count`` of all keys with the prefix, even beyond ``limit``.
 
@@ -417,7 +425,10 @@ class Client:
         return int(self._change("Lease/LeaseGrant", {"TTL": str(ttl)}, timeout)["ID"])
 
     def lease_revoke(self, lease: int, *, timeout: float | None = None) -> None:
-        """Revoke a lease and delete its keys."""
+        """Revoke a lease and delete its keys.
+
+        :raises NotFound: the lease has expired, or does not exist.
+        """
         self._change("Lease/LeaseRevoke", {"ID": str(lease)}, timeout)
 
     def leases(self, *, timeout: float | None = None) -> int:
@@ -443,6 +454,8 @@ def connect(endpoint: str, connection: Connection, *, transport: str = "auto") -
 
     Like etcdctl, this accepts ``HOST:PORT``, which means https if a CA or client certificate is set, and otherwise
     http.
+
+    The client expects the cluster ``connection.cluster_id``, if that is set.
 
     :param transport: a key of ``TRANSPORTS``.
     :raises InvalidInput: the endpoint or a certificate file is not valid.
@@ -507,8 +520,8 @@ def _operation(write: Write) -> dict[str, t.Any]:
 def next_page_size(page: KeyPage) -> int:
     """Return how many keys to request for the page after ``page``, so that the response stays near ``_PAGE_BYTES``.
 
-    The estimate assumes that neighboring keys have values of similar size. A page has at most ten times as many keys as
-    the previous page.
+    The estimate assumes that neighboring keys have values as large as the largest in ``page``, which must not be empty.
+    The result is at least 1, and at most ten times the number of keys in ``page``.
     """
     largest = max(len(entry.value) for entry in page.entries)
     return max(1, min(10 * len(page.entries), _PAGE_BYTES // (largest + _KEY_OVERHEAD_BYTES)))

@@ -73,8 +73,8 @@ class _EndpointReader:
 def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False) -> ObservedEndpoint:
     """Read the health, versions, status, members and alarms of a server.
 
-    This takes up to six requests of ``timeout`` seconds each. After a successful health check, the other requests have
-    a longer timeout, because they need a login.
+    This takes up to six requests of ``timeout`` seconds each, and two more with ``peers``. After a successful health
+    check, the other requests have four times the timeout, because they need a login.
 
     A ``ClientError`` is never raised. Failures are described in the result's ``problem``. If the health request itself
     fails, or the server belongs to another cluster, the result is unhealthy and has no other data. A server of another
@@ -163,7 +163,10 @@ class ClusterClient:
     """
 
     def __init__(self, endpoints: t.Sequence[str], client_of: t.Callable[[str], Client], *, whole: bool = True) -> None:
-        """Store the arguments, without duplicate endpoints. No connection is opened yet."""
+        """Store the arguments, without duplicate endpoints. No connection is opened yet.
+
+        ``client_of`` creates the client for a URL. With ``whole``, members outside ``endpoints`` are observed too.
+        """
         self._endpoints = tuple(dict.fromkeys(endpoints))
         self._client_of = client_of
         self._whole = whole
@@ -182,7 +185,7 @@ class ClusterClient:
     def observe(self, *, timeout: float = 1.5) -> ObservedCluster:
         """Check the given endpoints in parallel and then, with ``whole``, the other members.
 
-        Return the observed cluster.
+        ``timeout`` is the timeout of ``check_endpoint``, in seconds. The result lists the given endpoints first.
 
         Another member is checked at its first client URL, unless it has already answered or one of its URLs is a given
         endpoint.
@@ -255,8 +258,8 @@ def create_cluster_client(
 def request_from_any(clients: t.Sequence[Client], request: t.Callable[[Client], _Read]) -> _Read:
     """Call ``request`` with one client after another, and return the first result. The request must be idempotent.
 
-    The next client is tried if a server is unreachable, unavailable, a learner or in another cluster, or if it rejects
-    the credentials. Any other error is raised at once.
+    ``clients`` must not be empty. The next client is tried if a server is unreachable, unavailable, a learner or in
+    another cluster, or if it rejects the credentials. Any other error is raised at once.
 
     :raises ClientError: a server rejected the request, or no server could serve it. In the second case, the error is
         the first authentication error, or else the last error.

@@ -287,7 +287,9 @@ class GatewayTransport:
         self._http = _make_http(endpoint, connection)
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
-        """Make a call, and return the decoded response. ``timeout`` covers all requests that the call needs.
+        """Make a call, and return the decoded response.
+
+        ``timeout`` is in seconds (``None``: the connection's timeout), and covers all requests that the call needs.
 
         If a user is set and there is no token yet, log in first. If the token has become invalid, log in again and
         repeat the call, at most ``_MAX_LOGIN_RETRIES`` times.

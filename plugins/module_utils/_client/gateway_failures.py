@@ -22,7 +22,11 @@ _DISCONNECTED = re.compile(
 
 
 def is_disconnected_read(rpc: str, message: str) -> bool:
-    """Return whether a read, which is safe to repeat, failed because the gateway lost the connection to its server."""
+    """Return whether a read, which is safe to repeat, failed because the gateway lost the connection to its server.
+
+    ``rpc`` must be ``Cluster/MemberList``, ``KV/Range`` or ``Maintenance/Status``, and ``message``, the message of the
+    ``ClientError``, must be about an https endpoint.
+    """
     return rpc in _READS and _DISCONNECTED.search(message) is not None
 
 

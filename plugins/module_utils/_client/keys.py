@@ -24,7 +24,9 @@ FORMATS = ("text", "json", "base64")
 def connected(endpoints: t.Sequence[str], connection: Connection, transport: str) -> t.Iterator[list[Client]]:
     """Provide a client for each endpoint, and close all clients at the end of the ``with`` block.
 
-    :raises InvalidInput: there are no endpoints.
+    ``transport`` is ``auto``, ``gateway`` or ``grpc``. Each client connects at its first request.
+
+    :raises InvalidInput: there are no endpoints, or an endpoint or a certificate file is not valid.
     """
     require_endpoints(endpoints)
     with contextlib.ExitStack() as stack:
@@ -43,7 +45,8 @@ def read_keys(
 
     :param form: the format of the values, one of ``FORMATS``.
     :raises DataError: a value does not have this format.
-    :raises InvalidInput: there are too many keys.
+    :raises InvalidInput: the result would exceed 100,000 keys or 256 MiB of values.
+    :raises ClientError: a server rejected the request, or no server could serve it.
     """
     if prefix:
         page = request_from_any(clients, lambda client: client.get_prefix(key.encode(), limit=limit))

@@ -52,6 +52,8 @@ class Transport(t.Protocol):
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a unary call such as ``Cluster/MemberList``, authenticated if a user is set, and return the response.
 
+        ``timeout`` is in seconds. ``None`` means the timeout of the connection.
+
         :raises ClientError: the call failed. The subclass is the kind of failure, and ``details["reason"]`` is etcd's
             own message.
         """
@@ -60,6 +62,7 @@ class Transport(t.Protocol):
         """Fetch an HTTP page such as ``/health`` without credentials. Return the HTTP status and the body.
 
         :raises Unreachable: the server did not answer.
+        :raises Unauthenticated: the server's certificate is not trusted, or the server rejects the client certificate.
         """
 
     def close(self) -> None:

@@ -72,7 +72,7 @@ class LocalMember:
 
 
 def override_path(service: str) -> str:
-    """Return ``/run/SERVICE-fence.override``, which an operator creates to let a voter start despite rule 3."""
+    """Return ``/run/SERVICE-fence.override``, which lets a voter start although a failover cannot be ruled out."""
     return f"/run/{service}-fence.override"
 
 
@@ -93,7 +93,10 @@ def is_suspicious(member: LocalMember, answer: Answer) -> bool:
 
 
 def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
-    """Return why the member must stop, or an empty string: a later restore of its cluster has quorum (rule 2)."""
+    """Return a clause that says why the member must stop, or an empty string if it may run.
+
+    The only reason is an answer from a later restore of the member's cluster that has quorum.
+    """
     for answer in answers:
         if answer.has_quorum and is_successor(member.cluster_id, answer.cluster_id):
             return _describe_takeover(answer)
@@ -101,16 +104,16 @@ def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
 
 
 def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str:
-    """Return why a voter must not start while its cluster is down (rule 3), or an empty string if it may start.
+    """Return why a voter must not start while its cluster is down, or an empty string if it may start.
 
     The result is always empty for a learner, or if an answer shows that the member's own cluster has quorum. Otherwise,
     answers with the member's own cluster ID or one of its ``former_ids`` are ignored, and the first answer that shows
     one of the following is the reason:
 
     * another restore of the cluster that has quorum
-    * a later restore of the cluster that has served, even without quorum
-    * an unrelated cluster or a rejection at a current member's address, but only if the member itself has served with
-      its data
+    * a later restore of the cluster that has had quorum at some time
+    * an unrelated cluster or a rejection at a current member's address, but only if the member's cluster has ever had
+      quorum with the member's data
     """
     own_cluster_serves = any(answer.has_quorum and answer.cluster_id == member.cluster_id for answer in answers)
     if own_cluster_serves or member.is_learner:

@@ -60,8 +60,11 @@ class Lock:
     def take(self, clients: t.Sequence[Client]) -> str:
         """Try to acquire the lock, without waiting. Return an empty string on success, otherwise the current holder.
 
+        If the lock is already ``held``, no request is sent. Another run's lock is taken over once this object has seen
+        it unchanged for ``TTL_SECONDS``. Later renewals and the release use ``clients``.
+
         :raises Unauthenticated, PermissionDenied: the user may not write the key.
-        :raises ClientError: no server could be reached.
+        :raises ClientError: no server could be reached, or etcd rejected the write, as with ``NoSpace``.
         """
         self._clients = tuple(clients)
         return "" if self.held else self._claim()
@@ -118,7 +121,8 @@ class Lock:
     def _has_expired(self, revision: int) -> bool:
         """Return whether another run's lock has stayed at ``revision`` for ``TTL_SECONDS`` since this run first saw it.
 
-        After that time without a renewal, the other run no longer relies on the lock.
+        The first call with a new ``revision`` starts the timer. After that time without a renewal, the other run no
+        longer relies on the lock.
         """
         now = self._monotonic()
         if revision != self._seen[0]:
@@ -126,7 +130,10 @@ class Lock:
         return now - self._seen[1] >= TTL_SECONDS
 
     def _write(self, client: Client) -> int | None:
-        """Write the lock key unless it has changed. Return the new revision, or ``None`` if the key has changed."""
+        """Write the lock key with the newest lease if the key still has the revision that this run last recorded.
+
+        Return the new revision, or ``None`` if the key has changed.
+        """
         return client.write_if(
             [Write(KEY, self._value, self._revision, self._leases[-1])], timeout=CALL_TIMEOUT_SECONDS
         )

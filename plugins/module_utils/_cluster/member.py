@@ -75,8 +75,11 @@ def reconcile(
     The call takes at most ``timeout`` seconds, plus the time for the last check and request.
 
     :param call_timeout: the timeout of one change, in seconds.
-    :param lock: is held during changes, because another run may be restarting a server that the quorum needs.
-    :param dry: predict the result without changes or waiting, as if every wait succeeded.
+    :param lock: is acquired before the first change and released at the end, because another run may be restarting a
+        server that the quorum needs. No lock is used if this is ``None``, if the user may not write the lock key, or if
+        the database is full.
+    :param dry: predict the result without changes or waiting. A learner that is not ready counts as promoted, but any
+        other reason to wait raises ``Refused``.
     :raises Refused: the change is not safe, or has timed out. Earlier changes are kept.
     :raises ClientError: etcd rejected a change for a permanent reason, such as a missing permission.
     """
@@ -279,7 +282,11 @@ class _Reconciler:
         raise error
 
     def _result(self, now: ClusterHealth, before: tuple[Member, ...], after: tuple[Member, ...]) -> MemberResult:
-        """Build the result, which is ``changed`` only if this call has requested a change and the member differs."""
+        """Build the result, which is ``changed`` only if this call has requested a change and the member differs.
+
+        ``before`` and ``after`` are member lists. The member's ID, peer URLs and learner flag are compared, and the
+        result includes the warnings about the member.
+        """
         member = find(self._desired, after)
         return MemberResult(
             before=before,

@@ -91,8 +91,8 @@ def gate(
     :param reachable: the IDs of the members that accept connections at a peer URL, if known. At least one of the other
         healthy voters must be among them: two voters that can only reach this member are healthy now, but lose their
         quorum without it.
-    :param everyone: for a member that may be down for a long time. Learners need not be healthy: they may be standby
-        members in another data center, which only their own hosts can query.
+    :param everyone: require all other voters to be healthy, for a member that may be down for a long time. Learners
+        need not be healthy: they may be standby members in another data center, which only their own hosts can query.
     """
     voters = [member for member in members if not member.is_learner]
     down = sorted(member.label for member in voters if member.id not in (member_id, *healthy))
@@ -134,7 +134,10 @@ def tolerates_restart(members: t.Sequence[Member], member_id: str) -> bool:  # p
 
 
 def initial_cluster(members: t.Iterable[tuple[str, t.Sequence[str]]]) -> str:
-    """Format ``ETCD_INITIAL_CLUSTER``: a comma-separated ``name=url`` for each peer URL of each member."""
+    """Format ``ETCD_INITIAL_CLUSTER``: a comma-separated ``name=url`` for each peer URL of each member.
+
+    ``members`` are pairs of a member name and its peer URLs.
+    """
     return ",".join(f"{name}={url}" for name, urls in members for url in urls)
 
 
@@ -142,8 +145,9 @@ def initial_cluster_for_join(members: t.Sequence[Member], new: str, name: str) -
     """Return ``ETCD_INITIAL_CLUSTER`` for the first start of the member with the ID ``new`` and the name ``name``.
 
     The value has the peer URLs of all ``members``. The new member is listed under ``name``, and the other members under
-    their labels. etcd compares only the URLs of the other members, but treats two entries with the same name as one
-    member. Other members whose labels are not unique are therefore listed under their IDs.
+    their labels (the name, or the ID of a member without a name). etcd compares only the URLs of the other members, but
+    treats two entries with the same name as one member. Other members whose labels are not unique are therefore listed
+    under their IDs.
     """
     names = [(name if member.id == new else "") or member.label for member in members]
     return initial_cluster(

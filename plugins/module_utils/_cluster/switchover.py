@@ -82,13 +82,15 @@ class Switchover:
     def run(self, *, timeout: float, dry: bool = False) -> list[str]:
         """Perform the switchover under the cluster lock, and return descriptions of the changes in order.
 
-        Wait until the switchover can start, promote the coming learners, remove the leaving members, and transfer the
-        leadership before a leaving leader is removed. A change that etcd rejects or does not answer is retried, and
-        counts as done once the member list and the leader show it. If a leadership transfer fails, the next coming
-        member is tried.
+        Wait until the coming members are healthy and caught up and the cluster has no alarm, and then for
+        ``MIN_CONNECTED_SECONDS``. Both waits are skipped once the leaving members have lost their majority and a coming
+        member votes. Then promote the coming learners, remove the leaving members, and transfer the leadership before a
+        leaving leader is removed. A change that etcd rejects or does not answer is retried, and counts as done once the
+        member list and the leader show it. If a leadership transfer fails, the next coming member is tried.
 
         ``timeout`` is in seconds, and applies once to the wait before the first change and once to all changes. With
-        ``dry``, neither wait nor change anything, and return only the first change.
+        ``dry``, neither wait nor change anything, and return only the first change. The list is empty if nothing is
+        left to do.
 
         :raises Refused: the switchover cannot start, or has not finished in time. Completed changes are kept.
         """
@@ -185,7 +187,10 @@ class Switchover:
         )
 
     def _in_order(self, clients: t.Mapping[str, Client], leader: str) -> list[Client]:
-        """Return the clients in the order to try: the leader, then the coming members, then the other members."""
+        """Return the clients in the order to try: the leader, then the coming members, then the other members.
+
+        ``clients`` are keyed by member ID, and ``leader`` is a member ID.
+        """
         return [clients[one] for one in sorted(clients, key=lambda one: (one != leader, one not in self.coming))]
 
     def _unfinished(self, change: VoteChange, problem: ClientError | None, timeout: float) -> Refused:

@@ -67,7 +67,7 @@ class VersionChange:
             self.clock.sleep(PAUSE_SECONDS)
 
     def prepare_downgrade(self, line: str) -> list[str]:
-        """Enable the downgrade to the minor version ``line``, and wait until every member has converted its data.
+        """Enable the downgrade to the minor version ``line``, such as ``3.6``, and wait until the data is converted.
 
         The cluster is ready when its version is at most ``line``, and no endpoint reports a newer storage version. The
         downgrade is enabled only while a member is healthy, the cluster version is not yet lowered, and no downgrade is

@@ -35,7 +35,8 @@ Read = t.Callable[[KeyRange, int], KeyPage]  # returns the first keys of a range
 def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
     """Yield all keys of a range in order, reading them page by page in linear time.
 
-    etcd counts the whole requested range for each page. A range with many keys is therefore split into smaller ranges.
+    ``read(range, limit)`` returns the first keys of a range. etcd counts the whole requested range for each page. A
+    range with many keys is therefore split into smaller ranges.
     """
     first, ends, length = keys.first, [keys.end], _FIRST_PAGE_KEYS
     while ends:
@@ -143,8 +144,8 @@ def differences(
 ) -> t.Iterator[Difference]:
     """Yield each key that only the snapshot or only the cluster has, or whose values differ.
 
-    ``stored`` (the snapshot) and ``present`` (the cluster) must be sorted by key. Leases are not compared, and the
-    collection's own keys are skipped.
+    ``stored`` (the snapshot) and ``present`` (the cluster) must be sorted by key. Leases are not compared, and keys
+    under ``/quorum.etcd/`` are skipped. ``value_of`` reads a value from the snapshot.
     """
     key_of = operator.attrgetter("key")
     both: t.Iterator[KeyRevision | KeyValue] = heapq.merge(stored, present, key=key_of)
@@ -304,8 +305,11 @@ class Restorer:
     def run(self, prefixes: t.Sequence[bytes], *, check_mode: bool) -> Restored:
         """Restore the keys under ``prefixes``, and return what was changed and skipped.
 
-        In check mode, write nothing.
+        Create the missing keys. With ``overwrite``, also reset keys with another value, and with ``delete``, delete
+        keys that the snapshot lacks. Keys under ``/quorum.etcd/``, keys that change meanwhile and keys that are too
+        large are skipped. In check mode, write nothing.
 
+        :param prefixes: sorted and not overlapping, as from ``distinct_prefixes``.
         :raises ClientError: the cluster does not accept writes. The restore can be repeated.
         """
         for batch in batches(self._writes(prefixes)):

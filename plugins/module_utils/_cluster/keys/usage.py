@@ -67,7 +67,8 @@ class KeyUsage(t.NamedTuple):
 def usage_from_api(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
     """Yield the estimated usage of each key that was read through etcd's API, which does not show the history.
 
-    The size is the length of the key and its value, plus ``_OTHER_FIELDS_BYTES``.
+    The size is the length of the key and its value, plus ``_OTHER_FIELDS_BYTES``. Each key counts as one revision, and
+    ``writes`` is its version.
     """
     for entry in entries:
         size = len(entry.key) + len(entry.value) + _OTHER_FIELDS_BYTES
@@ -127,7 +128,8 @@ class Summary:
     def prefixes(self) -> list[tuple[bytes, Usage]]:
         """Return the prefixes that take at least 5 % of all space, with their usage, and the largest first.
 
-        A prefix is omitted if a longer prefix accounts for at least ``_DOMINANT_SHARE`` of its space.
+        A prefix ends with a slash, and its space includes the history. A prefix is omitted if a longer prefix accounts
+        for at least ``_DOMINANT_SHARE`` of its space.
         """
         self._forget()
         return sorted(
@@ -245,6 +247,9 @@ def _cell(name: str, value: t.Any) -> str:
 
 
 def _key_table(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list[str]:
-    """Return the lines of a two-column table with the first five keys, or no lines if there are no keys."""
+    """Return the lines of a two-column table with the first five keys, or no lines if there are no keys.
+
+    ``title`` and ``unit`` are the column headings, and ``keys`` are pairs of a key, which is shortened, and its figure.
+    """
     rows = [(shortened(name, _NAME_COLUMNS), number) for name, number in keys[:_MAX_SHOWN_KEYS]]
     return aligned([(title, unit), *rows]) if rows else []

@@ -33,7 +33,10 @@ class Accounts:
     """
 
     def __init__(self, clients: t.Sequence[Client], *, dry: bool = False, own_name: t.Callable[[], str] = str) -> None:
-        """Store the arguments without contacting the cluster, and set ``changed`` to false."""
+        """Store the arguments without contacting the cluster, and set ``changed`` to false.
+
+        With ``dry``, changes are not sent to etcd. ``own_name`` returns the user that the clients log in as.
+        """
         self._clients = clients
         self._dry = dry
         self._own_name = own_name
@@ -58,7 +61,7 @@ class Accounts:
         return None if answer is None else tuple(answer.get("roles", ()))
 
     def permissions_of(self, role: str) -> Permissions | None:
-        """Return the access that a role has to each key range, or ``None`` if the role does not exist."""
+        """Return a role's access (``read``, ``write``, ``readwrite``) by key range, or ``None`` for a missing role."""
         answer = self._read("RoleGet", {"role": role})
         if answer is None:
             return None
@@ -120,8 +123,10 @@ class Accounts:
     def enable(self, password: str) -> None:
         """Create the role root and the user root with this password, enable authentication, and verify the login.
 
-        An existing user root is recreated, because etcd never sets a password for a user that was created without a
-        password.
+        An existing role root keeps its permissions. An existing user root is recreated with only that role, because
+        etcd never sets a password for a user that was created without a password.
+
+        A dry run only reads, and sets ``changed``.
 
         :param password: the password that the clients log in with.
         """
@@ -133,12 +138,18 @@ class Accounts:
         self._verify(enabled=True)
 
     def disable(self) -> None:
-        """Disable authentication, and verify that it is disabled."""
+        """Disable authentication, and verify that it is disabled.
+
+        Always set ``changed``. A dry run sends no request.
+        """
         self.carry_out([Call("AuthDisable", {})])
         self._verify(enabled=False)
 
     def carry_out(self, calls: t.Iterable[Call]) -> None:
-        """Send the calls to etcd in order, and set ``changed`` if there are any. A dry run only sets ``changed``."""
+        """Send the calls to etcd in order, and set ``changed`` if there are any. A dry run only sets ``changed``.
+
+        It is not an error if the object of a call is already added, deleted or revoked.
+        """
         for call in calls:
             self.changed = True
             if not self._dry:
@@ -231,6 +242,8 @@ def login_name(connection: Connection) -> str:
 @contextlib.contextmanager
 def open_accounts(params: t.Mapping[str, t.Any], connection: Connection, *, dry: bool) -> t.Iterator[Accounts]:
     """Connect to the cluster in a module's connection options, and yield its ``Accounts``.
+
+    With ``dry``, the ``Accounts`` send no changes. The clients are closed at the end of the ``with`` block.
 
     :raises InvalidInput: an endpoint is invalid, or no endpoint is given.
     """

@@ -46,7 +46,7 @@ class User:
 def parse_permissions(keys_by_access: t.Mapping[str, t.Iterable[str] | None]) -> dict[KeyRange, str]:
     """Convert ``{access: [key range, ...]}`` to ``{key range: access}``. Read and write combine to ``readwrite``.
 
-    :raises InvalidInput: a range contains no keys.
+    :raises InvalidInput: a range is an empty string, or contains no keys.
     """
     permissions: dict[KeyRange, str] = {}
     for access in ACCESS:

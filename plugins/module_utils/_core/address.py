@@ -142,7 +142,7 @@ def url_host(url: str) -> str:
 
 
 def http_parts(url: str) -> SplitResult | None:
-    """Split an http or https URL. Return ``None`` if it has another scheme, has no host, or is invalid."""
+    """Split an http or https URL. Return ``None`` if it has another scheme, no host, or an invalid port or syntax."""
     with contextlib.suppress(ValueError):
         parts = urlsplit(url)
         if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:
@@ -153,7 +153,8 @@ def http_parts(url: str) -> SplitResult | None:
 def check_token(token: str) -> str:
     """Validate a discovery token, and return it unchanged.
 
-    :raises InvalidInput: etcd could not use the token as part of a key or URL path.
+    :raises InvalidInput: the token is not 1 to 128 letters, digits, dots, ``-`` and ``_``, beginning with a letter or
+        digit.
     """
     if not _TOKEN.match(token):
         raise InvalidInput(

@@ -42,7 +42,8 @@ def duration_text(seconds: float) -> str:
 def parse_time_or_none(text: str) -> float | None:
     """Convert a date and time such as ``2026-12-21 14:05`` to Unix time. Return ``None`` for any other format.
 
-    A time without a time zone is local time.
+    ``T`` as the separator, seconds, a fraction and a time zone (``Z``, ``UTC`` or an offset) are optional. A time
+    without a time zone is local time.
 
     :raises ValueError: the date is impossible, or a daylight saving change has skipped or repeated the local time.
     """
@@ -102,7 +103,7 @@ def parse_point_in_time(text: str, now: float) -> float:
     """Convert a point in time to Unix time.
 
     The string is a date and time, a Unix time with ten digits and an optional fraction, or a duration such as ``2h``,
-    which means two hours before ``now``.
+    which means two hours before the Unix time ``now``.
 
     :raises ValueError: the string has none of these formats. For any other number without a unit, the message suggests
         a fix.
@@ -130,6 +131,9 @@ def time_text(moment: float) -> str:
 
 
 def find_json_time(text: str, key: str) -> float | None:
-    """Return the first timestamp under ``key`` in etcd's JSON output as Unix time, or ``None`` if there is none."""
+    """Return the first timestamp under ``key`` in etcd's JSON output as Unix time, or ``None`` if there is none.
+
+    :raises ValueError: the timestamp has the right format, but is an impossible time.
+    """
     match = re.search(rf'"{key}":"(\d{{4}}-[^"]+)"', text)
     return parse_time_or_none(match[1]) if match is not None else None

@@ -91,7 +91,10 @@ class Finding:
 
 
 def finding(code: str, subject: str, evidence: str) -> Finding:
-    """Build a finding with the problem and remedy that ``KINDS`` has for ``code``, followed by the evidence."""
+    """Build a finding whose reason is ``PROBLEM: EVIDENCE``. The problem and the remedy come from ``KINDS[code]``.
+
+    ``subject`` is the name of a member or cluster.
+    """
     kind = KINDS[code]
     return Finding(code, subject, f"{kind.problem}: {evidence}", kind.remedy)
 
@@ -115,7 +118,8 @@ def write_latency_limit(limit: float, share: float) -> float:
 def slow_writes_text(count: float, writes: str, seconds: float, limit: float) -> str:
     """Return a clause that compares the latency of disk writes with its limit, as evidence of a slow disk.
 
-    ``count`` is the number of writes, ``writes`` names their kind, and ``seconds`` is the 99th percentile.
+    ``count`` is the number of writes, ``writes`` names their kind, ``seconds`` is the 99th percentile, and ``limit`` is
+    in seconds too. The clause starts with ``99 % of`` only for 100 or more writes.
     """
     share = "99 % of " if count >= 100 else ""
     return (

@@ -69,7 +69,7 @@ class ImageName(t.NamedTuple):
 
     @property
     def version(self) -> str:
-        """The etcd version in the tag, or an empty string if the tag is not a version."""
+        """The etcd version at the start of the tag (``3.6.16`` for ``v3.6.16-arm64``), or an empty string."""
         match = _VERSION.match(self.tag)
         version = Version.parse_or_none(match.group(1)) if match else None
         return str(version) if version is not None else ""

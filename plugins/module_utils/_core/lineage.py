@@ -55,8 +55,8 @@ def choose_token(
     second range. An empty ``after_id`` counts as 0, and IDs wrap around at 2**64.
 
     :param peer_urls: the peer URLs of each member.
-    :param is_fenced: whether the members check the ID of other clusters. If not, each range grows to a fixed share of
-        all greater IDs, in which a token is quicker to find.
+    :param is_fenced: whether the members check the ID of other clusters. If not, each range grows to 1/256 of all
+        greater IDs (at least ``STEP``), in which a token is quicker to find.
     :param is_first_failover: whether standby members take over. Their ID is lower than the ID from any other kind of
         restore. If the lost data center is restored while it cannot see them, that later restore therefore wins.
     """

@@ -550,7 +550,7 @@ class ObservedHost:
     def unused(self) -> bool:
         """Whether only a distribution package has started etcd here, and no client has written to it.
 
-        The data must be marked ``unused``, but not as ``held`` open by a process. The host must have no ``etcd.env``,
+        The data must be marked ``unused``, but not ``held`` open by a process. The host must have no ``etcd.env``,
         ``bootstrap.env`` or unfinished update.
         """
         ours = self.files.environment is not None or self.files.bootstrap is not None or self.files.previous
@@ -587,7 +587,7 @@ def server_version(
     """Return the etcd version that is running, or that would start. Return ``None`` if the version is unknown.
 
     The version comes from the server's response, else from the observed release that runs or is linked, else from the
-    name of that release's directory.
+    name of that release's directory. A server that reports a pre-release gives ``None``.
     """
     if local is not None and local.versions is not None:
         return Version.parse_or_none(local.versions.server)
@@ -725,7 +725,11 @@ def _hints(kind: t.Hashable) -> t.Dict[str, t.Any]:
 
 
 def _decode_value(hint: t.Any, value: t.Any) -> t.Any:
-    """Convert a plain value to the type ``hint``, including nested tuples, dictionaries and dataclasses."""
+    """Convert a plain value to the type ``hint``, including nested tuples, dictionaries and dataclasses.
+
+    A union is decoded as its first type, unless the value is ``None``. All items of a tuple get the tuple's first type.
+    A scalar is cast, as in ``int(value)``.
+    """
     if hint is t.Any:
         return value
     origin, arguments = t.get_origin(hint), t.get_args(hint)

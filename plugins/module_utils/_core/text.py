@@ -18,7 +18,7 @@ _PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # values that need no quotes for a shell
 
 
 def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
-    """Format rows as the indented lines of a table, with each column as wide as its longest cell.
+    """Format rows as the lines of a table with left-aligned columns. Two spaces precede each column.
 
     Unprintable characters are escaped, and widths are measured in terminal columns.
     """

@@ -54,7 +54,9 @@ class ParserMissing(Exception):
 def parse_file(content: bytes) -> dict[str, str]:
     """Return the non-empty settings of a configuration file, by variable name. An invalid file has no settings.
 
-    The content is JSON or YAML. A file that is larger than ``MAX_FILE_BYTES`` has no settings either.
+    The content is JSON or YAML. The TLS and socket sections are flattened, lists are joined with commas, and keys that
+    etcd ignores at the top level, such as ``cert-file``, are dropped. A file that is larger than ``MAX_FILE_BYTES`` has
+    no settings.
 
     :raises ParserMissing: the file needs PyYAML.
     """
@@ -115,7 +117,10 @@ def _load(content: bytes) -> t.Any:
 
 
 def _expanded_size(node: t.Any, known_sizes: dict[int, int]) -> int:
-    """Count the nodes and characters that a node has once all aliases are expanded, without expanding them."""
+    """Count the nodes and characters that a node has once all aliases are expanded, without expanding them.
+
+    ``known_sizes`` caches the results by ``id(node)``.
+    """
     if node.id == "scalar":
         return 1 + len(node.value)
     if id(node) not in known_sizes:

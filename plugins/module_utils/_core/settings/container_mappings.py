@@ -54,7 +54,8 @@ def restart_policy(container: t.Mapping[str, t.Any]) -> str:
 def containing_volume(path: str) -> str:
     """Return the directory of the Docker or Podman volume that contains ``path``, or an empty string.
 
-    Data in a volume is at risk, because a single prune command deletes all volumes that no container uses.
+    Only the string is examined: the result is its prefix ``…/volumes/NAME/_data``. Data in a volume is at risk, because
+    a single prune command deletes all volumes that no container uses.
     """
     match = _VOLUME.match(path)
     return match.group() if match else ""

@@ -51,7 +51,7 @@ class _Hidden(str):
 
 
 def redact(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Return a copy of the environment in which secrets are displayed as ``***``.
+    """Return a copy of the environment in which the non-empty values of ``SECRETS`` are displayed as ``***``.
 
     Within this process, hidden values still compare by their real content.
     """
@@ -72,8 +72,8 @@ def changes(
 ) -> tuple[Change, ...]:
     """Return the differences between two environments, sorted by name and with secrets hidden.
 
-    Ignore variables that start with a prefix in ``ignore``, ``UNMANAGED_VARIABLES``, and file digests
-    (``QUORUM_DIGEST_*``) that only one of the environments has.
+    Ignore variables that start with a prefix in ``ignore`` (by default the settings for the first start),
+    ``UNMANAGED_VARIABLES``, and file digests (``QUORUM_DIGEST_*``) that only one of the environments has.
     """
     before, after = redact(before), redact(after)
     keys = [

@@ -76,5 +76,8 @@ def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
 
 
 def _assignment(name: str, value: str) -> str:
-    """Return a shell assignment that keeps the variable's existing value. For ``NO_PROXY``, combine both values."""
+    """Return a shell assignment of the already quoted ``value``, which applies only if the variable is unset or empty.
+
+    For ``NO_PROXY``, ``value`` is always prepended to the existing value.
+    """
     return f"{name}={value},{_NO_PROXY}" if name == "NO_PROXY" else f"{name}=${{{name}:-{value}}}"

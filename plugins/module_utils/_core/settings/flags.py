@@ -55,7 +55,8 @@ def with_absolute_paths(settings: t.Mapping[str, str], directory: str) -> dict[s
     """Resolve the relative paths in the settings of a server that was started in ``directory``.
 
     These are the log files, the Unix sockets in listen URLs, the WAL directory, and the ``ETCD_*_FILE`` settings except
-    ``ETCD_CONFIG_FILE``. The data directory is left unchanged.
+    ``ETCD_CONFIG_FILE``. ``settings`` are environment variables. The result has all other variables unchanged,
+    including the data directory.
     """
 
     def absolute(name: str, value: str) -> str:
@@ -75,7 +76,7 @@ def with_absolute_paths(settings: t.Mapping[str, str], directory: str) -> dict[s
 
 
 def is_proxy(settings: t.Mapping[str, str]) -> bool:
-    """Return whether the settings make etcd a v2 proxy, which exists up to 3.5 and has no data."""
+    """Return whether ``ETCD_PROXY`` is ``on`` or ``readonly``, which makes etcd up to 3.5 a v2 proxy without data."""
     return settings.get("ETCD_PROXY") in ("on", "readonly")
 
 

@@ -37,7 +37,10 @@ def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Addre
 
 
 def settings_listening_on(text: str, environment: t.Mapping[str, str]) -> tuple[str, ...]:
-    """Return the ``ETCD_LISTEN_*`` settings with a URL whose host or port equals ``text``, as flag names."""
+    """Return the ``ETCD_LISTEN_*`` settings with a URL whose host or port equals ``text``.
+
+    The settings are returned as flag names, such as ``listen-peer-urls``.
+    """
     return tuple(
         name[len("ETCD_") :].lower().replace("_", "-")
         for name in environment
@@ -62,8 +65,8 @@ def port_conflicts(
 ) -> tuple[str, ...]:
     """Return a message for each port in ``addresses`` on which another process listens at an overlapping address.
 
-    The service itself is not a conflict. Neither is its proxy if ``proxy`` is true, which means that the collection has
-    set up the proxy and stops it before the server starts.
+    The unit ``SERVICE.service`` is not a conflict. Neither is ``SERVICE-proxy.service`` if ``proxy`` is true, which
+    means that the collection has set up the proxy and stops it before the server starts.
     """
     own = (f"{service}.service", *([f"{service}-proxy.service"] if proxy else []))
     others = [listener for listener in listeners if listener.unit not in own]

@@ -130,7 +130,11 @@ def _without_env(words: list[str]) -> list[str]:
 
 
 def container_directives(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
-    """Return the CPU, memory and OOM limits of an inspected container as systemd directives."""
+    """Return the CPU, memory and OOM limits of an inspected container as systemd directives.
+
+    The directives are ``AllowedCPUs``, ``CPUQuota`` (percent), ``MemoryMax`` (bytes) and ``OOMScoreAdjust``. A limit
+    that is unset or 0 is omitted.
+    """
     host = container.get("HostConfig", {})
     limits = {
         "AllowedCPUs": host.get("CpusetCpus"),
@@ -172,7 +176,9 @@ def process_directives(
 def lost_directives(before: Directives, after: Directives) -> dict[str, tuple[str, ...]]:
     """Return the values of each directive that ``before`` has and ``after`` lacks.
 
-    A single-valued directive that ``after`` sets to another value is included only if the new value is a lower limit.
+    A single-valued directive that ``after`` sets to another value is included only if the new value is a lower number
+    without a unit. Directives that lose nothing are omitted. The values of ``after`` are compared word by word, without
+    quotes and command prefixes such as ``-``.
     """
     lost = {}
     for name, values in before.items():

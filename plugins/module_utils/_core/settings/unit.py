@@ -47,8 +47,8 @@ def unit_drift(
 ) -> tuple[Change, ...]:
     """Return a change if the process needs a restart for a reason that the digests do not show, else ``()``.
 
-    ``written`` is the unit on the host. It is compared with ``desired`` without comments and without the lines that
-    require no restart. The first case that applies decides:
+    ``written`` is the text of the unit on the host, or ``None`` if it is missing. It is compared with the text
+    ``desired`` without comments and without the lines that require no restart. The first case that applies decides:
 
     1. The process has the machine's proxy variables: return a ``proxy`` change.
     2. The time at which the unit was written (``service.defined``) is unknown: return ``()``.
@@ -109,7 +109,10 @@ def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[
     * The ``ETCD_*`` and ``QUORUM_*`` variables that ``Environment`` sets, except for ``UNMANAGED_VARIABLES``.
     * ``ExecStart``, if the drop-in sets a command.
     * ``UnsetEnvironment``, if it names a variable with one of these prefixes.
-    * ``EnvironmentFile``, if the file sets a variable with one of these prefixes. ``read`` returns a file's content.
+    * ``EnvironmentFile``, if the file sets a variable with one of these prefixes. ``read`` returns a file's content or
+      ``None``. It receives the directive's value unchanged, including any leading ``-``.
+
+    ``drop_in`` is the text of the drop-in.
     """
     found: list[str] = []
     for directive, value in [(name, value) for name, values in directives(drop_in).items() for value in values]:
@@ -138,7 +141,10 @@ def split_words(value: str) -> list[str]:
 
 
 def path_on_host(unit: str, path: str) -> str:
-    """Translate a path in the unit's container to the path on the host. Return a path outside all volumes unchanged."""
+    """Translate a path in the unit's container to the path on the host. Return a path outside all volumes unchanged.
+
+    ``unit`` is the text of the unit. Its first ``--volume`` option that contains ``path`` applies.
+    """
     for outside, inside in _VOLUME.findall(unit):
         if path == inside:
             return str(outside)

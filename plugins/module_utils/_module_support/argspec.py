@@ -45,8 +45,8 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     the module fail with the error's message, remedy and details. ``errors`` are further exception types whose messages
     are meant for users.
 
-    Check mode is supported, and ``changed`` defaults to false. Secret options are hidden in the result, and control
-    characters are escaped in errors and warnings.
+    Check mode is supported, ``changed`` defaults to false, and ``diff`` is dropped outside diff mode. Secret options
+    are hidden in the result, and control characters are escaped in errors and warnings.
     """
     module = basic.AnsibleModule(supports_check_mode=True, **spec)
     try:
@@ -200,7 +200,10 @@ def instance_spec() -> ArgumentSpec:
 
 
 def backups_spec() -> ArgumentSpec:
-    """Return the options that locate the backups of a cluster and the binaries that read them."""
+    """Return the options that locate the backups of a cluster and the binaries that read them.
+
+    The options are ``path``, ``cluster``, ``programs`` and ``config_dir``.
+    """
     own = {
         "path": {"type": "path", "default": "/var/backups/etcd"},
         "cluster": {"type": "str", "default": "etcd"},

@@ -83,7 +83,7 @@ def _connect(connection: socket.socket, job: str, seconds: float) -> None:
 
 
 def _start(work: t.Callable[[], Result]) -> str:
-    """Fork a process that runs ``work``, and return the job ID, which is the name of the process's socket."""
+    """Fork a detached process that runs ``work``, and return the job ID, which is the name of the process's socket."""
     job = f"quorum.etcd-{secrets.token_hex(8)}"
     with socket.socket(socket.AF_UNIX) as listener:
         listener.bind(f"\0{job}")

@@ -40,7 +40,8 @@ def unmask_in_result(module: t.Any, values: t.Iterable[str]) -> None:
 def unmask_in_output(module: t.Any, values: t.Iterable[str]) -> None:
     """Keep ansible-core 2.22 and newer from replacing these values in all later output of the run.
 
-    Values that the controller already knows as secrets, such as those from a vault, stay masked.
+    Values that the controller already knows as secrets, such as those from a vault, stay masked. Do nothing on older
+    versions of ansible-core.
     """
     pending = getattr(getattr(module, "_new_secrets", None), "_new_secrets", None)
     if isinstance(pending, set):

@@ -34,10 +34,11 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     options file. A call from a systemd unit (``--called-as away``) only affects the member in ``config_dir``. The first
     case that applies is run:
 
-    1. ``--module``: answer a request of an earlier release.
+    1. ``--module``: drain or start one member for a JSON request on stdin, which an earlier release sends.
     2. ``--back``: start every member, even after a failure, and return the highest status.
-    3. Otherwise drain the members one by one. A call from a unit first waits for the units that stop before it. At the
-       first failure, start the stopped members again. If all members are drained, reboot if ``--reboot`` is given.
+    3. Otherwise drain the members one by one. A call from a unit first waits while systemd is stopping an instance
+       whose link sorts earlier. At the first failure, start the stopped members again. If all members are drained,
+       reboot if ``--reboot`` is given.
 
     The status is 0 on success, 75 if a cluster would lose its quorum without its member, 130 after an interrupt, and 1
     for other failures.
@@ -124,7 +125,8 @@ def _wait_for_earlier_units(config_dir: str) -> None:
 def _change_member(config_dir: str, state: str, wait_seconds: float) -> int:
     """Drain (``away``) or start (``back``) one instance's member, print the outcome, and return the exit status.
 
-    The status is 0 on success, 75 for a temporary failure, 130 after an interrupt, and otherwise 1.
+    ``wait_seconds`` is the timeout of the quorum gate. The status is 0 on success, 75 for a temporary failure, 130
+    after an interrupt, and otherwise 1.
     """
     try:
         outcome = change_state(config_dir, state, wait_seconds)
@@ -165,8 +167,8 @@ def _answer_previous_version(config_dir: str) -> int:
     """Stop or start this member for the ``etcd-away`` of another instance that release 3b8250f9 still manages.
 
     That command calls ``CONFIG/away --module server``, and sends the line ``{}`` and a JSON request on stdin. The
-    answer is written to stdout. A controller with that release sends checksums in the first line instead. It receives
-    only the exit status 76, and then uses its own code.
+    answer is written to stdout as JSON, and the exit status is 0 even if the change has failed. A controller with that
+    release sends checksums in the first line instead. It receives only the exit status 76, and then uses its own code.
     """
     if sys.stdin.readline().strip() != "{}":
         return _EXIT_PROTOCOL

@@ -38,7 +38,8 @@ _RESTART_SECONDS = 60.0
 def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     """Check whether a member may start, or with ``--watch`` keep checking the member until it has to be stopped.
 
-    Return the exit status, which is ``EXIT_FENCED`` if the member must not start.
+    Return the exit status, which is ``EXIT_FENCED`` if the member must not start. With ``--watch``, this function stops
+    the member's service itself, and returns the exit status of ``systemctl``.
     """
     options = read_options(config_dir)
     return _watch(options) if "--watch" in arguments else _check_start(options)
@@ -47,9 +48,9 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 def _check_start(options: t.Mapping[str, str]) -> int:
     """Run one fencing check, and return 0 if the member may start. Otherwise log why, and return ``EXIT_FENCED``.
 
-    The member may not start if it is fenced, or if a failover cannot be ruled out. The second rule does not apply to a
-    member that stopped within the last minute. If systemd is restarting a member that may not start, its unit is also
-    stopped.
+    The member may not start if a later restore of its cluster has quorum, or if a failover cannot be ruled out. The
+    second rule does not apply to a member that stopped within the last minute, or that has an override file. If systemd
+    is restarting a member that may not start, its unit is also stopped.
     """
     service = options["service"]
     output = run_command(["systemctl", "show", "--property=ActiveExitTimestampMonotonic,NRestarts", service])[1]
@@ -101,7 +102,11 @@ def _watch(options: t.Mapping[str, str]) -> int:
 
 
 def _check(options: t.Mapping[str, str], *, is_running: bool, seconds: float) -> ObservedFence:
-    """Run one fencing check with the member's current settings, and a timeout of ``seconds``."""
+    """Probe the member's peers once, with the settings in its ``etcd.env`` and a timeout of ``seconds``.
+
+    In the result, ``stop`` says why the member must not run, and ``doubt`` why a failover cannot be ruled out.
+    ``doubt`` is always empty with ``is_running``. ``options`` is the content of the instance's ``away.json``.
+    """
     text = read_text(os.path.join(options["config_dir"], "etcd.env"))
     environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
     places = DataDirectories.of(

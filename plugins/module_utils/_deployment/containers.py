@@ -53,10 +53,9 @@ def engine_in_command(unit: str | None, run: RunCommand) -> Engine | None:
 
 
 class Engine:
-    """The client of a container engine, ``docker`` or ``podman``.
+    """The client of a container engine, ``docker`` or ``podman``. A call that times out raises ``ServiceError``.
 
-    Methods that only read return an empty value if the engine is missing or reports an error. All methods raise
-    ``ServiceError`` if a call times out.
+    Methods that only read return an empty value if the engine is missing or reports an error.
     """
 
     def __init__(self, name: str, run: RunCommand) -> None:
@@ -90,7 +89,7 @@ class Engine:
         return [container for container in found if LABEL not in container_labels(container)]
 
     def described(self, *containers: str) -> list[dict[str, t.Any]]:
-        """Return the ``inspect`` output of these containers, running or not. Missing containers are left out."""
+        """Return the ``inspect`` output of containers (names or IDs), running or not, omitting missing containers."""
         _code, out, _problem = self.call("inspect", "--type=container", *containers)
         return list(json.loads(out.strip() or "[]"))
 
@@ -156,7 +155,7 @@ class Engine:
         )
 
     def image_id(self, name: str) -> str:
-        """Return the ID of the local image with this name. An ID is returned unchanged.
+        """Return the ID of the local image with this name. A full ``sha256:`` ID is returned unchecked.
 
         Return an empty string if there is no such image, or if the name contains a digest that the image does not have.
         """
@@ -263,7 +262,7 @@ class ReleaseBinaries:
     def executable(self, release: str) -> str:
         """Return the ``executable`` that is observed for a process that runs this release.
 
-        This is the resolved path of the binary, or ``IMAGE_ID/etcd`` for an image.
+        This is the resolved path of the binary, or ``IMAGE_ID/etcd`` for an image (``/etcd`` if the image is missing).
         """
         image = self._image(release)
         return os.path.realpath(os.path.join(release, "etcd")) if image is None else f"{image}/etcd"

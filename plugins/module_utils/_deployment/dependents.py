@@ -57,7 +57,7 @@ class Dependents:
     def record(self, own_properties: Properties) -> None:
         """Add the running dependents to the record, before the server stops.
 
-        Nothing is written if this process is not root.
+        ``own_properties`` are the properties of the server's unit. Nothing is written if this process is not root.
 
         :raises ServiceError: the record cannot be written.
         """
@@ -97,7 +97,10 @@ class Dependents:
         return [unit for unit in read_text(self._path).split() if _UNIT_NAME.fullmatch(unit)]
 
     def _show(self, units: t.Sequence[str]) -> list[Properties]:
-        """Return the state and the dependents of each unit, as properties from one ``systemctl show`` call."""
+        """Return the state and the dependents of each unit, as properties from one ``systemctl show`` call.
+
+        A failure of the call is ignored, so units may be missing.
+        """
         names = ",".join(("Id", "ActiveState", "Job", "Type", "AllowIsolate", *PROPERTIES))
         output = self._run(["systemctl", "show", "--property", names, "--", *units])[1]
         blocks = [dict(re.findall(r"(?m)^(\w+)=(.*)$", block)) for block in output.split("\n\n")]

@@ -76,9 +76,10 @@ _RUN_ID_SUFFIX = re.compile(r"(.*) \[run ([0-9a-f]+)\]\Z")
 
 
 def note_change(config_dir: str, text: str, now: float, run: str | None = None) -> None:
-    """Append a timestamped line to the instance's ``changes.log``, and drop the oldest lines beyond a fixed limit.
+    """Append a timestamped line to the instance's ``changes.log``, and keep only the last 20 lines.
 
-    ``run`` is the ID of the run that made the change. Write errors, such as a full disk, are ignored.
+    ``now`` is in seconds since the epoch. ``run`` is the ID of the run that made the change. Write errors, such as a
+    full disk, are ignored.
 
     The text is reduced to one line of printable characters.
     """
@@ -98,8 +99,8 @@ def past_changes(config_dir: str) -> tuple[PastChange, ...]:
 def has_changed_since(changes: t.Sequence[PastChange], seen_time: float) -> bool:
     """Return whether the last of the ``changes`` was logged after the entry that has the time ``seen_time``.
 
-    The order of the entries decides, because the clock may have been set back in between. If no entry has that time,
-    the times are compared.
+    ``changes`` are oldest first, and times are seconds since the epoch. The order of the entries decides, because the
+    clock may have been set back in between. If no entry has that time, the times are compared.
     """
     times = [change.time for change in changes]
     if seen_time in times:
@@ -163,7 +164,7 @@ class PreviousFiles:
 
     @property
     def dialect(self) -> _environment.Dialect:
-        """The syntax in which the previous unit reads its environment file."""
+        """The syntax of the previous environment file: raw values if that unit runs a container, else quoted."""
         return _environment.RAW if in_container(self.unit or "") else _environment.QUOTED
 
     @property
@@ -182,10 +183,9 @@ class PreviousFiles:
 
 @dataclasses.dataclass
 class Files:
-    """The files of the instance in ``config_dir``.
+    """An instance's files in ``config_dir``. ``dry`` only predicts changes. OS errors raise ``DataError``.
 
-    Methods that write return whether they changed anything. With ``dry``, they write nothing and return whether they
-    would change anything. All methods raise ``DataError`` for errors of the operating system.
+    Methods that write return whether they changed anything or, with ``dry``, whether they would change anything.
 
     * ``container`` is set if the instance runs in a container. It maps the name of an image to the image ID and the
       user for the engine, separated by a space. Environment files are then written in the engine's syntax.
@@ -298,7 +298,8 @@ class Files:
     def write_environment(self, environment: t.Mapping[str, str], dialect: _environment.Dialect | None = None) -> bool:
         """Write ``etcd.env`` with mode 0640, and return whether it changed.
 
-        Pass the ``dialect`` of the previous unit if that unit is going to run again.
+        The syntax defaults to that of the instance's deployment. Pass the ``dialect`` of the previous unit if that unit
+        is going to run again.
         """
         return self._write(ENVIRONMENT, (dialect or self._dialect).render(environment), 0o640)
 
@@ -334,7 +335,7 @@ class Files:
     def write_guard(self) -> bool:
         """Write the files that protect the server from the scripts of distribution packages, if they are outdated.
 
-        Return whether the files were written, or would be written with ``dry``.
+        Return whether the files were written, or would be written with ``dry``. Without a ``guard``, return false.
         """
         if self.guard is None or not self._lacks_guard(self.guard):
             return False
@@ -352,7 +353,7 @@ class Files:
     def write_away(self) -> bool:
         """Install the host tool and the launcher that drains the server, if either is missing or outdated.
 
-        Return whether they were written, or would be written with ``dry``.
+        Return whether they were written, or would be written with ``dry``. Without ``away``, return false.
         """
         if self.away is None or not self.away.missing():
             return False
@@ -422,6 +423,7 @@ class Files:
         The directory appears atomically. The release is not saved if another user could change the selection. If
         another user could change ``etcd.env``, only etcd's settings and the digests are saved from it.
 
+        :param unit: the content of the current unit, or ``None`` without a unit.
         :param keeper: the supervisor of an unmanaged server.
         :param settings: the settings of an unmanaged server. Only the listen URLs and peer TLS files are saved, which
             no other file has.
@@ -457,7 +459,7 @@ class Files:
             sync(self.config_dir)
 
     def previous(self) -> PreviousFiles | None:
-        """Return the configuration that an unfinished update has replaced, or ``None`` if no update is unfinished."""
+        """Return the configuration that an unfinished update replaced, or ``None`` without a trusted ``previous/``."""
         return self._saved(_current_or_legacy_path(self.config_dir, PREVIOUS))
 
     def former(self) -> PreviousFiles | None:
@@ -472,7 +474,7 @@ class Files:
         """Rename ``adopted/`` back to ``previous/``, so that the adoption can be rolled back like a failed update.
 
         The ``previous/`` of an ordinary update is removed first. Do nothing if ``adopted/`` does not exist, or if
-        ``previous/`` belongs to an unfinished adoption.
+        ``previous/`` belongs to an unfinished adoption. The rename happens even with ``dry``.
         """
         previous = self.previous()
         if os.path.isdir(self.path(ADOPTED)) and not (previous is not None and previous.unmanaged):
@@ -587,8 +589,8 @@ class Files:
     def _remove_certificates(self, used: t.Collection[str] = ()) -> bool:
         """Remove the certificates and keys that the collection manages, and their directory if it is then empty.
 
-        Paths in ``used`` are kept, because another tool may use files of the same names. Return whether there was
-        anything to remove.
+        Files whose resolved paths are in ``used`` are kept, because another tool may use files of the same names.
+        Return whether there was anything to remove.
         """
         directory = self.path(TLS)
         with reporting_os_errors(directory, "removed", DataError):
@@ -618,7 +620,7 @@ class Files:
             return True
 
     def are_read_by(self, unit: str | None) -> bool:
-        """Return whether a unit names this instance's ``bootstrap.env``, and so was written by the collection.
+        """Return whether a unit's text names this instance's ``bootstrap.env``, and so was written by the collection.
 
         The files themselves may have been lost.
         """
@@ -747,7 +749,7 @@ def _read_supervisor(path: str) -> Supervisor | None:
 
 
 def _connection_settings(settings: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the listen URLs and peer TLS files in ``settings``, with etcd's defaults for unset URLs."""
+    """Return the listen URLs and peer TLS files that the ``ETCD_*`` variables set, with defaults for unset URLs."""
     values = {name: settings.get(name) or default for name, default in _CONNECTION_DEFAULTS.items()}
     return {name: value for name, value in values.items() if value}
 
@@ -766,7 +768,10 @@ def _read_release(directory: str) -> str | None:
 
 
 def _write_release(directory: str, release: str) -> None:
-    """Select a release in ``directory`` with either the link or ``container.env``, and remove the other file."""
+    """Select a release in ``directory`` with either the link or ``container.env``, and remove the other file.
+
+    ``release`` has the format of ``Files.release``. Only a release with an image ID goes to ``container.env``.
+    """
     container, link = os.path.join(directory, CONTAINER), os.path.join(directory, RELEASE)
     if release_name(release) != release:
         values = dict(zip(_CONTAINER_KEYS, release.split(" ")))

@@ -160,5 +160,5 @@ class PackageGuard:
 
 
 def _any_file_differs(files: t.Mapping[str, tuple[str, int]]) -> bool:
-    """Return whether any of these files is missing or does not have the given content. Modes are not compared."""
+    """Return whether any file in ``{path: (content, mode)}`` is missing or has other content. Modes are ignored."""
     return any(read_text(path) != text for path, (text, _mode) in files.items())

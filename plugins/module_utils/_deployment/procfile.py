@@ -43,7 +43,7 @@ class ProcfileService(Service):
     def __init__(
         self, directory: str, entry: str, run: RunCommand, runner: str = "honcho", *, root: str = "/proc"
     ) -> None:
-        """Derive the paths of the Procfile, the log file and the PID file.
+        """Derive the paths of the Procfile, the log file and the PID file. ``root`` replaces ``/proc`` in tests.
 
         :raises InvalidInput: ``entry`` has characters other than letters, digits, ``-`` and ``_``.
         """
@@ -212,7 +212,8 @@ class ProcfileService(Service):
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         """Return the last ``lines`` lines of the entry's log file that were written after ``since``.
 
-        The time of a line is etcd's timestamp in it. A line without a timestamp belongs to the previous line.
+        ``since`` is in seconds since the epoch. The time of a line is etcd's timestamp in it. A line without a
+        timestamp belongs to the previous line.
 
         Only the last 256 KiB are read. Blank lines and the runner's line prefix are removed. The result is empty if the
         file is unreadable.
@@ -274,8 +275,8 @@ class ProcfileService(Service):
     def _processes_to_stop(self, runner: int, server: int) -> dict[int, int]:
         """Return the processes that a stop must end, as a mapping from PID to start time in clock ticks.
 
-        These are the runner, its descendants, etcd, and runner processes above etcd that a killed runner has left
-        behind.
+        ``runner`` and ``server`` are PIDs, or 0. The result has the runner, its descendants, etcd, and runner processes
+        above etcd that a killed runner has left behind.
         """
         pids = {runner, server} - {0}
         if runner:
@@ -285,11 +286,11 @@ class ProcfileService(Service):
         return {pid: stat.ticks for pid, stat in statuses.items() if stat is not None}
 
     def _ancestors(self, pid: int) -> list[int]:
-        """Return the PIDs of the ancestors of a process, except for PID 1."""
+        """Return the PIDs of the ancestors of a process, except for PID 1. The list is empty for PID 0."""
         return [above for above in _process.ancestors(pid, root=self._root) if above > 1] if pid else []
 
     def _find_shared_runner(self, server: int) -> int:
-        """Return the PID of the outermost ancestor of ``server`` that runs the whole Procfile, or 0.
+        """Return the PID of the outermost ancestor of the PID ``server`` that runs the whole Procfile, or 0.
 
         Such a process runs in the Procfile's directory, and its command line ends with ``start``, without an entry
         name.
@@ -344,9 +345,11 @@ class ProcfileService(Service):
             )
 
     def _terminate(self, family: t.Mapping[int, int], *, first: int) -> None:
-        """Send SIGTERM to the process ``first``, then SIGKILL to the ``family`` unless all its processes exit in time.
+        """Send SIGTERM to the PID ``first``, then SIGKILL to the ``family`` unless all its processes exit within 10 s.
 
-        :raises ServiceError: a process survives SIGKILL.
+        ``family`` maps PIDs to start times in clock ticks, and must include ``first``.
+
+        :raises ServiceError: a process belongs to another user, or survives SIGKILL for another 10 s.
         """
         self._signal([first], family, signal.SIGTERM)
         if self._wait_for_exit(family):
@@ -359,7 +362,7 @@ class ProcfileService(Service):
             )
 
     def _signal(self, pids: t.Sequence[int], family: t.Mapping[int, int], number: signal.Signals) -> None:
-        """Send a signal to each of the ``pids`` that is still the process recorded in ``family``.
+        """Send a signal to each of the ``pids`` that is alive and has the start time that ``family`` maps it to.
 
         :raises ServiceError: a process belongs to another user.
         """

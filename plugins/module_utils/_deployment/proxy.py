@@ -30,9 +30,10 @@ def run(
 ) -> _stateless.Outcome:
     """Run the proxy with this unit, enable it at boot, and after a restart wait until ``listen`` accepts connections.
 
-    The proxy is restarted only if it is down, if its unit, its binary or the files that it loads have changed, or if an
-    earlier restart was interrupted. If it does not start, the last working unit is restored, or the proxy is stopped if
-    there is no such unit. Return the actions, which check mode only reports.
+    ``unit`` is the unit's text, and the wait takes up to ``timeout`` seconds. The proxy is restarted only if it is
+    down, if its unit, its binary or the files that it loads have changed, or if an earlier restart was interrupted. If
+    it does not start, the last working unit is restored, or the proxy is stopped if there is no such unit. Return the
+    actions, which check mode only reports.
 
     :raises InvalidInput: the unit is not valid, a file that it loads cannot be read, the proxy would connect to itself,
         or it would advertise an unreachable address.
@@ -69,7 +70,7 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
 
 
 def _exec_start_words(unit: str) -> list[str]:
-    """Return the words of the unit's ``ExecStart`` command, which may span several lines.
+    """Return the words of the unit's ``ExecStart`` command, which may span lines, or no words if it is missing.
 
     :raises InvalidInput: a quote is not closed.
     """

@@ -168,7 +168,10 @@ def _has_database(data: str) -> bool:
 
 
 def _is_wal_open(log: str) -> bool:
-    """Return whether a server is writing to this WAL directory, judging by etcd's lock on the last WAL file."""
+    """Return whether a server is writing to this WAL directory, judging by etcd's lock on the last WAL file.
+
+    :raises IndexError: the directory has no WAL file.
+    """
     with open(segments(log)[-1], "rb", opener=open_pinned) as last:
         try:
             fcntl.lockf(last, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -264,7 +267,10 @@ def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> st
 
 
 def _entry_names(directory: str) -> list[str]:
-    """Return the names in a directory, except for ``lost+found`` and data that was moved aside."""
+    """Return the names in a directory, except for ``lost+found`` and data that was moved aside.
+
+    The list is empty if the directory does not exist.
+    """
     return [name for name in list_directory_strict(directory) if name != "lost+found" and ".aside-" not in name]
 
 
@@ -309,8 +315,8 @@ def mirror_data(
 ) -> None:
     """Link or copy a member's data from ``before`` to ``after``, and leave the original files in place.
 
-    The moves are recorded in the directory ``previous`` first. ``keep`` is a keep-alive callback, which is called for
-    each block during a copy.
+    The moves are recorded in the directory ``previous`` first. ``now`` is in seconds since the epoch. ``keep`` is a
+    keep-alive callback, which is called for each block during a copy.
 
     An interrupted move to different directories is cleaned up first. The new directories are created for ``owner``,
     with the attributes of the originals. The restore note and the fencing record are copied too.
@@ -349,7 +355,10 @@ def _copy_attributes(source_path: str, target_path: str) -> None:
 
 
 def describe_progress(previous: str) -> str:
-    """Return the progress of the copies to another file system as "SIZE of SIZE", or an empty string without copies."""
+    """Return the progress of the copies to another file system as "SIZE of SIZE", or an empty string without copies.
+
+    ``previous`` is the directory in which the moves are recorded.
+    """
     copies, size = [move for move in _recorded_moves(previous) if move.copied], 0
     with contextlib.suppress(OSError):  # a file is renamed when its copy is complete
         for move in copies:
@@ -361,7 +370,7 @@ def describe_progress(previous: str) -> str:
 def database_lock(data_dir: str) -> t.Iterator[None]:
     """Hold the lock on the member's database during a ``with`` block. A starting etcd waits for this lock.
 
-    :raises DataError: a process has the database open.
+    :raises DataError: a process has the database open, the database is missing, or the block raises ``OSError``.
     """
     path = os.path.join(data_dir, _SNAP_DIRECTORY, "db")
     with reporting_os_errors(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
@@ -445,8 +454,9 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
 def clean_up_moves(present: DataDirectories, previous: str, now: float) -> list[str]:
     """Clean up the unused side of each move that is recorded in ``previous``, and then remove the record.
 
-    ``present`` are the directories that the member uses now. The unused side is the source if the target is among them,
-    and otherwise the target. The first rule that applies decides what happens to it:
+    ``now``, in seconds since the epoch, names what is moved aside. ``present`` are the directories in use. The unused
+    side is the source if the target is among them, and otherwise the target. The first rule that applies decides what
+    happens to it:
 
     1. It stays if another user has replaced part of its path with a link.
     2. A source that was copied to another file system is moved aside.
@@ -489,7 +499,8 @@ def _is_behind_unsafe_link(directory: str) -> bool:
 def _remove(directory: str) -> None:
     """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty.
 
-    For ``member/snap``, the restore note and the fencing record in the data directory are removed too.
+    For ``member/snap``, the restore note and the fencing record in the data directory are removed too. Data that was
+    moved aside and ``lost+found`` stay.
     """
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
         for name in _entry_names(pinned):

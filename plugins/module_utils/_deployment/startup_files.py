@@ -29,7 +29,8 @@ _SECRET_DIGEST_NAME = "TOKEN_PRIV_KEY"
 def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
     """Return a ``QUORUM_DIGEST_*`` variable for each trusted CA file and auth token key that ``environment`` names.
 
-    etcd reads these files only at startup. Unreadable files are left out.
+    etcd reads these files only at startup. Unreadable files are left out. The private token key is hashed by
+    modification time and size, the other files by content.
 
     :param on_host: maps a path as the server sees it to the path on this host.
     """

@@ -51,7 +51,8 @@ class Running(t.NamedTuple):
 def observe(pid: int, *, root: str = "/proc") -> Running | None:
     """Return a process's PID, its digest variable, and whether its binary was deleted or replaced since the start.
 
-    Return ``None`` if the process has exited, or has not executed its binary yet.
+    The digest is empty if the variable is unset. Return ``None`` if the process has exited, or has not executed its
+    binary yet.
     """
     status, environment = _process.stat(pid, root=root), _process.environment(pid, root=root)
     if status is None or not status.alive or not (status.loaded or environment):
@@ -61,7 +62,7 @@ def observe(pid: int, *, root: str = "/proc") -> Running | None:
 
 
 def accepts(host: str, port: int) -> bool:
-    """Return whether a TCP connection to this address succeeds. A wildcard address is tested on loopback."""
+    """Return whether a TCP connection to this address succeeds within 1 s. A wildcard address is tested on loopback."""
     target = {"0.0.0.0": "127.0.0.1", "::": "::1", "": "127.0.0.1"}.get(host, host)
     try:
         with socket.create_connection((target, port), timeout=1):
@@ -241,9 +242,9 @@ def add_digest(unit: str, loaded: bytes = b"") -> tuple[str, str]:
 def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, int], timeout: float) -> int:
     """Wait until the service is active, its process has this ``digest``, and ``listen`` accepts connections.
 
-    The process must also have been seen for ``_MIN_UPTIME_SECONDS``, unless the unit's type is ``notify`` or
-    ``forking``. Return its PID. Return 0 after ``timeout`` seconds, or once ``_MAX_STARTS`` different processes were
-    seen, because the service then keeps crashing.
+    The process must also have been seen for ``_MIN_UPTIME_SECONDS`` (1 s), unless the unit's type is ``notify`` or
+    ``forking``. Return its PID. Return 0 after ``timeout`` seconds, or once ``_MAX_STARTS`` (3) processes with this
+    digest were seen, because the service then keeps crashing.
     """
     waiting = Waiting("a service that accepts connections", world.clock.monotonic(), timeout)
     since: dict[int, float] = {}
@@ -265,8 +266,9 @@ def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, i
 def _roll_back(world: ServiceContext, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
     """Restore and restart the ``previous`` unit and wait for it, or stop the service if ``previous`` is ``None``.
 
-    Return a sentence for the error message, which also says if the restored service does not accept connections. A unit
-    without a digest is not waited for, and is reported as not accepting connections.
+    ``previous`` is the unit's text, and the wait takes up to ``timeout`` seconds. Return a sentence for the error
+    message, which also says if the restored service does not accept connections. A unit without a digest is not waited
+    for, and is reported as not accepting connections.
     """
     if previous is None:
         world.service.stop()

@@ -121,11 +121,17 @@ class SystemdService(Service):
         return awaited_units(jobs[self._unit].after, jobs) if self._unit in jobs else None
 
     def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
-        """Return the units whose jobs a start would wait for, once the unit file has the text ``desired_unit``."""
+        """Return the units whose jobs a start would wait for, once the unit file has the text ``desired_unit``.
+
+        The result is empty if systemd is not running.
+        """
         return blocking_units(self._unit, self._run, desired_unit=desired_unit) if self._manager_runs else ()
 
     def list_dependents(self) -> tuple[str, ...]:
-        """Return the running units that systemd would stop together with this unit."""
+        """Return the names of the running or starting units that systemd would stop together with this unit.
+
+        The fence watcher, boot targets and one-shot jobs in progress are left out.
+        """
         return self.dependents.find_running(self._show()) if self._manager_runs else ()
 
     def observe(self, pid: int) -> ObservedProcess | None:
@@ -135,7 +141,7 @@ class SystemdService(Service):
 
         The start time is the modification time of the link that systemd creates at each start. Unlike the kernel's
         start time of a process, it does not shift when the clock is set, so it stays comparable with the time of the
-        unit file.
+        unit file. Without that link, the kernel's start time is used.
         """
         process = _process.observe(pid)
         if process is None:
@@ -262,10 +268,10 @@ class SystemdService(Service):
             engine.stop(self.name)  # it may have outlived the engine's client
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
-        """Return the last lines that the server has written to the journal after ``since``.
+        """Return the server's last ``lines`` journal lines after ``since`` (seconds since the epoch), oldest first.
 
         If there are no such lines, return systemd's messages about the unit: a binary that cannot be executed logs
-        nothing.
+        nothing. The result is empty if the journal cannot be read.
         """
         return self._journal(f"_SYSTEMD_UNIT={self._unit}", since, lines) or self._journal(
             f"--unit={self._unit}", since, lines
@@ -274,7 +280,8 @@ class SystemdService(Service):
     def _journal(self, match: str, since: float, lines: int) -> tuple[str, ...]:
         """Return the last ``lines`` journal messages after ``since`` that satisfy ``match``, oldest first.
 
-        The result is empty if journalctl is missing or fails.
+        ``since`` is a Unix time, and ``match`` is a journalctl argument. The result is empty if journalctl is missing
+        or fails.
         """
         if shutil.which("journalctl") is None:
             return ()
@@ -284,7 +291,10 @@ class SystemdService(Service):
         return tuple(line.rstrip() for line in reversed(out.splitlines()) if line.strip()) if code == 0 else ()
 
     def _show(self) -> dict[str, str]:
-        """Return the unit's ``_PROPERTIES`` from ``systemctl show``. Repeated properties are joined with newlines."""
+        """Return the unit's ``_PROPERTIES`` from ``systemctl show``. Repeated properties are joined with newlines.
+
+        :raises ServiceError: systemctl fails.
+        """
         out = self._systemctl("show", "--property", ",".join(self._PROPERTIES))
         shown: dict[str, str] = {}
         for name, equals, value in (line.partition("=") for line in out.splitlines()):
@@ -360,6 +370,9 @@ def _find_wrapped_server(unit: str, main_pid: int) -> int:
 
 
 def _overriding_drop_ins(paths: t.Iterable[str]) -> dict[str, tuple[str, ...]]:
-    """Return the drop-ins that override how the server starts, as a mapping from path to the overridden settings."""
+    """Read the drop-ins at ``paths``, and map the path of each drop-in that changes how etcd starts to its overrides.
+
+    An override is the name of a variable, or of a directive such as ``ExecStart``.
+    """
     overrides = {path: start_overrides(read_text(path), lambda name: read_text(name.lstrip("-"))) for path in paths}
     return {path: words for path, words in overrides.items() if words}

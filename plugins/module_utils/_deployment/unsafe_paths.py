@@ -45,10 +45,9 @@ class InstancePaths:
 
 
 def writable_directories(data_dir: str, wal_dir: str | None) -> tuple[str, ...]:
-    """Return the directories in which etcd must be able to write.
+    """Return the directories in which etcd must be able to write: ``data_dir``, and any ``wal_dir`` with its parent.
 
-    These include the parent of a separate WAL directory, because etcd creates that directory next to its final path and
-    then renames it.
+    etcd creates a separate WAL directory next to its final path and then renames it.
     """
     return (data_dir, wal_dir, os.path.dirname(os.path.normpath(wal_dir))) if wal_dir else (data_dir,)
 
@@ -56,7 +55,8 @@ def writable_directories(data_dir: str, wal_dir: str | None) -> tuple[str, ...]:
 def has_trusted_files(release: str) -> bool:
     """Return whether only root can write the binaries and the manifest of a release. Ignore the directories.
 
-    Return true if this process is not root, and false if a file cannot be examined.
+    ``release`` is the release's directory. Missing files count as trusted. Return true if this process is not root, and
+    false if a file cannot be examined.
     """
     with contextlib.suppress(OSError):
         return os.geteuid() != 0 or not any(is_changeable(os.path.join(release, name)) for name in _RELEASE_FILES)

@@ -48,7 +48,7 @@ class ToolIdentity:
 
 
 def compute_checksum(entries: t.Mapping[str, bytes]) -> str:
-    """Compute the SHA-256 checksum of the uncompressed entries of a tool.
+    """Compute the hexadecimal SHA-256 checksum of a tool's entries, given as ``{name: uncompressed content}``.
 
     The archive itself cannot be compared, because the zlib versions of two controllers may compress differently.
     """
@@ -60,7 +60,7 @@ def compute_checksum(entries: t.Mapping[str, bytes]) -> str:
 
 
 def read_identity(archive: str | t.BinaryIO) -> ToolIdentity | None:
-    """Return the version and the checksum of a host tool's zip archive, or ``None`` if it is missing or damaged."""
+    """Return the version and checksum of a host tool's zip (a path or stream), or ``None`` if missing or damaged."""
     try:
         with zipfile.ZipFile(archive) as opened:
             entries = {name: opened.read(name) for name in opened.namelist()}
@@ -97,7 +97,10 @@ class HostTool:
         return None if find_untrusted(self.path) else read_identity(self.path)
 
     def is_current(self) -> bool:
-        """Return whether the host has the desired tool or a newer version."""
+        """Return whether the host has an intact, trusted tool that is the desired tool or has a higher version.
+
+        Without an ``archive``, compare with ``VERSION`` and the given ``checksum``.
+        """
         installed = self.read_installed()
         desired = read_identity(io.BytesIO(self._archive)) or ToolIdentity(VERSION, self._checksum)
         return installed is not None and installed.satisfies(desired)

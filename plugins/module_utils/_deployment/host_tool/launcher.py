@@ -53,7 +53,10 @@ class DrainCommand:
     """The ``etcd-away`` launcher of one instance, with its options and the host tool that it starts."""
 
     def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:
-        """Derive the paths of the script, its options file and its link. No file is accessed."""
+        """Derive the paths of the script, its options file and its link. No file is accessed.
+
+        ``options`` are the options of the module ``server`` that belong in ``away.json``.
+        """
         self.link = os.path.join(os.path.dirname(LINK), drain_command_name(service))
         self.path = os.path.join(config_dir, COMMAND)
         self._config_dir = config_dir

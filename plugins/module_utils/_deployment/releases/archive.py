@@ -160,7 +160,7 @@ def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[st
 
 
 def pack(files: t.Mapping[str, str], archive: str, top: str) -> None:
-    """Create a ``.tar.gz`` with upstream's layout, from ``files``, a mapping of names to paths.
+    """Create a ``.tar.gz`` at the path ``archive``, with the executable entry ``TOP/NAME`` for each ``{NAME: path}``.
 
     The archive is reproducible: the same binaries always result in the same bytes.
     """

@@ -68,7 +68,7 @@ class UrlFetcher:
         """Check that a file exists by opening its URL, without reading the content.
 
         :raises ReleaseError: the URL cannot be opened. ``details["missing"]`` is true if the source has no such file,
-            and ``details["challenge"]`` is the header ``WWW-Authenticate``.
+            and ``details["challenge"]`` is the header ``WWW-Authenticate`` after an HTTP error.
         """
         try:
             answer, _length = self._open(url, headers)
@@ -155,7 +155,7 @@ class UrlFetcher:
 
 
 def redirect_target(url: str, location: str) -> str:
-    """Return the URL that a redirect leads to. The credentials in ``url`` are kept only for the same server.
+    """Resolve the ``Location`` header of a redirect against ``url``, keeping credentials only for the same server.
 
     :raises ReleaseError: the redirect leads from https to http, or to another kind of URL.
     """

@@ -127,7 +127,10 @@ class GoBuilder:
         return {name: os.path.join(out, name) for name in PACKAGES}
 
     def _execute(self, args: list[str], *, cwd: str, environ: dict[str, str]) -> tuple[int, str, str]:
-        """Run a command and return its exit code, stdout and stderr. The code is 127 if it cannot be executed."""
+        """Run a command and return its exit code, stdout and stderr. The code is 127 if it cannot be executed.
+
+        ``environ`` is added to the current environment.
+        """
         try:
             return self.run(args, cwd=cwd, environ_update=environ)
         except OSError as error:
@@ -261,7 +264,8 @@ class GoBuilder:
     def _unpack_toolchain(self, archive: str, root: str, name: str) -> str:
         """Unpack a toolchain archive into ``root``, verify its hash, and return the path of its ``go`` binary.
 
-        The toolchain's binaries are made executable, and its ``go.mod`` files are restored.
+        ``name`` is the module version, ``v0.0.1-goVERSION.linux-ARCH``. The toolchain's binaries are made executable,
+        and its ``go.mod`` files are restored.
 
         :raises ReleaseError: the archive is corrupt, or does not have the pinned hash.
         """

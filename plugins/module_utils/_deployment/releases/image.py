@@ -190,7 +190,8 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
     In check mode, nothing is installed and the engine may be missing. The first source that does not certainly lack the
     image counts as a success, for which ``fetcher`` asks the registries.
 
-    :raises ReleaseError: the engine is not installed, or all sources failed. ``details["attempts"]`` has the reasons.
+    :raises ReleaseError: the engine is not installed, a registry's CA certificate cannot be installed, or all sources
+        failed. In the last case, ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
     :raises ServiceError: the engine does not answer.
     """
@@ -231,7 +232,8 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
 def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> str:
     """Load or pull the image from one source, verify it, and tag it with the desired name. Return the image ID.
 
-    If a rejected image has arrived under the desired name, and that name was unused before, the name is removed again.
+    A string ``source`` is the path of an archive. If a rejected image has arrived under the desired name, and that name
+    was unused before, the name is removed again.
 
     :raises _SourceFailed: the image cannot be fetched or tagged, or fails verification.
     """
@@ -271,7 +273,7 @@ def _with_desired_digest(source: ImageName, desired: DesiredImage) -> ImageName:
 
 
 def _call_engine(desired: DesiredImage, engine: Engine, *words: str) -> tuple[int, str, str]:
-    """Call the engine with the timeout for one source.
+    """Call the engine with the timeout for one source, and return its exit code, stdout and stderr.
 
     A timeout raises ``_SourceFailed``, so that the next source is tried.
     """
@@ -305,6 +307,7 @@ def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
     registry.
 
     :raises _SourceFailed: the pull fails or times out.
+    :raises ReleaseError: the CA certificate cannot be installed.
     """
     source = _with_desired_digest(source, desired)
     registry = desired.registries.get(source.registry, RegistrySettings())
@@ -321,7 +324,10 @@ def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
 
 
 def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, engine: Engine) -> str:
-    """Return the reason for a failed pull, with advice if Docker rejects a registry that has no TLS."""
+    """Return the reason for a failed pull from the engine's output ``problem``.
+
+    If Docker rejects a registry that has no TLS, the reason says how to allow the registry.
+    """
     text = _extract_reason(problem)
     if engine.name == "docker" and "server gave HTTP response to HTTPS client" in problem:
         how = f'"insecure-registries": ["{source.registry}"] in /etc/docker/daemon.json, then systemctl reload docker'

@@ -193,7 +193,7 @@ def describe_progress(desired: DesiredRelease) -> str:
 
 
 def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | None, previous: str) -> InstallResult:
-    """Write the manifest and move the staged release into place. A replaced release is renamed to ``previous``.
+    """Write the manifest and move the staged release into place. A replaced release moves to the path ``previous``.
 
     Return the result of the installation, with the attempts and warnings of ``staged``.
     """

@@ -186,9 +186,8 @@ class SourceSearch:
     def _from_url(self, source: str, workdir: str) -> _Fetched:
         """Download, verify, unpack and cache the archive from ``source``, a mirror or the URL of the archive itself.
 
-        If ``workdir`` is empty, only check that the archive and its checksum are available.
-
-        Add a warning if the checksum is not pinned.
+        Return the paths of the binaries in ``workdir``, and the archive's checksum. If ``workdir`` is an empty string,
+        only check that the archive and its checksum are available. Add a warning if the checksum is not pinned.
 
         :raises ReleaseError: the archive or its checksum is not available, or the archive fails verification.
         :raises OnController: the source is on the controller.
@@ -218,7 +217,7 @@ class SourceSearch:
 
     @staticmethod
     def _fetch_with_name(name: str, fetch: t.Callable[[], None]) -> None:
-        """Call ``fetch``, and prefix the message of a ``ReleaseError`` with the file's ``name``."""
+        """Call ``fetch``, and replace a ``ReleaseError`` with one that starts with ``name`` and has no details."""
         try:
             fetch()
         except ReleaseError as error:
@@ -266,7 +265,8 @@ class SourceSearch:
     def _published_checksum(self, sums: str) -> str:
         """Return the archive's SHA-256 from the ``SHA256SUMS`` file at the URL ``sums``.
 
-        :raises ReleaseError: the file cannot be fetched, or does not list the archive.
+        :raises ReleaseError: the file cannot be fetched, or does not list the archive. ``details["missing"]`` is true
+            if the file does not exist.
         """
         name = f"{self._top}.tar.gz"
         unknown = f"the checksum of {name} is unknown: it is neither pinned nor set, and"

@@ -246,7 +246,7 @@ class Servers:
     def members(self, url: str, peers: t.Iterable[str]) -> tuple[Member, ...]:
         """Return the member list from the server at ``url``, or from the first of the ``peers`` that answers.
 
-        The peers are only asked if the server rejects the request, as a learner does.
+        ``peers`` are client URLs. They are only asked if the server rejects the request, as a learner does.
 
         :raises ClientError: the server has failed in another way, or has rejected the request and no peer has answered.
         """

@@ -101,7 +101,11 @@ def _member_name(member_id: str, servers: Servers, request: DefragmentRequest) -
 def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, result: UpdateResult) -> None:
     """Wait at the quorum gate, then defragment the member while renewing the cluster lock.
 
-    If the member is the leader, the gate transfers the leadership. The lock is released afterwards.
+    ``result.member_id`` must identify the member. If the member is the leader, the gate transfers the leadership. The
+    lock is released afterwards.
+
+    :raises Refused: the gate was not passed, or the lock has expired.
+    :raises ClientError: the defragmentation has failed, or has taken more than an hour.
     """
     gate = Gate(access, request, servers, result)
     with access.lock:
@@ -118,8 +122,8 @@ def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, re
 def _refuse_without_space(database: str, status: Status, *, check_mode: bool) -> None:
     """Remove abandoned copies of the database, and check that the disk has 110 % of the size in use free.
 
-    etcd writes a new copy next to the database. If the copy fills the disk, the server fails at one of its next writes.
-    Check mode removes nothing, and counts the abandoned copies as free space.
+    ``database`` is the path of the file, next to which etcd writes a new copy. If the copy fills the disk, the server
+    fails at one of its next writes. Check mode removes nothing, and counts the abandoned copies as free space.
 
     :raises InvalidInput: the database file does not exist.
     :raises Refused: the disk has too little free space.

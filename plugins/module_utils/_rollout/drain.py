@@ -29,7 +29,10 @@ _PAUSE_SECONDS = 0.5
 
 
 def change_drain_state(context: Context, options: t.Mapping[str, t.Any], *, check_mode: bool = False) -> UpdateResult:
-    """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options."""
+    """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options.
+
+    The settings come from ``etcd.env``. The option ``data_dir`` applies only if that file names no data directory.
+    """
     written = context.files.observed().environment or {}
     data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
     request = fill(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
@@ -105,7 +108,8 @@ class Drain:
         """Remove the drain marker, start the server unless it is running or starting, and wait until it is healthy.
 
         Only the marker is removed if the service does not exist, or if the host has never been a member: it has no
-        data, the request has no member ID, and its files show no formed cluster. Check mode makes the checks and
+        data, the request has no member ID, and it lacks ``etcd.env`` or still has ``bootstrap.env``. While the machine
+        boots, wait up to ``start_timeout`` seconds for missing data to be mounted. Check mode makes the checks and
         reports the start, but changes nothing and does not wait until the server is healthy.
 
         :param former_boot: the boot ID before the reboot. If it is given, the current boot ID must differ.

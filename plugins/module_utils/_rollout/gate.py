@@ -73,18 +73,21 @@ class Gate:
     _passed: bool = False  # the gate was passed while the lock was held
 
     def __post_init__(self) -> None:
-        """Turn off ``everyone`` if the request allows downtime."""
+        """Turn off ``everyone``, which requires all other voters to be healthy, if the request allows downtime."""
         self.everyone = self.everyone and not self.request.allow_downtime
 
     def wait(self, environment: t.Mapping[str, str], member_id: str) -> None:
         """Wait until the cluster keeps its quorum without the member, and acquire the cluster lock.
 
-        With ``everyone``, all other voters must be healthy. The wait can also end in two other ways:
+        With ``everyone``, all other voters must be healthy. The wait can also end in three other ways:
 
-        * With ``allow_downtime``, the member passes without a safe quorum: after ``GRACE_SECONDS``, or at once if the
-          cluster is too small to tolerate a restart. Expected downtime is recorded in the result.
-        * A member that stays unhealthy for about the length of an election passes without the lock. This does not apply
-          if other voters are healthy but too few to pass the gate, or if ``everyone`` is set and the request has peers.
+        * With ``allow_downtime``, the member passes without a safe quorum: after 10 s (or a shorter ``gate_timeout``),
+          or at once if the cluster is too small to tolerate a restart. The lock is still needed. Expected downtime is
+          recorded in the result.
+        * If the database is full or the login fails, the member passes without the lock, unless ``everyone`` is set.
+        * A member that stays unhealthy for three election timeouts (at most half of ``gate_timeout``, but at least 3 s)
+          passes without the lock. This does not apply if other voters are healthy but too few to pass the gate, or if
+          ``everyone`` is set and the request has peers.
 
         After passing, transfer the leadership if the member is the leader.
 
@@ -265,11 +268,11 @@ class Gate:
         )
 
     def _transfer_leadership(self, environment: t.Mapping[str, str], view: _View) -> None:
-        """Transfer the leadership to a healthy voter, preferring reachable voters and then ``transfer_to``.
+        """Transfer the leadership to a healthy voter, preferring reachable voters and then names in ``transfer_to``.
 
-        Wait until the server reports another leader, and record the action. A failure, a timeout or the lack of another
-        healthy voter only adds a note to the result: the restart then causes an election, but loses no data. Nothing
-        happens in a cluster of one member.
+        Wait up to 3 s until the server reports another leader, and record the action. A failure, a timeout or the lack
+        of another healthy voter only adds a note to the result: the restart then causes an election, but loses no data.
+        Nothing happens in a cluster of one member.
         """
         targets = [
             member

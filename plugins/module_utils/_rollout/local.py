@@ -40,7 +40,10 @@ from .relay import reachable
 def build_context(
     options: t.Mapping[str, t.Any], run: RunCommand, connection: Connection, *, check_mode: bool = False
 ) -> Context:
-    """Build the context through which an update reads and changes this host."""
+    """Build an update's access to this host from the ``server`` module's options.
+
+    ``check_mode`` makes ``files`` dry.
+    """
     instance, owner = instance_from_params(options), owner_from_params(options)
     service = build_service(instance, run)
     desired = DesiredServer(stringify(options.get("environment") or {}), options.get("unit") or "")
@@ -69,11 +72,12 @@ def build_context(
 def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Callable[[], UpdateResult]) -> UpdateResult:
     """Call ``change`` while holding the lock of the instance, record the outcome in ``changes.log``, and return it.
 
-    The wait for the lock is limited to ``gate_timeout`` plus ``start_timeout``.
+    The wait for the lock is limited to ``gate_timeout`` plus ``start_timeout`` seconds, then raises ``Refused``. The
+    state ``started`` creates ``config_dir``.
 
     A ``ServerFailed`` error is recorded too, and raised again. A successful call is not recorded in check mode, in the
     phase ``wait``, or if it has changed nothing. The entry has the option ``reason`` or else the actions, and names the
-    changed settings, except for an adoption.
+    changed settings, except for an adoption. An unmanaged instance gets no entry.
     """
     longest_update_seconds = options["gate_timeout"] + options["start_timeout"]
     reason, run = options.get("reason"), options.get("run")

@@ -33,8 +33,9 @@ class RaftSnapshot:
     def take(self, process: ObservedProcess | None, data: ObservedData) -> tuple[ObservedProcess, ObservedData]:
         """Restart the previous release with a low ``snapshot-count``, and wait until it has taken a raft snapshot.
 
-        The environment file is overwritten with the previous settings and that count. If ``process`` is ``None``, the
-        server is started instead of restarted. Return the new process and the observed data.
+        ``etcd.env`` gets the previous settings, and a count just below the number of entries since the last snapshot.
+        If ``process`` is ``None``, the server is started instead of restarted. Return the new, healthy process, and the
+        data once a snapshot covers ``snapshot_index``.
 
         :raises Refused: the previous release is unknown.
         :raises NotHealthy: the server did not become healthy, or took no snapshot.
@@ -66,7 +67,7 @@ class RaftSnapshot:
     def _wait_until_taken(self, release: str, before: ObservedData) -> ObservedData:
         """Wait until a raft snapshot covers the requested index, renewing the cluster lock.
 
-        Return the observed data.
+        Return ``before``, observed again. ``release`` is for the error message.
 
         :raises NotHealthy: there is no such snapshot after ``start_timeout``.
         """

@@ -50,7 +50,7 @@ def reconnect(
     spelling is set first. Return a description of each member's change.
 
     :param environment: the member's settings.
-    :param owner: the user and group ID of the temporary server.
+    :param owner: the user and group ID of the temporary server, or ``None`` for the current user.
     :param present: the new peer URLs, by member ID.
     :param clients: clients for the other members.
     :param limit: the timeout in seconds, which starts once the server has read its data.
@@ -114,7 +114,9 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: 
 def _update_peer_urls(
     server: TemporaryServer, clients: t.Sequence[Client], identifier: str, urls: Urls, waiting: Waiting
 ) -> None:
-    """Change a member's peer URLs, and retry until the temporary server's member list shows them.
+    """Set the peer URLs of the member with the ID ``identifier``, and retry until the temporary server lists them.
+
+    Nothing is sent if the URLs are already listed.
 
     :raises Unavailable: the change was not applied in time.
     """
@@ -150,6 +152,8 @@ def address_redirects(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls])
 
 def interim_peer_urls(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, Urls]:
     """Return interim peer URLs for the moved members, respelling each URL that is an old URL of a moved member.
+
+    ``listed`` has the old peer URLs, and ``moved`` and the result have the new peer URLs, by member ID.
 
     Machines may have exchanged their addresses. etcd rejects a URL that is already listed, and the relay redirects the
     old URLs. An equivalent spelling avoids both problems.

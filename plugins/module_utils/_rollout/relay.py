@@ -54,7 +54,7 @@ def _attempts(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None
 
 
 def _attempt(url: str, timeout: float) -> OSError | None:
-    """Try to connect to a URL, and return the error.
+    """Try a TCP connection to a URL (default port 2380) for ``timeout`` seconds, and return the error.
 
     Return ``None`` on success, or for an unresolvable or invalid URL.
     """
@@ -88,7 +88,11 @@ class Relay:
     """
 
     def __init__(self, peers: t.Iterable[str] = ()) -> None:
-        """Bind the proxy to a free port on 127.0.0.1, without serving connections yet."""
+        """Bind the proxy to a free port on 127.0.0.1, without serving connections yet.
+
+        ``peers`` are the ``HOST:PORT`` addresses that clients may reach, in addition to the addresses given to
+        ``lead``.
+        """
         self._peers = frozenset(peers)
         self._places: Redirects = {}
         self._proxy = _Server(("127.0.0.1", 0), _ProxyHandler, self._place)
@@ -265,5 +269,5 @@ def _copy_both_ways(first: socket.socket, second: socket.socket) -> None:
 
 
 def host_and_port(url: str) -> str:
-    """Return the ``HOST:PORT`` of a URL, as etcd sends it to a proxy."""
+    """Return the ``HOST:PORT`` of a URL, exactly as written, as etcd sends it to a proxy. No default port is added."""
     return urlsplit(url).netloc

@@ -84,7 +84,8 @@ class Relocation:
 
         The current directories keep the data until ``finish`` is called.
 
-        The server's original directories are recorded first. If the transfer fails, the partial copy is cleaned up.
+        For an adopted server, the original directories are recorded first. If the transfer fails, the partial copy is
+        cleaned up.
 
         :raises QuorumError: the data could not be transferred.
         """
@@ -124,8 +125,11 @@ class Relocation:
     def finish(self) -> None:
         """Clear the directories that the server no longer uses. Call this once the server is healthy.
 
-        If the data has left the directory of an adopted container, put a file at that path, so that the container
-        cannot create an empty member there.
+        Data that was copied to another file system is moved aside, which is recorded as an action. Data that was
+        hard-linked is removed.
+
+        If an unfinished adoption has moved a container's data, put a file in place of the original ``member/snap``, so
+        that the container cannot create an empty member there.
         """
         context, present = self._context, self._places(self._written())
         self._result.actions += clean_up_moves(present, self._previous, context.clock.time())
@@ -158,7 +162,7 @@ class Relocation:
                 context.service.stop()  # something has started the server, which is waiting for the lock
 
     def _written(self) -> dict[str, str]:
-        """Return the settings in the instance's ``etcd.env``, or an empty dict if the file does not exist."""
+        """Return the settings in ``etcd.env``, or an empty dict if the file is missing or from another tool."""
         files = self._context.files
         return files.parse(files.environment() or "")
 

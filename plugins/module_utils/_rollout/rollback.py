@@ -56,8 +56,8 @@ class Rollback:
            ``process`` still runs, remove ``previous/``. If that process has been stopped, try to start the server
            again.
         2. If the old ``process`` is not running, leave the rollback and the error to ``fail``.
-        3. Otherwise restore the previous files and unit while the server keeps running, and return ``error`` with the
-           outcome added to its message.
+        3. Otherwise restore the previous files and unit while the server keeps running, remove ``previous/``, and
+           return ``error`` with the outcome added to its message.
         """
         context, previous = self.context, self.context.files.previous()
         runs = process is not None and context.observe(process.pid) is not None
@@ -81,6 +81,9 @@ class Rollback:
 
     def fail(self, failure: NotHealthy, *, remedy: str = "") -> ServerFailed:
         """Roll back an update whose server did not become healthy, if that is possible. Return the error to raise.
+
+        A rollback stops the server, restores its files and data location, and waits until it is healthy again.
+        ``previous/`` is removed if that succeeds, or if the configuration has not changed.
 
         There is no rollback after a first start, if the configuration has not changed, if the previous release must not
         run again, or if systemd still has the start queued. Without a rollback, a server that is alive normally keeps
@@ -157,6 +160,7 @@ class Rollback:
         3. It must not run if its version is unknown.
         4. If this member or a peer reports the cluster version, it must not run if that minor version is newer.
         5. Without a cluster version, it must not run if the request has peers and ``wait_for_quorum``.
+        6. Otherwise it may run.
         """
         if previous.release in (None, self.request.release) and not previous.unmanaged:
             return ""

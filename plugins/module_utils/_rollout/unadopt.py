@@ -167,7 +167,7 @@ class Unadoption:
                 )
 
     def _refuse_untrusted(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
-        """Raise ``Refused`` if the previous unit's certificates no longer work with the other members' CA.
+        """Raise ``Refused`` if the previous unit's peer certificates cannot connect to another member.
 
         The check passes if the server is not running or cannot be queried, or if the previous unit's listeners are
         unknown.
@@ -214,7 +214,7 @@ class Unadoption:
     def _recover_from_failure(self, present: str | None, former: PreviousFiles, failure: NotHealthy) -> ServerFailed:
         """Start the collection's unit ``present`` again after the previous unit has failed.
 
-        Return the error to raise.
+        ``present`` is the text of that unit. Return the error to raise.
 
         Nothing is started if an interrupted run has already replaced the collection's unit. The error has the outcome
         and the server's log.
@@ -235,8 +235,9 @@ class Unadoption:
     def _start_again(self, present: str | None) -> str:
         """Stop the server, return its data to the collection's directories, and start the restored unit ``present``.
 
-        Wait until the server is healthy, and then clean up the move and complete the update. Return a sentence that
-        says whether the server is healthy.
+        ``present`` is the text of the collection's unit, which is written and enabled. Wait until the server is
+        healthy, and then clean up the move and complete the update. Return a sentence that says whether the server is
+        healthy.
         """
         service = self._context.service
         service.stop()

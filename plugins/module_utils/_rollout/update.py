@@ -81,6 +81,7 @@ class ServerUpdate:
     ) -> None:
         """Set up the quorum gate, the health wait, the raft snapshot, the data move and the rollback, without changes.
 
+        ``phase`` is ``turn`` for the whole update, ``start`` to omit the health wait, or ``wait`` for only that wait.
         These parts share one result and one cache of clients. The expected process is derived from the request.
         """
         self._context = context
@@ -109,7 +110,8 @@ class ServerUpdate:
         is disarmed if requested. The phase ``start`` returns without waiting for health, and the phase ``wait`` only
         waits. Check mode predicts the actions.
 
-        :raises Refused: the update is not safe. Nothing was changed.
+        :raises Refused: the update is not safe. The server keeps its configuration, but an interrupted update may have
+            been completed, or a downgrade enabled or canceled.
         :raises ServerFailed: the server did not become healthy. The message says whether it was rolled back.
         """
         with self._context.lock:
@@ -133,7 +135,7 @@ class ServerUpdate:
     def _observe_when_startable(self) -> _HostState:
         """Observe the host. If systemd would queue the server's start, or has done so, wait for its jobs first.
 
-        Check mode and the phase ``wait`` do not wait.
+        After a wait, the host is observed again. Check mode and the phase ``wait`` do not wait.
 
         :raises Refused: systemd is still busy after ``start_timeout``.
         """
@@ -320,7 +322,7 @@ class ServerUpdate:
     def _prepare(self, host: _HostState) -> _HostState:
         """Write the files, and start or restart the server if necessary, after the quorum gate.
 
-        Roll back on failure.
+        If a step after the gate fails, roll back and raise the error.
 
         First complete an interrupted update, and prepare the cluster for a change of version. Before a start or
         restart, save the current files in ``previous/``, take a raft snapshot if the request needs it, and move the
@@ -470,7 +472,7 @@ class ServerUpdate:
         """Complete a killed update if ``previous/`` exists and the server is healthy with the written files.
 
         ``previous/`` and the unused data directories are removed, so the running configuration becomes the target of
-        the next rollback. Check mode only records the action.
+        the next rollback. After an adoption, ``previous/`` becomes ``adopted/``. Check mode only records the action.
 
         Nothing is done if the process differs from the written environment or release, or if a change of the unit is
         pending. The temporary configuration for a raft snapshot is not completed either.
@@ -606,7 +608,7 @@ class ServerUpdate:
         """Create the data and WAL directories, or correct their owner and permissions.
 
         If the server is down and its data directory has no complete WAL, first stop the service from restarting, and
-        move that directory aside.
+        move that directory aside. Each change is recorded in the result, which is all that check mode does.
         """
         context, request = self._context, self._request
         if host.process is None and host.data.state == "incomplete":
@@ -632,8 +634,8 @@ class ServerUpdate:
     def _finish(self, host: _HostState) -> None:
         """Wait until the server is healthy and clean up, or roll back if it fails.
 
-        The result gets the PID and the member ID. After ``return_after`` seconds, only mark the result as ``waiting``,
-        with its progress.
+        The result gets the PID and the member ID. After the request's ``return_after`` seconds (0 means never), only
+        mark the result as ``waiting``, with its progress.
 
         :raises Refused: in the phase ``wait``, the running server needs a restart but ``previous/`` does not exist, or
             ``etcd.env`` differs from the desired settings.
@@ -667,7 +669,11 @@ class ServerUpdate:
         self._clean_up()
 
     def _clean_up(self) -> None:
-        """Remove what a healthy server no longer needs: old data directories, ``previous/`` and ``bootstrap.env``."""
+        """Remove what a healthy server no longer needs: old data directories, ``previous/`` and ``bootstrap.env``.
+
+        After an adoption, ``previous/`` becomes ``adopted/``. The removal of ``bootstrap.env`` is recorded as an
+        action, and that of ``previous/`` only if there is no other action. Check mode removes nothing.
+        """
         # Remove previous/ first: while it exists, a healthy server could be mistaken for a failed first start.
         files = self._context.files
         if not self._check_mode:

@@ -67,7 +67,8 @@ class ExpectedProcess:
     def differs(self, process: ObservedProcess) -> tuple[Change, ...]:
         """Return how a process differs in flags, environment and executable. The result is empty if it matches.
 
-        A binary that has been replaced on disk counts as a difference. If ``unmanaged`` is set, every process matches.
+        Any command-line flag, or a binary that has been replaced on disk, counts as a difference. Bootstrap and
+        unmanaged variables are ignored. If ``unmanaged`` is set, every process matches.
         """
         if self.unmanaged:
             return ()
@@ -86,7 +87,10 @@ class NotHealthy(Exception):
     """
 
     def __init__(self, reason: str, *, alive: bool, since: float = 0.0) -> None:
-        """Store the arguments as attributes, and use ``reason`` as the exception's message."""
+        """Store the arguments as attributes, and use ``reason`` as the exception's message.
+
+        ``alive`` is whether the server runs. ``since`` is the Unix time at which the previous process ended, or 0.
+        """
         super().__init__(reason)
         self.reason = reason
         self.alive = alive
@@ -141,8 +145,8 @@ class Wait:
         The wait renews the cluster lock and, with ``commits_noops``, regularly commits an entry. Once the server is
         healthy, the units that stopped together with it are started again.
 
-        Before etcd answers, it receives and reads all keys. The timeout therefore applies to a server that makes no
-        progress with that work. The time in systemd's queue has a separate timeout.
+        Before etcd answers, it receives and reads all keys. The request's ``start_timeout`` therefore counts only the
+        seconds without progress in that work. The time in systemd's queue has a separate timeout.
 
         :param old: the PID of the previous process, which must exit first, or 0.
         :raises NotHealthy: the server has failed or timed out, or cannot become healthy because of ``failed_peers``.
@@ -197,7 +201,7 @@ class Wait:
             pause = FIRST_PAUSE_SECONDS if watch.stopping or pid != previous_pid else min(pause * 1.5, longest)
 
     def until_startable(self, *, restarts: bool) -> None:
-        """Wait until systemd has run a start that is already queued.
+        """Wait until systemd has run a start that is already queued, if there is such a start.
 
         :param restarts: also wait until no systemd job would delay a start with the desired unit.
         :raises Refused: systemd is still waiting after ``start_timeout``. Its jobs were not touched.
@@ -237,8 +241,8 @@ class Wait:
         """Return the error for a wait that is over.
 
         The error is ``StartQueued`` if systemd has not tried the start, ``NotHealthy`` that names the ``failed_peers``
-        if there are any, ``RejectsLeader`` if a running server has a ``rejected_term``, and otherwise ``NotHealthy``
-        for the timeout, with ``reason``.
+        if there are any, ``RejectsLeader`` if a running server has a ``rejected_term`` (a raft term, or 0), and
+        otherwise ``NotHealthy`` for the timeout, with ``reason``.
         """
         if watch.queued_behind is not None:
             return StartQueued(queued_text(watch.queued_behind), self.context.clock.monotonic() - waiting.since)
@@ -269,7 +273,7 @@ class Wait:
         return f"{name} has received {size_text(received)}" + (f" of {size_text(whole)}" if whole else "")
 
     def _commit_noop(self) -> None:
-        """Commit an entry that changes no key, by granting a short lease through another member. Ignore errors.
+        """Commit an entry that changes no key, by granting a short lease through any of the peers. Ignore errors.
 
         A new member that has received a long history as one snapshot fails to publish itself ("too many requests")
         until it applies another entry, and an idle cluster has no further entries.
@@ -281,6 +285,8 @@ class Wait:
 
     def _probe(self, expected: ExpectedProcess, url: str, timeout: float) -> tuple[bool, str]:
         """Check once whether the server is healthy and listed as a started member.
+
+        ``url`` is the server's client URL, and ``timeout`` limits only the health check, in seconds.
 
         Return ``(True, member ID)`` or ``(False, reason)``. If a healthy server denies this user access, return
         ``(True, "")`` without the remaining checks.
@@ -361,7 +367,7 @@ class _Watch:
     """
 
     def __init__(self, context: Context, *, old: int) -> None:
-        """Store the PID of the ``old`` process, and start without a new process, exits or a failure."""
+        """Store the PID of the ``old`` process that must exit first (0 for none), and start without a failure."""
         self._context = context
         self._old = old
         self._pid = 0
@@ -382,8 +388,9 @@ class _Watch:
     def step(self) -> ObservedProcess | None:
         """Poll once, and return the new main process, or ``None`` if it is not running or the old process still is.
 
-        The service manager is queried only if no new process is known, or if the known process is gone. The query also
-        counts exits and restarts, and updates ``failed`` and ``queued_behind``.
+        When the old process is first seen to be gone, ``since`` is set to the current Unix time. The service manager is
+        queried only if no new process is known, or if the known process is gone. The query also counts exits and
+        restarts, and updates ``failed`` and ``queued_behind``.
         """
         if self.stopping:
             if self._context.observe(self._old) is not None:
@@ -431,7 +438,7 @@ class _Watch:
                 self.failed = "it did not stay up"
 
     def _count_restarts(self, restarts: int) -> None:
-        """Set ``failed`` if systemd's counter ``restarts`` has risen by ``MAX_EXITS`` or more since the first call.
+        """Set ``failed`` if systemd's counter ``restarts`` has risen by ``MAX_EXITS`` (2) or more since the first call.
 
         That happens, for example, when a command before the server fails.
         """

@@ -36,6 +36,8 @@ class V3DiscoveryService(DiscoveryService):
     def observe(self, token: str) -> ObservedToken:
         """Read a token's size and registrations from its keys. A token that does not exist is not an error.
 
+        ``token`` is a name. The token exists if any key has its prefix, even without a size.
+
         :raises InvalidInput: the token is not valid.
         :raises ClientError: no endpoint serves the request.
         """

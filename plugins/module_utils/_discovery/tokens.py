@@ -99,9 +99,9 @@ def facts(observed: ObservedToken) -> dict[str, t.Any]:
 def with_registrations(observed: ObservedToken, size: str | None, members: t.Sequence[Registration]) -> ObservedToken:
     """Return a copy of the token with its parsed size, its registrations, and any problem that they show.
 
-    A size that is not a number from 1 to 9999 is invalid and becomes ``None``. Only the first problem is reported: a
-    missing token, a missing or invalid size, a name that is registered twice, a registration without peer URLs, or more
-    registrations than the size allows.
+    ``size`` is the value of the size key, or ``None`` without that key. A size that is not a number from 1 to 9999 is
+    invalid and becomes ``None``. Only the first problem is reported: a missing token, a missing or invalid size, a name
+    that is registered twice, a registration without peer URLs, or more registrations than the size allows.
     """
     number = int(size) if size is not None and re.match(r"[0-9]{1,4}\Z", size) and int(size) > 0 else None
     names = [member.name for member in members if member.name]
@@ -124,7 +124,7 @@ def with_registrations(observed: ObservedToken, size: str | None, members: t.Seq
 
 
 def parse_registration(member_id: str, value: str) -> Registration:
-    """Parse a registration. Its key ends with the member ID, and its value has a ``name=url`` pair per peer URL.
+    """Parse a registration. ``member_id`` is the end of its key, and ``value`` has a ``name=url`` pair per peer URL.
 
     Leading zeros are removed from the ID. A value without such pairs results in no name and no peer URLs.
     """

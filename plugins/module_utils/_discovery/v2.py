@@ -52,7 +52,9 @@ class UrlHttp:
         self._use_proxy = use_proxy
 
     def __call__(self, method: str, url: str, form: t.Mapping[str, str] | None = None) -> tuple[int, str]:
-        """Send a request, and return the status and the body, even for an error status.
+        """Send a request, and return the status and up to 1 MiB of the body, even for an error status.
+
+        ``form`` is sent URL-encoded as the request's body.
 
         :raises ClientError: there was no response within the timeout.
         """
@@ -142,6 +144,8 @@ class V2DiscoveryService(DiscoveryService):
     def observe(self, token: str) -> ObservedToken:
         """Read a token's size and registrations from the first available endpoint. A missing token is not an error.
 
+        ``token`` is a name, or a full discovery URL that is used instead of the endpoints.
+
         :raises InvalidInput: the token is not valid.
         :raises ClientError: no endpoint is available, or the request is rejected.
         """
@@ -169,6 +173,8 @@ class V2DiscoveryService(DiscoveryService):
 
     def remove(self, token: str) -> None:
         """Delete a token with its registrations at the first available endpoint. A missing token is not an error.
+
+        ``token`` is a name, or a full discovery URL that is used instead of the endpoints.
 
         :raises InvalidInput: the token is not valid.
         :raises ClientError: no endpoint is available, or the request is rejected.
@@ -208,6 +214,7 @@ class PublicDiscoveryService(V2DiscoveryService):
         """Ask the service for a new token for ``size`` members, and return the token's URL.
 
         :raises Unavailable: the service does not answer with a token.
+        :raises ClientError: there is no response.
         """
         url = f"{self.endpoints[0]}/new?size={size}"
         status, body = self._http("GET", url)
@@ -236,11 +243,11 @@ class PublicDiscoveryService(V2DiscoveryService):
 def read_directory(http: Http, token: str, url: str) -> ObservedToken:
     """Return the state of the token at ``url`` in the v2 API. The hidden ``_config`` key takes a second request.
 
-    A token that does not exist is not an error.
+    ``token`` is only copied to the result. A token that does not exist is not an error.
 
     :raises NotFound: the server does not have this API.
-    :raises Unavailable: the server is not available.
     :raises Rejected: the URL is not a discovery token.
+    :raises ClientError: a request fails for another reason.
     """
     registry = url.rpartition("/")[0].partition(f"/v2/keys/{PREFIX}")[0]
     status, body = http("GET", f"{url}?quorum=true")

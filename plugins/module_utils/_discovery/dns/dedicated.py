@@ -30,17 +30,18 @@ class Dedicated:
     def serve(
         self, config: str, unit: str, hosts: str, port: int, *, timeout: float, accepted: t.Callable[[], object] = bool
     ) -> tuple[str, Outcome]:
-        """Write the configuration, and start or restart dnsmasq if necessary.
+        """Write the configuration and the ``unit`` text, and start or restart dnsmasq if necessary.
 
         Return the previous configuration, and the outcome for the service.
 
         Check mode only reports the outcome. After a successful start, the saved copy of the previous configuration and
         an obsolete file of upstream nameservers are removed.
 
-        :param hosts: the entries that dnsmasq reads from the hosts file.
+        :param hosts: the entries in the hosts file. They are not written, but a change causes a restart.
+        :param timeout: the seconds for dnsmasq to listen on ``port``.
         :param accepted: is called before the service starts, once dnsmasq has accepted the configuration.
         :raises InvalidInput: dnsmasq is not installed.
-        :raises Refused: the configuration would remove the records of members that may be running.
+        :raises Refused: members that may be running would lose their records, or the service is unmanaged.
         :raises ServiceError: dnsmasq rejects the configuration. Nothing was changed.
         :raises ServerFailed: the service does not start. Its previous configuration was restored.
         """

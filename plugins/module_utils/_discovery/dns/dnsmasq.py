@@ -138,7 +138,10 @@ def _forward_query(sock: socket.socket, query: bytes, client: t.Any, deadline: f
 
 
 def _ask(server: tuple[str, int], query: bytes) -> bytes:
-    """Send a DNS query over TCP, and return the answer, or empty bytes if the server closes the connection early."""
+    """Send a DNS query over TCP, and return the answer, or empty bytes if the server closes the connection early.
+
+    :raises OSError: the connection fails or times out.
+    """
     with socket.create_connection(server, timeout=_QUERY_TIMEOUT_SECONDS) as connection, connection.makefile(
         "rb"
     ) as stream:
@@ -246,7 +249,8 @@ class Dnsmasq:
         4. If there is no such service, only check that a dedicated dnsmasq could be installed. ``units`` is then empty.
 
         :param listen: the addresses that a dedicated dnsmasq would listen on in addition to loopback. Empty means all.
-        :param accepted: is called before the restart, once dnsmasq has accepted the text.
+        :param accepted: is called before the restart, once dnsmasq has accepted the text, and only if a file is
+            changed.
         :raises Refused: dnsmasq rejects the text or does not start with it, in which case its configuration is
             restored. Also raised if dnsmasq reads no configuration directory, if running members would lose their
             records, or if there is no dnsmasq and the port or the service name is in use.
@@ -328,7 +332,7 @@ class Dnsmasq:
 
         The file is in the first configuration directory that exists: from ``--conf-dir``, or else from ``conf-dir`` in
         the files that ``--conf-file`` names (by default ``/etc/dnsmasq.conf``). Its name is ``quorum-etcd`` with the
-        first extension that the option includes, or with ``.conf``.
+        first extension that the option includes (as in ``,*.conf``), or with ``.conf``.
         """
         parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
         parser.add_argument("-7", "--conf-dir", action="append", default=[])
@@ -361,8 +365,8 @@ class Dnsmasq:
     def _check_free(self, observed: ObservedService, holders: t.Sequence[PortHolder], listen: t.Sequence[str]) -> None:
         """Check that a dedicated dnsmasq could be installed and listen on loopback and ``listen`` (empty means all).
 
-        :raises Refused: the service is running or its unit file exists, or one of the ``holders`` of the DNS port
-            listens on an address that dnsmasq needs.
+        :raises Refused: the ``observed`` service is running or its unit file exists, or one of the ``holders`` of the
+            DNS port listens on an address that dnsmasq needs.
         """
         unit = f"{self.service.name}.service"
         if observed.main_pid or os.path.lexists(self.service.path):
@@ -449,6 +453,8 @@ class Dnsmasq:
     def _restart(self, server: Server) -> None:
         """Restart a dnsmasq, and wait until its new process runs and, if it served DNS before, listens again.
 
+        UDP queries are held during the restart.
+
         :raises ServiceError: the service fails, or the wait times out.
         """
         service = self._dns_service(server.unit)
@@ -469,10 +475,12 @@ class Dnsmasq:
         self._wait(self.service, since)
 
     def _wait(self, service: SystemdService, since: float, previous: int = 0, *, serves: bool = False) -> None:
-        """Wait until the service has a main process other than ``previous``. With ``serves``, it must also listen.
+        """Wait until the service is active with a main PID other than ``previous``.
+
+        With ``serves``, that process must also listen on the DNS port.
 
         :param since: the Unix time from which journal lines are quoted in the error.
-        :raises ServiceError: the service has failed, or the wait has timed out.
+        :raises ServiceError: the service has failed, or ``_START_TIMEOUT_SECONDS`` have passed.
         """
         waiting = Waiting(f"the start of {service.name}", time.monotonic(), _START_TIMEOUT_SECONDS)
         while True:
@@ -493,6 +501,7 @@ class Dnsmasq:
 def verify_configuration(run: RunCommand, command: t.Sequence[str], service: str, text: str = "") -> None:
     """Check the configuration of a dnsmasq command line by running it with ``--test``.
 
+    :param service: the service's name, for the error message.
     :param text: the content of a temporary configuration file, from which the error quotes the rejected line.
     :raises ServiceError: dnsmasq rejects the configuration.
     """
@@ -510,9 +519,9 @@ def verify_configuration(run: RunCommand, command: t.Sequence[str], service: str
 def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple[str, str]]) -> None:
     """Check a configuration by writing it to a hidden temporary file and running ``dnsmasq --test``.
 
-    The file is hidden so that a dnsmasq that starts meanwhile does not read it and fail.
+    The file is hidden so that a dnsmasq that starts meanwhile does not read it and fail. It is removed afterwards.
 
-    :param path: the final path of the configuration.
+    :param path: the final path of the configuration, which is not written.
     :param readers: the executable and the name of each service that will read the configuration.
     :raises ServiceError: one of the executables rejects the configuration.
     """
@@ -592,7 +601,10 @@ def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> 
 
 
 def _executable(pid: int, proc: str) -> str:
-    """Return the path of a process's executable, even if the file has been deleted."""
+    """Return the path of a process's executable, even if the file has been deleted.
+
+    ``proc`` is the path of ``/proc``. The result is empty if the link is unreadable, and never ends with ``(deleted)``.
+    """
     return _process.executable(pid, root=proc).replace(" (deleted)", "")
 
 

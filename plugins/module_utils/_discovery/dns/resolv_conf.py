@@ -108,7 +108,8 @@ def detect_owner(target: str, text: str, is_running: t.Callable[[str], bool]) ->
 
     The link target decides first, then a comment in ``text``, and last whether a known DHCP client is running.
 
-    :param target: the target of the file, if it is a symbolic link.
+    :param target: the target of the file if it is a symbolic link, or else an empty string.
+    :param is_running: returns whether a process with a command name is running.
     """
     for fragment, owner in _BY_TARGET:
         if fragment in f"/{target}":
@@ -250,6 +251,7 @@ class ResolvConf:
         :param search: the search domains. ``None`` keeps the domains of the previous file.
         :param options: the resolver options. ``None`` keeps the options of the previous file, except ``trust-ad``.
         :param fallback: append the previous file's nameservers on other hosts.
+        :param verify_names: host names that must resolve. Any nameserver that lacks them counts as failed.
         :param timeout: the timeout of one query, in seconds.
         :raises InvalidInput: no nameserver is given, a nameserver is not an IP address, or a search domain or option is
             not a single word.
@@ -299,7 +301,7 @@ class ResolvConf:
         1. Save the current file, unless it is already managed.
         2. Keep its owner from overwriting it, unless the state ``is_settled``. Return the warnings of this step.
         3. Write ``text`` if it differs.
-        4. Resolve ``verify_names`` through the C library, within twice the ``timeout``.
+        4. Resolve ``verify_names`` through the C library, within twice ``timeout`` seconds.
 
         If a step fails, roll back and raise the error.
 
@@ -375,7 +377,7 @@ class ResolvConf:
             ) from None
 
     def _mark_unfinished(self, state: State) -> None:
-        """Write the marker of an unfinished update, which contains the last verified managed file.
+        """Write the marker of an unfinished update, which contains ``state.verified`` and may be empty.
 
         Also rename a previous file that the collection's first release has saved under another name.
         """
@@ -418,13 +420,21 @@ class ResolvConf:
             overwrite_in_place(self._path, read_bytes(self._previous))
 
     def _write(self, text: str) -> None:
-        """Replace resolv.conf with ``text``, and set its SELinux context."""
+        """Replace resolv.conf with ``text``, and set its SELinux context.
+
+        A symbolic link is replaced by a file, and a mount point is overwritten in place.
+
+        :raises Refused: the file cannot be written.
+        """
         with reporting_os_errors(PATH, "replaced"):
             write_mounted(self._path, text, 0o644)
             self._label(self._path)
 
     def _remove(self, path: str) -> None:
-        """Remove a file below the root directory, if it exists."""
+        """Remove a file below the root directory, if it exists.
+
+        :raises Refused: the file cannot be removed.
+        """
         with reporting_os_errors(path, "removed"), contextlib.suppress(FileNotFoundError):
             os.unlink(self._at(path))
 
@@ -473,7 +483,10 @@ class ResolvConf:
         return [override for override in OVERRIDES if override is own or os.path.exists(self._at(override.path))]
 
     def _remove_overrides(self, overrides: t.Sequence[Override]) -> None:
-        """Remove the files that keep other programs from rewriting resolv.conf, and reload those programs."""
+        """Remove the files that keep other programs from rewriting resolv.conf, and reload those programs.
+
+        A failed reload is ignored.
+        """
         for override in overrides:
             self._remove(override.path)
             self._reload(override)

@@ -67,7 +67,10 @@ def render(content: Content, stub_nameservers: t.Sequence[str] = ()) -> str:
 
 
 def stub_nameservers(text: str) -> tuple[str, ...]:
-    """Return the nameservers behind the replaced systemd-resolved stub, from the comment in a managed file."""
+    """Return the nameservers behind the replaced systemd-resolved stub, from the comment in a managed file.
+
+    The result is empty if ``text`` has no such comment.
+    """
     match = re.search(rf"(?m)^{_STUB_NAMESERVERS}(.+)$", text)
     return tuple(match.group(1).split()) if match else ()
 

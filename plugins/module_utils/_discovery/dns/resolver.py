@@ -51,7 +51,7 @@ Rows = t.Tuple[t.Tuple[t.Any, ...], ...]
 def use_dnspython() -> None:
     """Respawn the module with the system's Python if that interpreter has dnspython and the current Python does not.
 
-    The distribution's dnspython package is installed only for the system's Python.
+    A respawn does not return. The distribution's dnspython package is installed only for the system's Python.
     """
     if HAS_DNSPYTHON or has_respawned():
         return
@@ -101,6 +101,8 @@ class Resolver:
 
     def ask(self, name: str, kind: str, timeout: float) -> Answer:
         """Query the records of an absolute name. The answer has no rows if there are no such records.
+
+        CNAME records in the response are followed. ``timeout`` is in seconds, and includes retries.
 
         :param kind: ``SRV``, ``A``, ``AAAA``, or another record type, whose rows are ``(text,)``.
         :raises DnsProblem: the resolver has returned no valid answer.
@@ -212,7 +214,7 @@ def _host(name: dns.name.Name) -> str:
 
 
 def nameservers(path: str = RESOLV_CONF) -> tuple[str, ...]:
-    """Return the nameservers in a resolv.conf, in order."""
+    """Return the nameservers in a resolv.conf, in order and without duplicates. An unreadable file has none."""
     return parse(read_text(path)).nameservers
 
 
@@ -232,6 +234,8 @@ def observe(
     If no resolver answered every query, the records come from the first resolver that answered at all. Failed queries
     are reported for each resolver, and raise no error.
 
+    :param service_name: etcd's ``discovery-srv-name``, if any.
+    :param timeout: the seconds for all queries to one resolver together, and again for the lookups of ``system``.
     :param system: resolves names through the C library (see ``system_addresses``). ``None`` skips these lookups.
     :param in_order: the resolvers come from this machine's resolv.conf, so each is a fallback for the earlier ones.
     """
@@ -347,7 +351,8 @@ def _with_system(host: ResolvedHost, answer: SystemAnswer) -> ResolvedHost:
 def system_addresses(names: t.Sequence[str], timeout: float) -> t.Mapping[str, SystemAnswer]:
     """Resolve names in parallel through the C library, and return the answer for each name.
 
-    Return after ``timeout`` seconds even if the C library takes longer.
+    Return after ``timeout`` seconds even if the C library takes longer. A failed or unfinished lookup has a ``problem``
+    and no addresses.
     """
     answers = {name: start_in_thread(functools.partial(_system_addresses, name)) for name in names}
     concurrent.futures.wait(answers.values(), timeout)
@@ -383,6 +388,8 @@ def check_nameservers(
     nameservers resolves public names, it must resolve them too, which is checked by querying the NS records of the root
     zone.
 
+    :param resolver_of: creates a resolver for an IP address.
+    :param timeout: the timeout of one query, in seconds.
     :raises Refused: all nameservers have failed.
     """
     public = any(not _nameserver_problem(resolver_of(address), (), True, timeout) for address in current[:3])

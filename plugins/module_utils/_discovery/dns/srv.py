@@ -184,8 +184,8 @@ class Verdict:
     ) -> None:
         """Match records with the expected members, and record each missing, wrong or surplus record as a problem.
 
-        ``expected`` has each member with its scheme and port. Several members may share a host. If ``expected`` is
-        empty, nothing is checked, not even for surplus records.
+        ``kind`` is ``server`` or ``client``. ``expected`` has each member with its scheme and port. Several members may
+        share a host. If ``expected`` is empty, nothing is checked, not even for surplus records.
 
         A record with a member's URL, ignoring case, is a match, but different case in a server record's host name is a
         problem. A member without a match takes the nearest unmatched record of its host, which is added to
@@ -237,7 +237,8 @@ class Verdict:
     def _record_mismatch(self, peer: Expected, scheme: str, port: int, resolved: ResolvedRecord) -> None:
         """Record a problem for the wrong port and for the wrong scheme of a member's record, whichever applies.
 
-        The record's URL is also added to ``wrong_port`` or ``wrong_scheme``.
+        ``scheme`` and ``port`` are the expected values. The record's URL is also added to ``wrong_port`` or
+        ``wrong_scheme``.
         """
         name = self._name(resolved.record.service)
         if resolved.record.port != port:
@@ -254,8 +255,8 @@ class Verdict:
 
         * Each server and client target is checked by ``_addresses``, which fills ``unresolved``.
         * An expected member is a problem, and is added to ``wrong_addresses``, if its host resolves to other addresses
-          than expected. Members without expected or resolved addresses are skipped. If ``own_host`` resolves only to
-          loopback on this host, its addresses in DNS are compared instead.
+          than expected. Members without expected or resolved addresses are skipped. If ``own_host``, the host name in
+          this host's advertised URL, resolves only to loopback on this host, its addresses in DNS are compared instead.
         * Server records with different targets are a problem if they resolve to the same address and port.
         """
         targets = dict.fromkeys(resolved.record.target for resolved in (*self.servers, *self.clients))

@@ -48,7 +48,7 @@ def observe_clients(
 ) -> ObservedClients | None:
     """Return the clients of a running server, or ``None`` if this user may not see the server's sockets.
 
-    The server's connections to itself, this process, and the collection's own units are not clients.
+    The server's connections to itself, this process, and the backup and fencing units of ``service`` are not clients.
 
     The result groups the incoming connections by client, and also lists the connections of local processes to the
     cluster's other members. Local clients are named by their command and their unit or container.
@@ -85,8 +85,9 @@ def match_sockets(
 ) -> Connections:
     """Pair the sockets that the server in ``namespace`` has accepted with the sockets of local clients.
 
-    A client socket is any socket whose remote port is in ``client_ports``, except for loopback sockets in other network
-    namespaces, because each namespace has loopback addresses of its own. The result has:
+    ``server_links`` are descriptor targets, such as ``socket:[1]``. A client socket is any socket whose remote port is
+    in ``client_ports``, except for loopback sockets in other network namespaces, because each namespace has loopback
+    addresses of its own. The result has:
 
     * ``accepted``: each socket of the server (``server_links``) on one of the ``server_ports``, with its client socket
       or ``None``. A pair is found by the client's address and port alone, because a published port changes the server's
@@ -135,8 +136,8 @@ def select_own_cluster(found: Connections, members: t.Sequence[Member], *, has_o
 def _look_behind_forwarders(found: Connections, owners: t.Mapping[str, SocketOwner]) -> Connections:
     """Replace the connections that the server has accepted from ``docker-proxy`` by that proxy's local clients.
 
-    Those clients move from ``outgoing`` to ``accepted``. The connections of a proxy without local clients stay, and
-    count as remote connections. The result has no acceptors.
+    ``owners`` is keyed by ``Socket.link``. The proxy's clients move from ``outgoing`` to ``accepted``. The connections
+    of a proxy without local clients stay, and count as remote connections. The result has no acceptors.
     """
 
     def find_forwarder(socket: Socket | None) -> int:
@@ -172,6 +173,8 @@ def summarize(
     are listed, and further incoming clients are only counted. The destinations of the outgoing sockets in ``own_links``
     are reported separately.
 
+    :param owners: the owners of local sockets, by ``Socket.link``.
+    :param container_names: the names by container ID.
     :param has_own_network: whether the server is in a container's network. Then the address that a remote client has
         dialed is unknown.
     """
@@ -231,7 +234,10 @@ def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]
 
 
 def _list_client_ports(settings: t.Mapping[str, str]) -> set[int]:
-    """Return the ports of the client listen URLs in a server's settings, or etcd's default port 2379."""
+    """Return the ports of the client listen URLs in a server's settings, or etcd's default port 2379.
+
+    ``settings`` is keyed by variable name. The URLs of a separate HTTP listener count too.
+    """
     urls = ",".join(settings.get(name, "") for name in _LISTEN_SETTINGS).strip(",") or "http://localhost:2379"
     return _list_ports(urls.split(","))
 

@@ -123,8 +123,8 @@ def build_engine(instance: Instance, run: RunCommand) -> _containers.Engine | No
 def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = None, dry: bool = False) -> Files:
     """Return the ``Files`` object of the instance, which writes nothing with ``dry``.
 
-    Except for a Procfile, the object also manages the etcdctl wrapper, the package guard and the launcher. ``owner`` is
-    needed to select the image of a container.
+    Except for a Procfile, the object also manages the etcdctl wrapper, the package guard and the launcher. For a
+    container, ``owner`` is the user that it runs as, and selecting a release fails without an owner.
     """
     engine = build_engine(instance, run)
     commands: dict[str, t.Any] = {}
@@ -212,7 +212,8 @@ def connector(
     server has no usable files, the files of the ``desired`` server are used, because other members may already have
     switched to their new certificates.
 
-    The instance's own server is reached at its advertised URL if its certificate is not valid for the local URL.
+    The function takes an endpoint URL, and uses ``connection`` unchanged for an ``http:`` URL. The instance's own
+    server is reached at its advertised URL if its certificate is not valid for the local URL.
     """
 
     def connect(endpoint: str) -> Client:
@@ -244,8 +245,8 @@ def connector(
 def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
     """Return the server's current environment and unit as a list with one entry.
 
-    The environment comes from ``etcd.env``, or from the running process if that file does not exist. The list is empty
-    only if ``etcd.env`` is unreadable.
+    The environment comes from ``etcd.env``, or from the running process if that file does not exist, and is empty
+    without either. The list is empty only if ``etcd.env`` is unreadable.
     """
     try:
         files = build_files(instance, run)
@@ -283,7 +284,7 @@ def _with_credentials(connection: Connection, instance: Instance, sources: t.Ite
 
 
 def _process_settings(instance: Instance, run: RunCommand) -> dict[str, str]:
-    """Return the settings of the instance's running server, or an empty dictionary if it is not running."""
+    """Return the running server's settings by variable name, with secrets redacted, or ``{}`` if it is not running."""
     service = build_service(instance, run)
     process = process_observer(service)(service.observed().main_pid)
     return process.environment if process is not None else {}
@@ -363,7 +364,7 @@ def match_running_server(instance: Instance, servers: t.Sequence[RunningServer])
 def stop(service: Service, *, check_mode: bool, for_good: bool = True) -> list[str]:
     """Stop the server and wait until it has exited. Return the actions, which are empty if it was already stopped.
 
-    A queued start also counts as running. In check mode, only return the actions.
+    The only action is ``stop SERVICE``. A queued start also counts as running. In check mode, only return the actions.
 
     :param for_good: also prevent the supervisor of an unmanaged server from starting it again.
     """
@@ -387,8 +388,9 @@ def decommission(
 ) -> list[str]:
     """Stop and disable the server, move its data aside, and remove its unit and files. Return the actions.
 
-    ``directories`` hold the data, including a separate WAL directory. They are only deleted if ``delete`` is given.
-    ``etcd.env`` is removed last, so that a killed run never leaves data without its configuration.
+    ``directories`` hold the data, including a separate WAL directory. ``move_aside`` returns the new path of a
+    directory, or ``None`` if it has moved nothing. If ``delete`` is given, it is called instead. ``etcd.env`` is
+    removed last, so that a killed run never leaves data without its configuration.
 
     The certificates and keys are removed too, unless ``keep_certificates`` is set. Check mode only returns the actions,
     provided that ``files`` is ``dry``.

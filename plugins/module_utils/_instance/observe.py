@@ -131,21 +131,23 @@ def observe(
 
     The state covers the service, files, releases, data, process, health, certificates, clients, fencing and unsafe
     paths of the instance, and the system, firewall and security policy of the host. The peers may be contacted to check
-    fencing and TLS.
+    fencing and TLS. The host's listening sockets are only included if the server is not running.
 
     Nothing that is down, missing or unreadable is an error. Unreadable files count as empty, and unreadable data counts
     as ``initialised``. Both are described in the ``problem`` field of the data.
 
-    :param version: the desired etcd version. Before a minor upgrade, the WAL is searched for v2 requests, which newer
-        versions do not support.
+    :param connect: returns a client for an endpoint URL.
+    :param version: the desired etcd version, if any. Before a minor upgrade, the WAL is searched for v2 requests, which
+        newer versions do not support.
     :param release_path: the directory of etcd binaries that the collection does not install.
     :param package: a distribution package, whose available version is looked up if ``release_path`` has no etcd.
-    :param tls_files: the desired TLS files, by the names of their settings.
+    :param tls_files: the paths of the desired TLS files, by setting names such as ``peer-cert-file``.
     :param last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
         Without data, the staging directory of an interrupted restore is observed instead.
     :param backup: the backups to observe, if any.
-    :param ports: the TCP ports that the firewall must allow.
+    :param ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
     :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
+    :raises DataError: a server's configuration file needs PyYAML, see ``config_file_exchange``.
     """
     service = build_service(instance, run)
     state = service.observed()
@@ -257,7 +259,7 @@ def _diagnose_unhealthy_server(
 
 
 def _measure_free_bytes(data: ObservedData) -> int | None:
-    """Return the free space on the fuller of the disks of the data and the WAL, or ``None`` if it is unknown."""
+    """Return the free bytes on the fuller of the disks of the data and the WAL, or ``None`` if it is unknown."""
     try:
         return min(shutil.disk_usage(place).free for place in (data.path, data.wal_path or data.path))
     except OSError:  # only the owner may enter the data directory
@@ -341,7 +343,7 @@ def _read_backups(instance: Instance, wanted: BackupQuery, own_ids: t.Sequence[s
     """Read the backup directory in a child process, because it may be on a network share that hangs.
 
     Return a summary of each cluster's backups and the status of the last upload, or only a ``problem`` if the file
-    system does not answer.
+    system does not answer. The summary of the cluster that has one of the cluster IDs ``own_ids`` comes first.
     """
     note = note_path(wanted.directory, wanted.cluster, instance.config_dir)
     try:
@@ -382,7 +384,8 @@ def _observe_backup(
 def _summarize_backups(wanted: BackupQuery, own_ids: t.Sequence[str]) -> list[ObservedBackup]:
     """Return a summary of the backups of each cluster that has had the wanted name.
 
-    The host's own cluster, which has one of the ``own_ids``, comes first. The other clusters follow, newest first.
+    The host's own cluster, which has one of the cluster IDs ``own_ids``, comes first. The other clusters follow, newest
+    first.
     """
     return sorted(
         (
@@ -514,7 +517,8 @@ def _with_release_path(
 ) -> ObservedProcess | None:
     """Return the process with its executable named by the path of its release, which may contain symbolic links.
 
-    If several releases resolve to the same binary, prefer the ``linked`` release, then a path without symbolic links.
+    If several releases resolve to the same binary, prefer ``linked``, the directory that the release link points to,
+    and then a path without symbolic links. If no release has the binary, the process is returned unchanged.
     """
     if process is None or not process.executable:
         return process
@@ -525,7 +529,10 @@ def _with_release_path(
 
 
 def _repository_images(instance: Instance, engine: _containers.Engine) -> tuple[_containers.Image, ...]:
-    """Return the engine's images from the repository ``release_dir``, each with only its names in that repository."""
+    """Return the engine's images from the repository ``release_dir``, each with only its names in that repository.
+
+    The result is empty if ``release_dir`` is not a valid image name.
+    """
     try:
         repository = ImageName.parse(instance.release_dir).repository
     except ValueError:
@@ -539,7 +546,10 @@ def _repository_images(instance: Instance, engine: _containers.Engine) -> tuple[
 
 
 def _image_releases(images: t.Sequence[_containers.Image]) -> tuple[ObservedRelease, ...]:
-    """Return one release for each name of these images, sorted by name."""
+    """Return one release for each name of these images, sorted by name.
+
+    The release's ``path`` is the image name, and its version comes from that name.
+    """
     named = ((name, ImageName.parse(name).version) for image in images for name in image.names)
     return tuple(ObservedRelease(path=name, version=version) for name, version in sorted(named))
 
@@ -650,7 +660,8 @@ def _with_logged_causes(
 ) -> tuple[ObservedService, ObservedData]:
     """Return the service state and the data, with the causes of an unhealthy server added from the server's log.
 
-    Only the lines since the last change of the WAL directory are read. That directory changes at every start.
+    Only up to ``_MAX_LOG_LINES`` lines since the last change of the WAL directory are read, and no lines without that
+    directory. The directory changes at every start.
 
     The causes are the fatal error of a failing server, a message about damaged data, and the raft term in which the
     member is stuck.
@@ -673,7 +684,8 @@ def _with_logged_causes(
 def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client]) -> ObservedEndpoint | None:
     """Check the health of a server through its local client URL. Return ``None`` if that URL is unknown.
 
-    If no client can be created, for example without usable TLS files, the result is unhealthy and ``denied``.
+    The result also has the server's status, members and alarms, and the members that a leader cannot reach. If no
+    client can be created, for example without usable TLS files, the result is unhealthy and ``denied``.
     """
     endpoint = local_url(process.environment) if process.environment or process.executable else ""
     if not endpoint:  # the settings are unreadable, or contain no client URL
@@ -687,7 +699,10 @@ def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client])
 
 
 def _tls_variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, str]:
-    """Return the TLS ``files`` whose setting names start with ``prefix``, keyed by environment variable name."""
+    """Return the TLS ``files`` whose setting names start with ``prefix``, keyed by environment variable name.
+
+    For example, ``{"peer-cert-file": PATH}`` becomes ``{"ETCD_PEER_CERT_FILE": PATH}``.
+    """
     return {variable_for_flag(name): path for name, path in files.items() if name.startswith(prefix)}
 
 
@@ -696,8 +711,9 @@ def _untrusted_peers(
 ) -> dict[str, str]:
     """Return why TLS connections to peers would fail after a restart with the peer TLS ``files``, by member name.
 
-    The result is empty, and no peer is contacted, unless ``files`` has other paths than the process uses, or the
-    process's files have changed since it started. It is also empty if ``local`` has no member list or no status.
+    ``files`` has paths by setting name. The result is empty, and no peer is contacted, unless ``files`` has other paths
+    than the process uses, or the process's files have changed since it started. It is also empty if ``local`` has no
+    member list or no status.
     """
     environment = {**process.environment, **_tls_variables(files, "peer-")}
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)

@@ -87,7 +87,10 @@ def _reclaimable_zfs_bytes(root: str) -> int:
 
 
 def _cgroup_usages(pid: int, root: str) -> t.Iterator[MemoryUsage]:
-    """Yield the memory usage of a process's cgroup and of its ancestors, for each cgroup that has a limit."""
+    """Yield the memory usage of a process's cgroup and of its ancestors, for each cgroup that has a limit.
+
+    The root cgroup is left out.
+    """
     for line in _read(root, f"proc/{pid}/cgroup").splitlines():
         _number, controllers, group = line.split(":", 2)
         hierarchy = _HIERARCHIES.get(controllers)
@@ -101,7 +104,8 @@ def _cgroup_usages(pid: int, root: str) -> t.Iterator[MemoryUsage]:
 def _cgroup_usage(directory: str, hierarchy: _Hierarchy) -> MemoryUsage | None:
     """Return the memory usage of a cgroup, or ``None`` if it has no limit.
 
-    The page cache is not counted, because etcd's memory-mapped database may fill it.
+    The lowest limit applies, including ``memory.high``. The page cache and reclaimable slabs are not counted,
+    because etcd's memory-mapped database may fill that cache.
     """
     limits = [int(limit) for name in hierarchy.limits for limit in _read(directory, name).split() if limit.isdigit()]
     usage = _read(directory, hierarchy.usage)
@@ -128,8 +132,8 @@ def check_peer_tls(
 ) -> dict[str, str]:
     """Return why a server with this environment could not establish TLS connections to its peers, by member name.
 
-    Members that accept the connection or do not answer are left out. The result is empty if the server uses no peer
-    TLS, or if its TLS files exist only in its container.
+    Only HTTPS peer URLs are tried. Members that accept the connection or do not answer are left out. The result is
+    empty unless the server's peer CA, certificate and key all exist on this host.
 
     :param on_host: converts a path of the server to a path on this host.
     """
@@ -154,7 +158,10 @@ def _tls_error(url: str, connection: Connection) -> str:
 
 
 def _peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
-    """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host."""
+    """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host.
+
+    The timeout is ``PEER_TIMEOUT_SECONDS``.
+    """
     connection = peer_connection(environment, on_host)
     paths = (connection.ca_path, connection.client_cert, connection.client_key)
     if not all(path and os.path.exists(path) for path in paths):
@@ -167,7 +174,8 @@ def probe(
 ) -> tuple[ObservedPeer, ...]:
     """Measure the round-trip time and clock offset of all peers in parallel, by requesting ``/raft/probing``.
 
-    The requests use the peer TLS settings in ``environment``. Members that do not answer are left out.
+    The requests use the peer TLS settings in ``environment``. Members that do not answer are left out, and so are
+    members with an HTTPS URL if a peer TLS file is missing on this host.
     """
     secure = _peer_tls_connection(environment, on_host)
     answers = in_parallel(lambda peer: _probe_peer(peer, secure), peers)
@@ -194,7 +202,10 @@ def _probe_peer(peer: Member, secure: Connection | None) -> ObservedPeer | None:
 
 
 def _time_request(transport: GatewayTransport) -> tuple[float, float]:
-    """Send a probe request. Return its round-trip time, and how far the peer's clock is ahead, both in seconds."""
+    """Send a probe request. Return its round-trip time, and how far the peer's clock is ahead, both in seconds.
+
+    The offset is 0 if the response has no time.
+    """
     sent, began = time.time(), time.monotonic()
     text = transport.get(_PROBE_PATH)[1]
     round_trip = time.monotonic() - began
@@ -228,7 +239,8 @@ def measure(
     """Read a server's metrics twice, probe its peers in between, and return the results with its CPU and memory usage.
 
     Histograms and counters are totals since the server started, so only their difference describes the current state.
-    Return ``None`` if the server is not running, serves no metrics, or restarts during the measurement.
+    Return ``None`` if the server is not running, serves no metrics, restarts during the measurement, or fails a
+    request.
 
     The measurement takes at least ``MEASUREMENT_SECONDS``. The result also has the number of recent leader changes.
 

@@ -47,11 +47,12 @@ def check(
     empty if the member may run. ``doubt`` is always empty if ``stop`` is set, if the member ``is_running``, or if
     ``/run/SERVICE-fence.override`` exists.
 
-    The result also has the fencing record, any problems with the peers, the IDs of other restores of the member's
-    cluster, and the peers that have quorum in such a cluster.
+    The result also has the fencing record, any problems with the peers, the cluster IDs of other restores of the
+    member's cluster, and the names of the peers that have quorum in such a cluster.
 
+    :param environment: the server's settings, which name its peer TLS files.
     :param on_host: converts a path of the server to a path on this host.
-    :param seconds: how long to wait for an answer.
+    :param seconds: how long to wait for the answers, in each of up to two rounds of requests.
     """
     observed = ObservedFence(read_record(data_dir))
     try:

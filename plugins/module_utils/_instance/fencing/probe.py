@@ -67,8 +67,8 @@ def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], sec
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
     """Return ``answer`` updated with the peer's cluster ID, and with whether that cluster has ever served clients.
 
-    The cluster has served if any of its members has client URLs. A failure is recorded in the answer. The answer is
-    unchanged if the peer cannot be reached.
+    The cluster has served if any of its members has client URLs. A DNS failure sets ``is_unresolved``, and a TLS
+    failure or an unexpected response sets ``rejection``. The answer is unchanged if the peer cannot be reached.
     """
     try:
         cluster_id, body = _get(answer.peer.url, _MEMBERS_PATH, context, seconds)
@@ -103,7 +103,10 @@ def _check_quorum(context: ssl.SSLContext, seconds: float, answer: Answer) -> An
 def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[str, bytes]:
     """Send a GET request, without proxies or redirects. Return the cluster ID and the body of the response.
 
-    :raises ValueError: the response is an error, or has no cluster ID.
+    The body is cut off after 1 MiB, and ``seconds`` is the socket timeout.
+
+    :raises ValueError: the status is not 200, or the response has no cluster ID.
+    :raises OSError: the connection fails.
     """
     parts = urllib.parse.urlsplit(url)
     connection = http.client.HTTPConnection(parts.netloc, timeout=seconds)

@@ -18,7 +18,7 @@ _START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILIN
 
 
 def has_fencing(unit: str | None, service: str) -> bool:
-    """Return whether a member's ``unit`` starts the fencing watcher, judging by ``--unit=SERVICE-fence``."""
+    """Return whether the unit file text ``unit`` starts the fencing watcher, judging by ``--unit=SERVICE-fence``."""
     return f"--unit={service}-fence " in (unit or "")
 
 
@@ -43,7 +43,8 @@ def observe_watcher(service: str, run: RunCommand) -> str:
 def repair_watcher(service: str, unit: str, state: str, run: RunCommand) -> None:
     """Start the watcher with the command in the member's ``unit`` if ``state`` is ``MISSING``, or else restart it.
 
-    The restart is a ``systemctl try-restart``, which is also used if ``unit`` has no such command.
+    ``unit`` is the text of the unit file. The restart is a ``systemctl try-restart``, which is also used if ``unit``
+    has no such command.
 
     :raises ServiceError: the command fails, and the watcher is not running afterwards.
     """

@@ -188,7 +188,7 @@ def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | No
 def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, reader: Reader) -> str:
     """Return the first way in which one of these files differs from what the collection sets up, or an empty string.
 
-    Each file is checked in this order:
+    ``statuses`` is keyed by path, and ``key`` is the key's path or an empty string. Each file is checked in this order:
 
     1. If this process is root, no other user may be able to change the file's directory.
     2. The owner must be root if this process is root, and otherwise ``reader``.
@@ -212,9 +212,10 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
     """Read a certificate file, and return its content, with the first failure in the ``problem`` field.
 
     ``settings`` are the names of the settings that refer to the file. The file must be readable, must be PEM if there
-    are ``settings``, and must match ``key`` unless ``key`` is empty.
+    are ``settings``, and must match the key file at the path ``key`` unless ``key`` is empty.
 
-    Private keys are removed from the content. The content of an overlong file is left out.
+    Private keys are removed from the content. The content is empty if the file has more than 32 Ki characters, or 1 Mi
+    for a CA file of the collection.
     """
     longest = _MAX_OWN_CA_FILE_CHARACTERS if is_ca_file(path) else _MAX_FILE_CHARACTERS
     try:
@@ -247,7 +248,10 @@ def _without_private_keys(text: str) -> str:
 
 
 def _key_pair_problem(certificate: str, key: str) -> str:
-    """Return why etcd could not load this certificate file with this key file, or an empty string."""
+    """Return why etcd could not load this certificate file with this key file, or an empty string.
+
+    Both arguments are paths. The reason continues a sentence that begins with the certificate's path.
+    """
     try:
         _read_regular(key, 0)  # OpenSSL would wait for a named pipe
         # The empty password keeps OpenSSL from prompting on the terminal.

@@ -98,7 +98,7 @@ class KeyDirectory:
         Nothing is locked in check mode, or if the directory is missing and ``create`` is false.
 
         :param create: whether to create the directory if it is missing.
-        :raises Refused: another process did not release the lock in time, or the directory cannot be written.
+        :raises Refused: another process did not release the lock within 60 s, or the directory cannot be written.
         """
         with contextlib.ExitStack() as stack:
             if not self._dry and (create or os.path.isdir(self._path)):
@@ -150,7 +150,10 @@ class KeyDirectory:
     def create_keys(self, names: t.Iterable[str]) -> list[str]:
         """Create an ECDSA key ``NAME.key`` for each name whose key is missing or empty, and return these names.
 
-        Check mode only returns the names.
+        A missing directory is created too. Check mode only returns the names.
+
+        :raises Refused: a key cannot be written, or neither openssl nor ssh-keygen is installed.
+        :raises ServiceError: the generation of a key fails.
         """
         missing = [name for name in names if not _has_content(self._file(f"{name}.key"))]
         for name in [] if self._dry else missing:
@@ -161,7 +164,8 @@ class KeyDirectory:
     def public_keys(self, names: t.Iterable[str]) -> dict[str, str]:
         """Return the public key of each ``NAME.key`` in PEM format, by name.
 
-        :raises ServiceError: a key cannot be read.
+        :raises ServiceError: a key is damaged.
+        :raises Refused: a key file is missing, unreadable or not a regular file.
         """
         public_keys = {}
         for name in names:
@@ -175,7 +179,10 @@ class KeyDirectory:
         return public_keys
 
     def read_certificates(self, names: t.Iterable[str]) -> dict[str, str]:
-        """Return the content of each of these certificate files that exists, by name."""
+        """Return the content of each of these certificate files that exists, by name.
+
+        :raises Refused: a file is unreadable, or is a link or another kind of special file.
+        """
         texts_by_name = {}
         for name in names:
             if os.path.lexists(self._file(name)):
@@ -186,7 +193,10 @@ class KeyDirectory:
     def write(self, files: t.Mapping[str, str]) -> list[str]:
         """Write certificates atomically from a mapping of names to contents, and return the sorted names that changed.
 
-        A file that already has the content is not written. Check mode only returns the names.
+        A written file gets the desired owner and mode, and a missing directory is created. A file that already has the
+        content is left alone. Check mode only returns the names.
+
+        :raises Refused: a file cannot be read or written.
         """
         present = self.read_certificates(files)
         changed = [name for name in sorted(files) if present.get(name, "") != files[name]]
@@ -386,7 +396,7 @@ class KeyDirectory:
         return program
 
     def _call(self, command: list[str]) -> str:
-        """Run a command and return its output. Raise ``ServiceError`` if it fails."""
+        """Run a command and return its standard output. Raise ``ServiceError`` if it fails."""
         code, out, err = self._run(command)
         if code < 0:
             raise ServiceError(

@@ -29,7 +29,7 @@ def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
     """Lock an existing directory during a ``with`` block, with a lock file that is removed afterwards.
 
     :param shown_as: the name of the directory in messages, if it differs from ``path``.
-    :raises Refused: another process did not release the lock in time.
+    :raises Refused: another process did not release the lock within 60 s.
     :raises OSError: the lock file cannot be created.
     """
     lock_path = os.path.join(path, LOCK_FILE)

@@ -29,6 +29,7 @@ def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Call
     An advertised URL on the host of the peer URL is preferred. Without an advertised HTTPS URL, the host of the peer
     URL is used. In that case, or with a separate HTTP listener, the port of ``endpoint`` is kept.
 
+    :param settings: the server's settings by variable name.
     :param on_host: converts a path of the server to a path on this host.
     """
     certificate = settings.get("ETCD_CERT_FILE", "")
@@ -52,7 +53,7 @@ def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Call
 def _lacks_address(path: str, address: str) -> bool:
     """Return whether the first certificate in a PEM file is not valid for an IP address.
 
-    Return false if the file is unreadable, or if ``address`` is a host name.
+    Return false if the file is unreadable or has no certificate, or if ``address`` is a host name.
     """
     ip = parse_ip(address)
     try:

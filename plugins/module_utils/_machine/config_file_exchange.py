@@ -58,9 +58,9 @@ _EXCHANGE = _Exchange()
 def read_settings(content: bytes, path: str) -> dict[str, str]:
     """Return the settings of a configuration file, parsed on this host or, without PyYAML, by the controller.
 
-    The controller's result is looked up by the digest of ``content``, with passwords hidden. If the controller offers
-    to parse files but has not parsed this content yet, the content is queued for it before the error is raised.
-    ``path`` is only used in the message.
+    The settings are keyed by variable name, and an invalid file has none. The controller's result is looked up by the
+    digest of ``content``, with passwords hidden. If the controller offers to parse files but has not parsed this
+    content yet, the content is queued for it before the error is raised. ``path`` is only used in the message.
 
     :raises DataError: this host has no PyYAML, and there is no result from the controller.
     """
@@ -125,7 +125,8 @@ def parse_requested(request: t.Any) -> dict[str, dict[str, str]]:
 def option_value(parsed: t.Mapping[str, t.Mapping[str, str]]) -> str:
     """Return the settings as a JSON object with the single key ``parsed_config_files``.
 
-    The value is one string, so that ``no_log`` does not mask each setting wherever it occurs.
+    ``parsed`` has the settings of each file by its digest. The result is one string, so that ``no_log`` does not mask
+    each setting wherever it occurs.
     """
     return json.dumps({OPTION: parsed})
 

@@ -65,7 +65,10 @@ def read_all_sockets(ports: t.Collection[int], *, root: str = "/proc") -> dict[s
 
 
 def find_owners(links: t.AbstractSet[str], *, root: str = "/proc") -> dict[str, SocketOwner]:
-    """Return the owner of each socket, by link. Of the processes that share a socket, the lowest PID is the owner."""
+    """Return the owner of each socket, by link. Of the processes that share a socket, the lowest PID is the owner.
+
+    ``links`` are targets of file descriptors, such as ``socket:[1]``. A socket without a visible owner is left out.
+    """
     owners: dict[str, SocketOwner] = {}
     for pid in _process.all_pids(root=root):
         if len(owners) == len(links):

@@ -58,9 +58,8 @@ def time_writes(path: str) -> WriteTimes | None:
 def _has_enough_samples(times: t.Sequence[float], seconds: float) -> bool:
     """Return whether the measurement can stop after these sync ``times`` and ``seconds`` of total duration.
 
-    It always stops at the size or time limit. Once it has the minimum number of writes and the minimum duration, it
-    also stops if no write is slow, or if the share of slow writes is clearly above or below 1 %. A write is slow if it
-    takes longer than ``MAX_WAL_WRITE_SECONDS``.
+    It always stops at 22 MiB or 3 s. After 100 writes and 0.5 s, it also stops if no write is slow, or if the share of
+    slow writes is clearly above or below 1 %. A write is slow if it takes longer than ``MAX_WAL_WRITE_SECONDS``.
     """
     if len(times) * len(_WRITE_BLOCK) >= _FILE_SIZE_BYTES or seconds >= _MAX_DURATION_SECONDS:
         return True

@@ -62,7 +62,10 @@ def _open_regular(path: str, flags: int) -> int:
 
 
 def read_text(path: str) -> str:
-    """Return the content of a regular file, or an empty string if the file is missing or unreadable."""
+    """Return the content of a regular file, or an empty string if the file is missing or unreadable.
+
+    Invalid UTF-8 is replaced with U+FFFD.
+    """
     try:
         with open(path, encoding="utf-8", errors="replace", opener=_open_regular) as stream:
             return stream.read()
@@ -129,6 +132,8 @@ def inode_change_time(path: str) -> float:
 
 def write_atomically(path: str, content: str | bytes, mode: int, *, errors: str = "strict") -> None:
     """Create or replace a file atomically, and sync it so that the change survives a crash of the machine.
+
+    The new file has exactly ``mode`` and belongs to this process's user. A symbolic link at ``path`` is replaced.
 
     :param errors: the error handler for encoding a string as UTF-8, such as ``surrogateescape``.
     :raises OSError: the file could not be written. The previous file is unchanged.

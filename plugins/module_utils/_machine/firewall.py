@@ -156,7 +156,10 @@ def _opened_by_ufw(rules: str) -> list[range]:
 
 
 def _opened_by_firewalld(zone: str) -> list[range]:
-    """Return the TCP port ranges that the XML of a zone opens, by port, by known service or by accepting everything."""
+    """Return the TCP port ranges that the XML of a zone opens, by port, by known service or by accepting everything.
+
+    The known services are ``etcd-client``, ``etcd-server`` and ``dns``.
+    """
     elements = [(tag, dict(re.findall(r'(\w+)="([^"]*)"', rest))) for tag, rest in re.findall(r"<(\w+)([^>]*)>", zone)]
     if ("zone", "ACCEPT") in [(tag, attributes.get("target")) for tag, attributes in elements]:
         return [_ALL_PORTS]

@@ -60,7 +60,7 @@ def open_file(path: str, buffering: int = -1) -> t.BinaryIO:
 
 
 def read_file(path: str, limit: int = -1) -> bytes:
-    """Return the content of a regular file, or only its first ``limit`` bytes.
+    """Return the content of a regular file, or only its first ``limit`` bytes unless ``limit`` is -1.
 
     :raises OSError: the file cannot be read or is not regular, or a user's link leads to another user's file.
     """
@@ -109,7 +109,7 @@ def copy_stream(source: t.BinaryIO, target: str) -> None:
 def copy_files(source: str, target: str) -> None:
     """Create the directory ``target`` with mode 0700, and copy the regular files of ``source`` into it.
 
-    Subdirectories are left out.
+    The copies have mode 0600. Subdirectories are left out.
 
     :raises OSError: ``target`` exists, ``source`` contains a symbolic link or a special file, or the copy fails.
     """
@@ -160,7 +160,8 @@ def require_plain_tree(path: str) -> None:
 def create_private_directory(path: str) -> t.Iterator[str]:
     """Create a private directory, and yield a path that leads to it even if another user renames or replaces it.
 
-    The path is also valid in child processes of the same user.
+    The directory has mode 0700, and is not removed afterwards. The yielded path is valid during the ``with`` block,
+    also in child processes of the same user.
 
     :raises OSError: the directory exists already, or was replaced before it was opened.
     """

@@ -31,7 +31,8 @@ class UnsafeLinkError(OSError):
 def pinned_directory(path: str, *, create: bool = False, for_children: bool = False) -> t.Iterator[str]:
     """Open a directory, and yield a path to it below ``/proc`` that no other user can redirect.
 
-    Entries of the directory may still be symbolic links, so only use calls on them that do not follow links.
+    The path is only valid during the ``with`` block. Entries of the directory may still be symbolic links, so only use
+    calls on them that do not follow links.
 
     :param create: create the directory and its missing parents with mode 0755, regardless of the umask.
     :param for_children: yield a path that is also valid in child processes, see ``path_for_children``.

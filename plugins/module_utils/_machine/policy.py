@@ -26,8 +26,8 @@ _SHARED_DIRECTORIES = ("/home", "/media", "/opt", "/srv")
 def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str = "/") -> ObservedPolicy | None:
     """Return the SELinux and fapolicyd state that affects a server, or ``None`` if neither is enabled.
 
-    The result has the SELinux types of the binaries, and whether fapolicyd is active. If SELinux is enabled, even in
-    permissive mode, it also has the unrelated entries next to the WAL directory that a relabeling would affect.
+    The result has the SELinux types of the binaries by path, and whether fapolicyd is active. If SELinux is enabled,
+    even in permissive mode, it also has the unrelated entries next to the WAL directory that a relabeling would affect.
 
     :param programs: the binaries whose SELinux types are read if SELinux is enforcing. For a missing binary, the type
         of the nearest existing directory is read, because a new file inherits that type.
@@ -46,7 +46,7 @@ def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str
 
 
 def _wal_neighbours(data_dir: str, log_dir: str) -> tuple[str, ...]:
-    """Return a few entries of the parent of the WAL directory ``log_dir`` that do not belong to this server.
+    """Return up to three entries of the parent of the WAL directory ``log_dir`` that do not belong to this server.
 
     Relabeling the parent for a container would affect these entries too. The first case that applies decides:
 

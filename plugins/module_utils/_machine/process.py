@@ -95,8 +95,9 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
 def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
     """Return the HTTP proxy through which a server reaches its peers, without the password, or an empty string.
 
-    ``own_urls`` are the server's advertised peer URLs. The peers are assumed to be on the same machine, or in the same
-    network or domain, as the first of these URLs.
+    In ``variables``, ``HTTP_PROXY`` takes precedence over ``HTTPS_PROXY``. ``own_urls`` are the server's advertised
+    peer URLs, separated by commas. The peers are assumed to be on the same machine, or in the same network or domain,
+    as the first of these URLs.
 
     The result is empty without a proxy variable, or if the peers are on loopback or covered by ``NO_PROXY``.
     """
@@ -145,8 +146,10 @@ def effective_settings(
     """Return the settings that etcd uses with these environment variables and arguments, by variable name.
 
     Only ``ETCD_*`` and ``QUORUM_*`` variables count, and arguments override variables. If either names a configuration
-    file, the result has only the settings of that file and the setting that names it.
+    file, the result has only the settings of that file and the setting that names it. An unreadable file has no
+    settings.
 
+    :param words: the arguments, without the command name.
     :param start: the working directory of the process, for a relative path of the file.
     :param inside: the root directory of the process. A path in a container may be a different file than on the host, so
         the file is read below ``inside`` first, and from the host if that yields nothing.
@@ -182,6 +185,8 @@ def servers(*, root: str = "/proc") -> dict[int, str]:
     """Return the etcd servers on this machine, as a mapping from PID to systemd service, such as ``etcd.service``.
 
     The service is an empty string for a server that runs in a container or outside any service. Proxies are left out.
+
+    :raises DataError: the configuration file of a process without an open WAL needs PyYAML.
     """
     return {
         pid: "" if in_container(pid, root=root) else systemd_unit(pid, root=root)
@@ -214,7 +219,10 @@ def in_container(pid: int, *, root: str = "/proc") -> bool:
 
 
 def output_targets(pid: int, *, root: str = "/proc") -> tuple[str, str]:
-    """Return the link targets of a process's standard output and standard error, such as a path or ``pipe:[1]``."""
+    """Return the link targets of a process's standard output and standard error, such as a path or ``pipe:[1]``.
+
+    A target that cannot be read is an empty string.
+    """
     return read_link_or_empty(f"{root}/{pid}/fd/1"), read_link_or_empty(f"{root}/{pid}/fd/2")
 
 
@@ -245,8 +253,8 @@ def all_pids(*, root: str = "/proc") -> list[int]:
 def listening_sockets(*protocols: str, root: str = "/proc") -> dict[str, tuple[str, int]]:
     """Return the address and port of each listening socket of these protocols (``tcp``, ``udp``), IPv4 and IPv6.
 
-    Only the network namespace of the current process is read. The keys have the form ``socket:[INODE]``, like the links
-    in ``/proc/PID/fd``.
+    Every UDP socket counts. Only the network namespace of the current process is read. The keys have the form
+    ``socket:[INODE]``, like the links in ``/proc/PID/fd``.
     """
     sockets = {}
     for protocol in protocols:
@@ -329,7 +337,8 @@ def systemd_unit(pid: int, *, root: str = "/proc") -> str:
 def other_commands_in_unit(pid: int, *, root: str = "/proc") -> list[str]:
     """Return the sorted, distinct ``argv[0]`` values of the other processes in the same systemd service as a process.
 
-    Ancestors of the process, such as a wrapper script, and its descendants are left out.
+    Ancestors of the process, such as a wrapper script, and its descendants are left out. The list is empty if the
+    process is in no service.
     """
     unit, own = systemd_unit(pid, root=root), {pid, *ancestors(pid, root=root), *descendants(pid, root=root)}
     others = [
@@ -355,7 +364,7 @@ def arguments(pid: int, *, root: str = "/proc") -> tuple[str, ...]:
 
 
 def environment(pid: int, *, root: str = "/proc") -> dict[str, str]:
-    """Return the environment that a process was started with, including secrets."""
+    """Return the environment that a process was started with, including secrets, or ``{}`` if it is unreadable."""
     text = read_or_empty(f"{root}/{pid}/environ").decode(errors="replace")
     return dict(pair.split("=", 1) for pair in text.split("\0") if "=" in pair)
 
@@ -363,8 +372,8 @@ def environment(pid: int, *, root: str = "/proc") -> dict[str, str]:
 def executable(pid: int, *, root: str = "/proc") -> str:
     """Return the resolved path of a process's binary, with the suffix `` (deleted)`` if the file has been removed.
 
-    The kernel keeps the suffix even if the same file is linked to that path again, as ``package_guard`` does. The
-    suffix is dropped in that case.
+    The result is empty if the link cannot be read. The kernel keeps the suffix even if the same file is linked to that
+    path again, as ``package_guard`` does. The suffix is dropped in that case.
     """
     path = read_link_or_empty(f"{root}/{pid}/exe")
     with contextlib.suppress(OSError):
@@ -411,7 +420,10 @@ def command_and_unit(pid: int, root: str) -> tuple[str, str]:
 
 
 def open_files(pid: int, *, root: str = "/proc") -> list[str]:
-    """Return the link targets of a process's file descriptors: paths, and entries such as ``socket:[1]``."""
+    """Return the link targets of a process's file descriptors: paths, and entries such as ``socket:[1]``.
+
+    The list is empty if the process has exited or this user may not inspect it.
+    """
     return [read_link_or_empty(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
 
 

@@ -86,11 +86,11 @@ def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, 
 
 
 def _has_newer_kernel(running: str, booted: float, root: str) -> bool:
-    """Return whether a kernel update has been installed since the time ``booted``.
+    """Return whether a kernel update has been installed since ``booted``, in seconds since the epoch.
 
-    An update is a newer version of the same flavor as the ``running`` release, or a new build under the same name. A
-    newer kernel that was already installed at boot does not count: the machine is configured to boot a different
-    kernel.
+    An update is a newer version of the same flavor as the ``running`` release, or a new build under the same name that
+    was installed more than a minute after the boot. A newer kernel that was already installed at boot does not count:
+    the machine is configured to boot a different kernel.
     """
     images = {
         name[len("vmlinuz-") :]: os.path.join(root, "boot", name)
@@ -117,7 +117,8 @@ def _has_newer_kernel(running: str, booted: float, root: str) -> bool:
 def _parse_kernel_release(release: str) -> tuple[tuple[str, ...], tuple[list[int], list[int]]]:
     """Split a kernel release such as ``6.1.0-18-cloud-amd64`` into its flavor and a comparable version.
 
-    The flavor consists of the words in the name, here ``("cloud", "amd")``.
+    The flavor consists of the words in the name, here ``("cloud", "amd")``, except for ``deb`` and ``bpo``. The version
+    has the numbers before and after the first letter, here ``([6, 1, 0, 18], [64])``.
     """
     numbers = t.cast("t.Match[str]", _VERSION_PREFIX.match(release)).group()
     rest = release[len(numbers) :]

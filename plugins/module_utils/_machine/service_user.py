@@ -110,7 +110,7 @@ def directory_problem(path: str, owner: Owner) -> str:
 
     Return a short description of the first problem, such as ``missing`` or ``mode 0755``, or an empty string.
 
-    The owner is checked only if this process is root, and also for the subdirectory ``member``.
+    The owner and group are checked only if this process is root, and also for the subdirectory ``member``.
     """
     try:
         status = os.stat(path)
@@ -131,7 +131,8 @@ def directory_problem(path: str, owner: Owner) -> str:
 def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
     """Return the owner of a data directory or of its ``member`` subdirectory if it differs from ``ids``, else ``None``.
 
-    The subdirectory has a different owner if the server previously ran as another user.
+    ``ids`` is the desired UID and GID. The subdirectory has a different owner if the server previously ran as another
+    user.
     """
     for part in (path, os.path.join(path, "member")):
         with contextlib.suppress(FileNotFoundError, NotADirectoryError):

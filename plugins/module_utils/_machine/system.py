@@ -138,7 +138,10 @@ def _ipv6_addresses(root: str) -> t.Iterator[tuple[ipaddress.IPv6Address, int]]:
 
 
 def _loopback_host_names(root: str) -> tuple[str, ...]:
-    """Return the host names that ``/etc/hosts`` maps to a loopback address, except for names like ``localhost``."""
+    """Return the host names that ``/etc/hosts`` maps to a loopback address, except for names like ``localhost``.
+
+    The names are sorted, in lower case, and without a trailing dot.
+    """
     host_names: set[str] = set()
     for line in read_text(os.path.join(root, "etc/hosts")).splitlines():
         address, *names = line.partition("#")[0].split() or [""]

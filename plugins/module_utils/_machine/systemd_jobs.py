@@ -46,7 +46,10 @@ def blocking_units(unit: str, run: RunCommand, *, desired_unit: str = "") -> tup
 
 
 def awaited_units(after: t.AbstractSet[str], jobs: t.Mapping[str, Job]) -> tuple[str, ...]:
-    """Return the units in ``after`` that have a job, followed by the running jobs that these units wait for."""
+    """Return the units in ``after`` that have a job, followed by the units with a running job that they wait for.
+
+    ``jobs`` is keyed by unit name. Indirect waits count too.
+    """
     direct = sorted(after & jobs.keys())
     reached, todo = set(direct), list(direct)
     while todo:

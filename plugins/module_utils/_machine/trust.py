@@ -53,8 +53,9 @@ class UntrustedPath:
 def find_untrusted(path: str) -> UntrustedPath | None:
     """Return the first component of ``path`` that another user owns or can write to, or ``None``.
 
-    Root and the current user do not count as other users. Symbolic links are followed. The search ends at a component
-    that does not exist yet, so check the path again after creating it.
+    Root, the current user, its group and the groups ``root`` and ``staff`` do not count as other users. A sticky
+    directory such as ``/tmp`` may be writable, unless it is the last component. Symbolic links are followed. The search
+    ends at a component that does not exist yet, so check the path again after creating it.
 
     :raises OSError: a component cannot be examined.
     """
@@ -93,7 +94,8 @@ def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
 def is_changeable(path: str) -> bool:
     """Return whether a directory entry belongs to another user or is writable by others. Ignore its parents.
 
-    A missing entry is not changeable. Root, the current user and their groups do not count as others.
+    A missing entry is not changeable. Root, the current user, its group and the groups ``root`` and ``staff`` do not
+    count as others. For a symbolic link, only the link's owner is checked.
 
     :raises OSError: the entry exists, but cannot be examined.
     """

@@ -36,7 +36,8 @@ class Unresponsive(DataError):
 def read_in_child(path: str, read: t.Callable[[], Result]) -> Result:
     """Call ``read``, which reads below ``path``, in a child process, and return its result or raise its exception.
 
-    Wait for as long as the child process makes progress.
+    Wait for as long as the child process uses CPU time or does I/O. The result must be picklable, and the child's
+    output is discarded.
 
     :raises Unresponsive: the child process has made no progress for ``SILENCE_SECONDS``.
     :raises DataError: the child process was killed.

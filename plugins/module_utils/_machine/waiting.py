@@ -113,7 +113,10 @@ def poll_until(
 
 
 def in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -> list[Result]:
-    """Call a function for each item in a thread pool, and return the results in the order of the items."""
+    """Call a function for each item in a thread pool, and return the results in the order of the items.
+
+    At most 32 calls run at a time. If calls fail, the exception of the first such item is raised.
+    """
     todo = list(items)
     if len(todo) < 2:
         return [call(item) for item in todo]

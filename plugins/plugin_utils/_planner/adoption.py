@@ -59,7 +59,13 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
 
 
 def _becomes_reachable(variable: str, before: str | None, after: str | None) -> bool:
-    """Return whether a listen URL setting changes from loopback addresses only to an externally reachable address."""
+    """Return whether a listen URL setting changes from loopback addresses only to an externally reachable address.
+
+    The result is false for a ``variable`` that is not a listen setting.
+
+    :param before: the current URLs, separated by commas. ``None`` or an empty string counts as localhost.
+    :param after: the desired URLs, in the same form.
+    """
     places = [
         [host for host, _port in listen_addresses("", {variable: urls or _DEFAULT_LISTEN_URL})]
         for urls in (before, after)
@@ -190,10 +196,10 @@ def find_adoption_obstacles(
 
 
 def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
-    """Yield a (problem, remedy) pair if the member is listed with peer URLs or client URLs that are not desired.
+    """Yield one (problem, remedy) pair if a listed peer URL is not desired, and one if a listed client URL is not.
 
-    URLs that other machines cannot use are ignored. So are the URLs of a stopped server at addresses that its host no
-    longer has.
+    A desired URL that is not listed is no problem. URLs that other machines cannot use are ignored. So are the URLs of
+    a stopped server at addresses that its host no longer has.
     """
     for word, urls, expected, port in (
         ("peer", member.peer_urls, desired.peer_urls, "etcd_peer_port"),

@@ -38,6 +38,8 @@ def handle_alarms(
 
     The alarm is disarmed after the last restart that does not promote a learner. Without such a restart, a healthy
     voter disarms it in a new first turn, so that a member that fails to start cannot delay the disarming.
+
+    :param listed: the listed members, by host.
     """
     full = list(_describe_full_hosts(view))
     healthy = [desired for desired in view.desired if view.is_healthy(desired.host) and desired.host in listed]
@@ -54,7 +56,10 @@ def handle_alarms(
 
 
 def _warn_of_alarms(view: ClusterView, full: t.Sequence[str]) -> t.Iterator[Message]:
-    """Warn of each kind of alarm, and of full databases that have not raised NOSPACE yet."""
+    """Warn of each kind of alarm, and of full databases that have not raised NOSPACE yet.
+
+    :param full: a description of each host whose database is full, which the warnings quote.
+    """
     labels = {member.id: member.label for member in view.members or ()}
     raised: dict[str, list[str]] = {}
     for alarm in view.alarms():
@@ -72,7 +77,10 @@ def _warn_of_alarms(view: ClusterView, full: t.Sequence[str]) -> t.Iterator[Mess
 
 
 def _describe_full_hosts(view: ClusterView) -> t.Iterator[str]:
-    """Yield each host whose desired quota has no room for a maximum-size request, with its database size and quota."""
+    """Yield a phrase for each host whose desired quota has no room for a maximum-size request.
+
+    The phrase has the host's name, database size and quota. Hosts whose servers report no status are skipped.
+    """
     for desired in view.desired:
         local = view.observed[desired.host].local
         if local is not None and local.status is not None:

@@ -59,7 +59,8 @@ def draft_bootstrap(view: ClusterView) -> Draft | None:
 def fresh_token(cluster: str, observed: t.Mapping[str, ObservedHost]) -> str:
     """Return a token that no bootstrap has used. It is a valid discovery token, whatever the cluster's name is.
 
-    The token is derived from the random nonces in the observations, so that the same input gives the same token.
+    The token is the name ``cluster``, shortened and with unsafe characters replaced, followed by a hash. The hash is
+    derived from the random nonces in the observations, so that the same input gives the same token.
     """
     seed = "\n".join([cluster, *(observed[host].nonce for host in sorted(observed))])
     name = re.sub(r"[^A-Za-z0-9._-]+", "-", cluster)[:64]

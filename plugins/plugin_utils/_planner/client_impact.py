@@ -89,12 +89,18 @@ def warn_of_affected_clients(
 
 
 def _leaves(step: Step) -> bool:
-    """Return whether a step stops its host's server, and does not start the server again."""
+    """Return whether a step stops its host's server, and does not start the server again.
+
+    These are ``destroy``, ``stop``, and a ``remove`` that decommissions the host.
+    """
     return step.action in (DESTROY, "stop") or (step.action == "remove" and step.decommission)
 
 
 def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequence[str]) -> t.Iterator[_Effect]:
-    """Yield the effects on every client: of a destruction, switchover or restore, and of a new or dropped CA."""
+    """Yield the effects on every client: of a destruction, switchover or restore, and of a new or dropped CA.
+
+    :param urls: the client URLs that remain, which the effect of a switchover offers.
+    """
     if plan.kind == DESTROY:
         yield _Effect("the cluster is destroyed", "They need another cluster")
     elif plan.kind == SWITCHOVER:
@@ -166,7 +172,10 @@ def _is_name(host: str) -> bool:
 
 
 def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
-    """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port."""
+    """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port.
+
+    Only ``ETCD_LISTEN_CLIENT_URLS`` is read. Without that setting, ``http://localhost:2379`` applies.
+    """
     urls = [http_parts(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
     return {url.scheme for url in urls if url is not None and url.port == port}
 
@@ -182,7 +191,7 @@ def uses_web_tokens(settings: t.Mapping[str, str]) -> bool:
 
 
 def _need_urls(urls: t.Sequence[str]) -> str:
-    """Return the sentence that says which URLs clients need, or that refers to the remaining members without URLs."""
+    """Return the sentence that says that clients need these URLs or, if there are none, the remaining members' URLs."""
     return f"They need {', '.join(dict.fromkeys(urls))}" if urls else "They need the URLs of the remaining members"
 
 

@@ -19,7 +19,9 @@ from .view import ClusterView
 
 
 def read_member_list(view: ClusterView) -> ClusterView:
-    """Return the view with the ID and the member list of the cluster that has a quorum, if there is such a cluster.
+    """Return the view with the ID and the member list of the cluster that has a quorum.
+
+    Without such a cluster, ``cluster_id`` is empty and ``members`` is ``None``.
 
     :raises PlanRefused: several clusters have a quorum, and they share an ID or etcd_replace_members does not choose
         between them.
@@ -38,13 +40,13 @@ def find_hosts_with_quorum(view: ClusterView) -> list[Desired]:
 
 
 def choose_cluster(view: ClusterView, hosts: t.Iterable[Desired]) -> ClusterView:
-    """Return the view with the ID of the cluster that these hosts are in.
+    """Return the view with the ID of the cluster that these hosts are in, or with an empty ID if there are no hosts.
 
     If the hosts are in several clusters, etcd_replace_members must name all members except the members of one cluster,
     which is then chosen.
 
-    :raises PlanRefused: the hosts are in several clusters, and etcd_replace_members does not choose a cluster or does
-        not apply to the operation.
+    :raises PlanRefused: the hosts are in several clusters, and etcd_replace_members does not choose a cluster or the
+        operation is not a convergence.
     """
     clusters = _group_by_cluster_id(view, hosts)
     named = set(view.options.replace if view.options.operation == CONVERGE else ())
@@ -119,7 +121,7 @@ def find_split_clusters(view: ClusterView) -> list[list[Desired]]:
 
 
 def cluster_id_on(view: ClusterView, host: str) -> str:
-    """Return the cluster ID that a host's server reports, or else the cluster ID in its data."""
+    """Return the cluster ID that a host's server reports, or else the cluster ID in its data, or else ``""``."""
     observed = view.observed[host]
     status = observed.local.status if observed.local is not None else None
     return status.cluster_id if status is not None else observed.data.cluster_id
@@ -186,5 +188,5 @@ def _group_by_cluster_id(view: ClusterView, hosts: t.Iterable[Desired]) -> dict[
 
 
 def _ignore_answers(view: ClusterView, hosts: t.Iterable[str]) -> ClusterView:
-    """Return a view without what the servers on these hosts report."""
+    """Return a view without what the servers on these hosts report, so these servers count as not healthy."""
     return view.with_observed({host: dataclasses.replace(view.observed[host], local=None) for host in hosts})

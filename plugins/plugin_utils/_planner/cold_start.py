@@ -175,6 +175,7 @@ def _draft_minority_start(
     Members whose WAL has only the initial entries are not started.
 
     :param size: the number of voters in the cluster.
+    :param messages: the messages so far, which the draft keeps.
     :raises PlanRefused: there is no member to start, a desired host is not in ``with_data``, these hosts and the absent
         hosts together are not a quorum, or a version change is refused.
     """
@@ -197,6 +198,8 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
     """Yield one refusal for each host, and then one refusal for the cluster's lost quorum.
 
     A host's refusal says whether the host has lost its data, is down, runs without a quorum, or is absent.
+
+    :param size: the number of voters in the cluster.
     """
     for desired in view.desired:
         if desired not in with_data:

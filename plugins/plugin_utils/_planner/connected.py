@@ -79,6 +79,8 @@ def _name(client: ObservedClient, origin: str, member_host: str) -> Client:
 
     A container that is only known by its ID is named ``COMMAND (container ID)``. The client's machine is ``origin``, or
     the client's address if ``origin`` is empty. Both names are made printable.
+
+    :param origin: the inventory host on which the client runs, or an empty string if it is unknown.
     """
     application = f"container {client.container}" if client.container else client.unit or client.command
     if re.fullmatch("[0-9a-f]{12}", client.container) and client.command:
@@ -110,10 +112,10 @@ def count_unlisted(observed: t.Iterable[ObservedHost]) -> int:
 
 
 def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses, *, unlisted: int = 0) -> str:
-    """Name up to ``_MAX_NAMED`` clients in one line, and count the rest. Without clients, return an empty string.
+    """Name up to ``_MAX_NAMED`` clients in one line, and count the rest.
 
     Applications come first, each with its hosts. Other clients follow as host names and then as IP addresses, each
-    ordered by their number of connections.
+    ordered by their number of connections. The result is empty if there are no clients and ``unlisted`` is 0.
 
     :param name_addresses: looks up the inventory hosts of IP addresses.
     :param unlisted: the minimum number of further clients, which is added to the count.

@@ -18,7 +18,10 @@ _STATE_DESCRIPTIONS = {"absent": "missing", "empty": "empty", "incomplete": "mis
 
 
 def make_space(size: int, environment: t.Mapping[str, str]) -> Space:
-    """Return a ``Space`` that compares a database of ``size`` bytes with the quota in a server's environment."""
+    """Return a ``Space`` that compares a database of ``size`` bytes with the quota in a server's environment.
+
+    Without ``ETCD_QUOTA_BACKEND_BYTES``, the quota is 0, which stands for etcd's default.
+    """
     return Space(size, int(environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
 
 
@@ -57,7 +60,10 @@ def describe_missing_mounts(data: ObservedData) -> str:
 
 
 def describe_doubtful_data(data: ObservedData) -> str:
-    """Return a phrase that names other directories which may hold the missing data, and why that is not certain."""
+    """Return a phrase that names other directories which may hold the missing data, and why that is not certain.
+
+    The directories are the targets of ``data.moves``. Without moves, the phrase is empty.
+    """
     return " and ".join(f"{move.target} has data that may be older: {move.problem}" for move in data.moves)
 
 

@@ -29,6 +29,8 @@ def cancel_downgrade(
     Otherwise, the first step that starts or restarts a server or syncs its files also cancels the downgrade. Without
     such a step, a turn on the first healthy staying member is appended. If no such member is healthy, only the note is
     added.
+
+    :param listed: the listed members, by host.
     """
     target = find_agreed_versions(view).target
     if target is None or any(Version.parse(desired.version)[:2] <= target[:2] for desired in staying):

@@ -65,6 +65,8 @@ def make_first_start_step(view: ClusterView, desired: Desired, member: Member, m
 
     etcd lists every founding member as started. A member that is not started was added later, whatever ran on its host
     before.
+
+    :param members: the member list, which gives ``ETCD_INITIAL_CLUSTER`` and the listed peer URLs.
     """
     environment = {
         "ETCD_INITIAL_CLUSTER": initial_cluster_for_join(members, member.id, desired.name),
@@ -80,7 +82,7 @@ def make_first_start_step(view: ClusterView, desired: Desired, member: Member, m
 
 
 def warn_of_incomplete_data(view: ClusterView, steps: t.Iterable[Step]) -> t.Iterator[Message]:
-    """Warn of data directories without a WAL, which a first start moves aside."""
+    """Warn of each ``bootstrap`` step whose data directory has files but no WAL, and is therefore moved aside."""
     for step in steps:
         data = view.observed[step.host].data
         if step.action == "bootstrap" and data.state == "incomplete":
@@ -88,7 +90,7 @@ def warn_of_incomplete_data(view: ClusterView, steps: t.Iterable[Step]) -> t.Ite
 
 
 def amend_step(turns: t.Sequence[Turn], step: Step, **fields: t.Any) -> list[Turn]:
-    """Return the turns with the given fields of ``step`` replaced."""
+    """Return the turns with the given fields of ``step`` replaced. An equal step that is another object stays."""
     amended = dataclasses.replace(step, **fields)
     return [
         dataclasses.replace(turn, steps=tuple(amended if other is step else other for other in turn.steps))

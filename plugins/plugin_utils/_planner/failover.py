@@ -47,7 +47,10 @@ def draft_failover(view: ClusterView) -> Draft:
     """Draft a stop of the reachable servers in the lost data center, then a restore in the surviving data center.
 
     If no surviving member has a standby's configuration on its host, the surviving servers are stopped first, too,
-    because voters may regain a quorum while their data is read.
+    because voters may regain a quorum while their data is read. Otherwise, the restore is planned as a first failover,
+    which gives the cluster a lower ID than any other restore would.
+
+    The stops are the draft's ``cleanup``. The restore ignores the absent hosts of the lost data center.
 
     :raises PlanRefused: the other data center is not lost, or the restore is refused.
     """
@@ -65,7 +68,7 @@ def draft_failover(view: ClusterView) -> Draft:
 
 
 def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
-    """Yield a warning if hosts of the lost data center are unreachable, since the failover may lose their writes."""
+    """Yield one warning that names the absent hosts of the lost data center, if any, since their writes may be lost."""
     hosts = [host.host for host in view.absent if host.datacenter != view.options.failover_to]
     if hosts:
         yield (
@@ -78,7 +81,9 @@ def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
 def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
     """Return the view with the same merged fence record on all desired members, and that record.
 
-    A cluster without data centers has no fencing: the view is unchanged, and the record is ``None``.
+    The record is the union of the records on the hosts with this cluster's data, without the members that
+    etcd_remove_members names. A cluster without data centers has no fencing: the view is unchanged, and the record is
+    ``None``.
     """
     if not view.options.datacenter:
         return view, None

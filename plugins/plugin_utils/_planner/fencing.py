@@ -75,12 +75,15 @@ def find_witnesses(record: FenceRecord, members: t.Iterable[Member | Desired]) -
 
 
 def forget_option(lost: t.Sequence[str]) -> str:
-    """Return the ``etcd_remove_members`` option that declares that the lost members will never start again."""
+    """Return the ``-e etcd_remove_members=...`` option that declares that the named members will never start again."""
     return variable_option("etcd_remove_members", lost)
 
 
 def describe_lost(lost: t.Sequence[str]) -> str:
-    """Return the warning about lost members: what their fencing depends on, and how to resolve the situation."""
+    """Return the warning about lost members: what their fencing depends on, and how to resolve the situation.
+
+    :param lost: the names of the lost members.
+    """
     return (
         f"{', '.join(lost)} did not rejoin after a failover or restore. Fencing stops such a member only while it "
         "knows the address of a current member, and both accept each other's certificates. Run quorum.etcd.site "

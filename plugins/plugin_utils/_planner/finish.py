@@ -27,7 +27,8 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
     """Check each server start in a draft, and return the plan with its notes and warnings.
 
     Adds the preparations of each step (see ``_prepare``), a turn that removes unused servers from proxy hosts, and
-    warnings about temporary or public addresses. The draft's cleanup turns come first.
+    warnings about temporary or public addresses. The draft's cleanup turns come first, unchanged. In a cold start, a
+    port or address that is unavailable is only a warning.
 
     :param earlier_messages: the messages of the stages before the draft.
     :raises PlanRefused: the messages contain refusals, or a server cannot start.
@@ -105,7 +106,10 @@ def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, Versio
 
 
 def _describe_moves(observed: ObservedHost) -> str:
-    """Describe the directories that the step moves or that a person has moved, as clauses to append to a reason."""
+    """Describe the directories that the step moves or that a person has moved, as clauses to append to a reason.
+
+    Each clause starts with a semicolon. The result is empty if nothing moves or was moved.
+    """
     clauses = "".join(f"; moves {move}" for move in observed.data.moves)
     moved_to = _find_manual_move(observed)
     return f"{clauses}; continues with the data that was moved to {moved_to}" if moved_to else clauses

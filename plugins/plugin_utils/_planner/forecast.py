@@ -35,7 +35,7 @@ class Forecast:
     def begin(cls, members: t.Sequence[Member], down: t.Collection[str] = ()) -> Forecast:
         """Return the forecast before the first turn.
 
-        Members are up unless they are in ``down`` or have never started.
+        Members are up unless their member IDs are in ``down`` or they have never started.
         """
         up = frozenset(member.id for member in members if member.started and member.id not in down)
         return cls({member.id: member for member in members}, up)

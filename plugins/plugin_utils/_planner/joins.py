@@ -32,15 +32,19 @@ def make_join_step(view: ClusterView, desired: Desired, member: Member | None, l
     1. A host joins if it has lost its data and ``lost`` has no reason against a replacement. Unless this host's own
        server answers as that member, the member is only removed while it is unhealthy (``unless_healthy``).
     2. A host joins if its data is from before a switchover or a failover.
-    3. A host with a listed member joins if etcd_replace_members names the member and it still needs the replacement. It
-       also joins if the member is a learner that lost its data before its promotion, or never started and is listed at
-       other peer URLs. Otherwise, the host keeps its member.
+    3. A host with a listed member joins if etcd_replace_members names the member. In general, the member stays if it
+       has usable data or a previous run has replaced it (see ``_still_needs_replacement``). The host also joins if the
+       member is a learner that lost its data before its promotion, or never started and is listed at other peer URLs.
+       Otherwise, the host keeps its member.
     4. An unlisted host that has been a member only joins if etcd_replace_members names it. A host has been a member if
        it has data or, except for a standby, the configuration of a member that has lost its data.
     5. Any other host joins.
 
     The step first decommissions the host, except under rule 5 if the host has neither a running server nor the
     configuration of a former member.
+
+    :param member: the member that is listed for the host, or ``None``.
+    :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
     """
     observed = view.observed[desired.host]
     old_id = member.id if member else ""
@@ -112,7 +116,7 @@ def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "",
 
     A cluster forgets promotions if a healthy member is older than ``MIN_VERSION_FOR_PROMOTION``.
 
-    :param remove: the ID of the member to remove first.
+    :param remove: the ID of the member to remove first, or an empty string to remove no member.
     :param decommission: whether the host's server is first stopped and its data moved aside.
     """
     as_voter = forgets_promotions(view)
@@ -133,8 +137,9 @@ def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "",
 def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member) -> str:
     """Return why a listed member is replaced, or an empty string if it stays.
 
-    A member is replaced if etcd_replace_members names it and it still needs the replacement. A learner without data is
-    also replaced if it lost its data before its promotion, or has never started and is listed at other peer URLs.
+    A member is replaced if etcd_replace_members names it. In general, it stays if it has usable data or a previous run
+    has replaced it (see ``_still_needs_replacement``). A learner without data is also replaced if it lost its data
+    before its promotion, or has never started and is listed at other peer URLs.
     """
     observed = view.observed[desired.host]
     if desired.name in view.options.replace and _still_needs_replacement(view, desired, member):
@@ -170,7 +175,10 @@ def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member
 
 
 def _has_usable_data(data: ObservedData, member: Member) -> bool:
-    """Return whether the data has the member's ID, and is not unreadable, damaged or marked with ``stuck_term``."""
+    """Return whether the data has the member's ID, and is not unreadable, damaged or stuck.
+
+    Data is stuck if its server has learned of a newer raft term, but stores no entry of that term (``stuck_term``).
+    """
     return data.initialised and data.member_id == member.id and not (data.problem or data.damage or data.stuck_term)
 
 
@@ -183,7 +191,9 @@ def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) 
 
     * The cluster has two data centers.
     * The current and previous IDs that the hosts have recorded link that ID to the current ID.
-    * The data is not from a cluster that was restored later and has served.
+    * The data is not from a cluster that was restored later and has elected a leader.
+
+    :param member: the member that is listed for the host, or ``None``.
     """
     own = view.observed[desired.host].data
     if own.cluster_id == view.cluster_id:

@@ -16,7 +16,7 @@ from .view import ClusterView
 
 
 def log_end(data: ObservedData) -> tuple[int, int]:
-    """Return the term and the index of the last raft entry in the data.
+    """Return the term and the index of the last raft entry in the data. An unknown index counts as 0.
 
     Of two members, only the member with the greater pair can be elected leader.
     """
@@ -36,7 +36,7 @@ def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
 def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
     """Return one ``Member`` for each distinct member ID in the data of these hosts.
 
-    The members have no names. They have peer URLs if a WAL contains the URLs.
+    The members have no names. They have peer URLs if the newest WAL of any observed host contains the URLs.
     """
     urls = _read_peer_urls_from_wal(view)
     ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
@@ -46,8 +46,9 @@ def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> l
 def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dict[str, tuple[str, ...]]:
     """Return the listed peer URLs, by host, of the members that are desired at other URLs.
 
-    The listed URLs come from the WALs or, if no WAL has any, from the last known member list of a running server. For a
-    member that this source lacks, the URLs in its last configuration are used. A member without known URLs is left out.
+    The listed URLs come from the newest WAL or, if that WAL has none, from the last known member list of a running
+    server. For a member that this source lacks, the URLs in its last configuration are used. A member without known
+    URLs is left out.
     """
     listed = _read_peer_urls_from_wal(view)
     listed = listed or {member.id: member.peer_urls for member in find_last_member_list(view) or ()}

@@ -26,6 +26,8 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMem
     that the data still exists. A host without reasons may be replaced.
 
     Members in etcd_replace_members are left out. Without etcd_replace_lost, the result is empty.
+
+    :param listed: the listed members, by host.
     """
     if not view.options.replace_lost:
         return {}
@@ -41,7 +43,10 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMem
 
 
 def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> Refusal:
-    """Return the refusal for a listed member that has lost its data and may not be replaced."""
+    """Return the refusal for a listed member that has lost its data and may not be replaced.
+
+    :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
+    """
     return Refusal.of(
         "member-data-lost/member",
         desired.host,
@@ -53,7 +58,11 @@ def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: 
 
 
 def explain_why_not_replaced(desired: Desired, lost: LostMembers) -> str:
-    """Return a sentence for a refusal that says why etcd_replace_lost does not apply, or an empty string."""
+    """Return a sentence for a refusal that says why etcd_replace_lost does not apply, or an empty string.
+
+    The sentence quotes the host's reasons in ``lost``, and starts with a period that ends the preceding sentence. The
+    result is empty if ``lost`` has no reasons for the host.
+    """
     obstacles = lost.get(desired.host)
     return f". It is not replaced by etcd_replace_lost, since {', and '.join(obstacles)}" if obstacles else ""
 
@@ -79,7 +88,7 @@ def _describe_unhealthy(
     The phrase says that the voter is not healthy or, if no observed host has the voter, why its host is absent or that
     its health is unknown.
 
-    :param listed: the member of each observed host that has one.
+    :param listed: the listed members, by host.
     """
     hosts = {member.id: host for host, member in listed.items()}
     absent = {missing.name: f"{missing.host} {missing.why}" for missing in view.absent}

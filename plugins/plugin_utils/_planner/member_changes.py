@@ -40,7 +40,7 @@ def find_member_changes(
 
     The messages are notes, warnings and refusals. Refusals are returned, not raised.
 
-    :param listed: the member of each host that has one.
+    :param listed: the listed members, by host.
     :param skip: the hosts that are refused already, which are left out.
     """
     lost = find_lost_data(view, listed)
@@ -72,6 +72,8 @@ def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Map
     """Return a ``start`` step for each of the ``hosts``, whose members are unhealthy although they run as desired.
 
     Such a step only waits for the running server. Its reason includes the problem that the server reports.
+
+    :param listed: the listed members, by host.
     """
     steps = []
     for desired in hosts:
@@ -107,6 +109,8 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
     2. The host has another member's data.
     3. The data cannot be moved as desired, or containers would lose their connection to the server, or both.
     4. The server is unmanaged and cannot be adopted as it is. There is a refusal for each obstacle.
+
+    :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
     """
     observed = view.observed[desired.host]
     if not observed.data.initialised:
@@ -218,10 +222,10 @@ def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step
 
 
 def _make_first_start_steps(view: ClusterView, changes: PendingChanges) -> tuple[Step, ...]:
-    """Return the first starts of the listed members that have never started, with a move if their peer URLs differ.
+    """Return the first starts of the members in ``changes.unstarted``, with a move if their peer URLs differ.
 
-    etcd compares their ``initial-cluster`` with its member list, so the setting has the peer URLs as they are after the
-    first turn.
+    etcd compares their ``initial-cluster`` with its member list, so the setting has the peer URLs as they are after
+    these moves and the moves in ``changes.starts``.
     """
     new_urls = {step.member_id: view.get_desired(step.host).peer_urls for step in changes.starts if step.move}
     new_urls.update((member.id, desired.peer_urls) for desired, member in changes.unstarted)

@@ -35,12 +35,14 @@ def check_learner_limit(
     """Refuse the joins of learners that etcd's limit of learners may not allow.
 
     Only learners that this run neither promotes nor removes count as existing. The limit is the lowest limit of the
-    hosts. A host's desired settings apply if its server starts, or restarts before new standbys join; otherwise its
-    running settings apply. There are two refusals:
+    hosts, or 1 if no host's limit is known. A host's desired settings apply if its server starts, or restarts before
+    new standbys join; otherwise its running settings apply. There are two refusals:
 
     * New standbys would raise the number of learners from below two to two or more, and the limit of a remaining voter
       is unknown.
     * A learner joins, and at least one learner exists and the existing learners have reached the limit.
+
+    :param listed: the listed members, by host.
     """
     members = view.members or ()
     promoted = {listed[step.host].id for step in changes.starts if step.promote}
@@ -83,6 +85,8 @@ def check_foreign_cluster(
     A join needs no confirmation if it replaces a listed member, if etcd_replace_members names the new member, or if the
     collection manages the new member's peer CA. Nothing is refused if all listed hosts are unmanaged, since adopting a
     part of a cluster is an explicit decision.
+
+    :param listed: the listed members, by host.
     """
     members = view.members or ()
     joining = [view.get_desired(step.host) for step in changes.joins if not step.remove]
@@ -110,6 +114,8 @@ def allow_for_unknown_members(
 
     If there is such a member, all joins are marked with ``Step.strangers``. etcd may reject joins while that member is
     down, so marked joins give up sooner.
+
+    :param listed: the listed members, by host.
     """
     warnings: list[Message] = []
     for member in _find_unknown_members(view, listed):
@@ -129,6 +135,8 @@ def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> 
 
     A member belongs to a host if it is in ``listed``, or has the member name of an absent host. etcd_remove_members may
     give a name or an ID.
+
+    :param listed: the listed members, by host.
     """
     known = {member.id for member in listed.values()}
     named = {*view.options.remove, *(missing.name for missing in view.absent)}

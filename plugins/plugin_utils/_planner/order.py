@@ -26,8 +26,12 @@ def order_changes(
 ) -> tuple[list[Turn], list[Message]]:
     """Put the pending changes into turns, and return the turns with their warnings and refusals, without duplicates.
 
-    A last turn waits for the unhealthy members. If that order is refused, for example because it would lose the quorum,
-    the waits move to the turn of the starts, and the result of that second order is returned.
+    The order is: starts, restarts of unhealthy members, early removals, joins, peer URL updates, the rolling restart,
+    and late removals (see ``_forecast_turns`` for the exceptions). A last turn waits for the unhealthy members. If that
+    order is refused, for example because it would lose the quorum, the waits move to the turn of the starts, and the
+    result of that second order is returned.
+
+    :param listed: the listed members, by host.
     """
     waits = make_wait_steps(view, changes.unhealthy, listed)
     forecast = _choose_time_of_removals(view, listed, changes).with_turn(waits, "until all are healthy")
@@ -40,7 +44,9 @@ def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], 
     """Return the forecast of all turns, with the removals of members without an available host placed early or late.
 
     Such members are removed early, as if they were down. They are removed late, with a warning, if only that order
-    avoids a refusal.
+    avoids a refusal. If both orders are refused, the early order is returned with its refusals.
+
+    :param listed: the listed members, by host.
     """
     hostless = changes.hostless_removals
     early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless))
@@ -63,6 +69,8 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
 
     The order is: the end of a split brain, starts, restarts of unhealthy members, early removals, the restarts and peer
     URL updates that joins depend on, joins, the other peer URL updates, the other restarts, and late removals.
+
+    :param listed: the listed members, by host.
     """
     leaving_ids = [step.member_id for step in changes.late_removals]
     urgent_restarts = [pair for pair in changes.restarts if _must_restart_before_joins(view, *pair, changes.joins)]
@@ -94,7 +102,8 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
 def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
     """Add the turn that decommissions the servers of other clusters with this cluster's ID.
 
-    The turn comes first, because a membership change only verifies the cluster ID, and could reach these servers.
+    These are the hosts in ``view.split_off`` that have a step in ``joins``. Without such hosts, no turn is added. The
+    turn comes first, because a membership change only verifies the cluster ID, and could reach these servers.
     """
     hosts = [step.host for step in joins if step.host in view.split_off]
     steps = [Step(host, "remove", "leaves the other cluster", decommission=True) for host in hosts]
@@ -104,7 +113,12 @@ def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence
 def _start_members(
     view: ClusterView, forecast: Forecast, steps: t.Sequence[Step], listed: t.Mapping[str, Member]
 ) -> Forecast:
-    """Add one turn with all steps that stop no healthy server, and record the starts, promotions and new peer URLs."""
+    """Add one turn with all ``steps``, which stop no healthy server, and record the promotions and new peer URLs.
+
+    The member of each step counts as healthy afterwards. A move to another member's peer URL adds a refusal.
+
+    :param listed: the listed members, by host.
+    """
     forecast = forecast.with_turn(steps, "no healthy server is stopped")
     for step in steps:
         if step.move:
@@ -118,6 +132,8 @@ def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]
 
     With several joins, all members that are replaced are first removed in separate turns. The step of a host in a split
     cluster does not decommission the server, because an earlier turn has done so.
+
+    The forecast lists each new member as healthy, with the ID ``new:HOST``, and as a voter unless it is a standby.
     """
     steps = []
     for join in joins:

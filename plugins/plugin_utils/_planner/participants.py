@@ -26,9 +26,10 @@ def postpone_renames(
 ) -> tuple[ClusterView, list[Message]]:
     """Postpone all renames if a current or desired name in one of them is also to be removed or replaced.
 
-    Such a name in etcd_remove_members or etcd_replace_members could refer to two members. Returns a view in which the
-    members keep their current names, and a warning. If no rename involves such a name, or the cluster is split, the
-    view is unchanged and there is no warning.
+    Such a name in etcd_remove_members or etcd_replace_members could refer to two members. A name in
+    etcd_replace_members only counts if a member has that name now. Returns a view in which the members keep their
+    current names, and a warning. If no rename involves such a name, or the cluster is split, the view is unchanged and
+    there is no warning.
 
     :param rename: returns a member's desired state with another name.
     """
@@ -108,7 +109,10 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
 
 
 def leave_out_standbys(view: ClusterView) -> tuple[ClusterView, list[Message]]:
-    """Return the view without the standby members, and a note. Standbys are learners and cannot help form a quorum."""
+    """Return the view without the standby members, and a note that names their hosts if there are any.
+
+    Standbys are learners and cannot help form a quorum.
+    """
     standbys = [desired.host for desired in view.desired if desired.stands_by]
     notes: list[Message] = (
         [PlanNote(f"{', '.join(standbys)} follow as standbys once the cluster has quorum")] if standbys else []

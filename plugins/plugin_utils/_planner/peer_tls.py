@@ -22,6 +22,8 @@ def check_tls_transition(
 
     * A member moves to a TLS peer URL while another running member does not trust peer certificates yet.
     * A running member stops trusting peer certificates while another member is still listed with a TLS peer URL.
+
+    :param listed: the listed members, by host.
     """
     with_tls = {desired.host for desired in staying if _has_tls(listed[desired.host].peer_urls)}
     moving = [desired.host for desired in staying if _has_tls(desired.peer_urls) and desired.host not in with_tls]
@@ -44,6 +46,8 @@ def check_peer_trust(
 
     Existing connections survive a replaced certificate, but new connections fail. Peers that are unhealthy staying
     members do not count: they restart first, and may accept the other members afterwards.
+
+    :param listed: the listed members, by host.
     """
     unhealthy = {listed[desired.host].label for desired in staying if not view.is_healthy(desired.host)}
     for desired in staying:

@@ -168,12 +168,13 @@ class Step:
     ``promote``.
 
     :ivar bootstrap: the content of ``bootstrap.env``. ``None`` keeps the file, and an empty dictionary removes it.
+    :ivar member_id: the ID of the host's member; empty if the ID is not known yet or not needed.
     :ivar wait_for_quorum: whether to wait until the cluster keeps its quorum without the member.
     :ivar transfer_to: the names of the members that may take over leadership.
     :ivar remove: the ID of a member to remove.
     :ivar unless_healthy: whether that member is only removed while its server, on any machine, is not healthy.
     :ivar decommission: whether to decommission the host. The next three fields can prevent that.
-    :ivar last_index: the host is not decommissioned if its WAL has grown beyond this index.
+    :ivar last_index: the host is not decommissioned if its WAL has grown beyond this index. ``None`` sets no limit.
     :ivar data_id: the host is not decommissioned if its data belongs to another member than this ID.
     :ivar unused: if true, the host is not decommissioned if its server has been written to.
     :ivar add: ``learner`` or ``voter`` to add the host's member.
@@ -184,7 +185,8 @@ class Step:
     :ivar token: the discovery token to create for the turn.
     :ivar downgrade: the minor version for which the cluster's downgrade must be enabled before the server stops, or
         ``CANCEL``.
-    :ivar snapshot: the raft index that a snapshot of the previous release must cover before the desired release starts.
+    :ivar snapshot: the raft index that a snapshot of the previous release must cover before the desired release starts;
+        0 if no snapshot is needed.
     :ivar disarm: whether to disarm the NOSPACE alarm once the server is healthy.
     :ivar options: the options of the module that carries out a backup, a restore, ``defragment`` or ``destroy``. A
         ``start`` has the option ``phase: start`` if its server cannot become healthy before the next turn. With the
@@ -283,7 +285,8 @@ class HostPlan:
     :ivar member: the options of the module ``member`` that are the same in all turns.
     :ivar operation: the options of the module that carries out a backup, a restore or a defragmentation.
     :ivar local: the directory for a backup, or the file for a restore, on the controller.
-    :ivar upgrade: the cluster's minor version and the release of the next step, in an upgrade over several versions.
+    :ivar upgrade: the cluster's minor version and the release of the next step, in an upgrade over several versions;
+        otherwise empty.
     :ivar releases: the releases that the host lacks and must install.
     :ivar closed_ports: the ports to open in the firewall.
     :ivar new_peers: the peer URLs, by host, whose reachability must be verified.
@@ -405,7 +408,10 @@ _CORRECTIONS = {
 
 
 def make_correction(unsafe: UnsafePath) -> Change:
-    """Return a ``Change`` that describes an unsafe path, why it is unsafe, and its correction."""
+    """Return a ``Change`` that describes an unsafe path, why it is unsafe, and its correction.
+
+    The change's ``after`` is ``None`` if the path is refused, or is corrected by installing the release again.
+    """
     return Change(unsafe.path, unsafe.reason, _CORRECTIONS.get(unsafe.correction))
 
 
@@ -500,7 +506,7 @@ def kept_names(
     A name in these variables refers to the member that has the name now. If the name passed to another member in the
     same run, the next run with the same variables would remove that member.
 
-    :param present: the current name of each host's member.
+    :param present: the current member names, by host.
     :param listed: the names in the member list.
     """
     renamed = {desired.host: desired.name for desired in desired_hosts if desired.name != present[desired.host]}

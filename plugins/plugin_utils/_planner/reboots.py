@@ -81,6 +81,7 @@ class Place:
 class Reboot:
     """What one host does in a rolling reboot.
 
+    :ivar turn: the number of the turn, counted from 1.
     :ivar together: the hosts on the same machine. The first of these hosts reboots the machine.
     :ivar after: the hosts whose machines must be back first.
     :ivar boot_id: the machine's boot ID before the reboot.
@@ -164,6 +165,7 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
     result and are not raised. A machine does not reboot if any of its clusters is refused.
 
     :param selected: names of hosts or members, or ``all``. Without names, the machines that need a reboot are selected.
+        A machine whose member is already drained is always selected.
     :param with_tasks: whether the user has tasks to run for each machine. The controller then has a turn for these
         tasks.
     """
@@ -234,6 +236,8 @@ def _check_group(
       reboot only counts with ``with_tasks``, or if the controller is the only machine of its groups to reboot.
     * The controller is to reboot and is drained, or is the only machine of its groups to reboot without ``with_tasks``.
 
+    :param order: the machines of all groups that are to reboot.
+    :param places: the hosts of all groups.
     :param with_tasks: whether the user has tasks for each machine.
     """
     refusals = Refusals(headline=f"{group.title}: nothing was changed")
@@ -348,6 +352,9 @@ def _make_reboot_step(
 
     The host waits for the machines in earlier turns that share a group with its machine. Leadership may go to any other
     member of its cluster that does not reboot in a later turn. The controller's part is marked with ``stays``.
+
+    :param turns: the turn number of each machine that has a turn.
+    :param places: the hosts of all groups.
     """
     turn = turns[machine]
     before = [other for other in turns if other.groups & machine.groups and turns[other] < turn]
@@ -378,6 +385,12 @@ def _format_group_plan(
 
     A title says how many of the group's machines reboot, including the controller. Each machine with a turn has a line
     with its hosts and its reason. A note names the machines that should reboot, but are refused by another cluster.
+
+    :param machines: all machines, including the machines that do not reboot.
+    :param turns: the turn number of each machine that has a turn.
+    :param selected: the names that the user has selected. Without names, the title says that the machines need a
+        reboot.
+    :param controller: the controller's machine if it is to reboot, or else ``None``.
     """
     own = [machine for machine in machines if group in machine.groups]
     going = sorted((machine for machine in own if machine in turns), key=lambda machine: turns[machine])

@@ -38,7 +38,7 @@ class Refusal:
     def of(cls, code: str, subject: str, **values: object) -> Refusal:
         """Build a refusal from its reason and remedy in ``refusals.yml``, with ``values`` filled into the placeholders.
 
-        :param code: ``CODE``, or ``CODE/CASE`` for a code with several cases.
+        :param code: ``CODE``, or ``CODE/CASE`` for a code with several cases. The refusal's ``code`` is only ``CODE``.
         """
         reason, remedy = format_messages(texts(), code, "reason", "remedy", subject=subject, **values)
         return cls(code.partition("/")[0], subject, reason, remedy)

@@ -32,11 +32,14 @@ def separate_leaving_hosts(view: ClusterView) -> tuple[ClusterView, list[Desired
 def find_removals(
     view: ClusterView, leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> tuple[PendingChanges, list[Message]]:
-    """Return the removals of the members that are named by their host's etcd_name, their own name or their ID.
+    """Return the removals of the members that etcd_remove_members names, and the messages.
 
-    Leaving hosts that are no longer members, but still have a server or its files, are decommissioned. The messages
-    refuse ambiguous names and members whose hosts stay, note names that match no member, and warn that the leaving
-    hosts are still in the inventory.
+    A member is named by its host's etcd_name, its own name or its ID. Leaving hosts that are no longer members, but
+    still have a server or its files, are decommissioned. The messages refuse ambiguous names and members whose hosts
+    stay, note names that match no member, and warn that the leaving hosts are still in the inventory.
+
+    :param leaving: the desired members that etcd_remove_members names, which are not in ``view.desired``.
+    :param listed: the listed members, by host.
     """
     members = view.members or ()
     hosts = {listed[desired.host].id: desired for desired in leaving if desired.host in listed}
@@ -89,10 +92,10 @@ def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> Pending
 def _remove_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
     """Return the removal of a member whose host is not available.
 
-    A candidate, preferably healthy, sends the request.
+    The step runs on the first healthy host among the ``candidates``, or else on the first candidate.
 
-    The step is an early removal if the member has never started or does not answer its peers, and otherwise a hostless
-    removal.
+    The step goes into ``early_removals`` if the member has never started or does not answer its peers, and otherwise
+    into ``hostless_removals``.
     """
     helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
     step = Step(helper.host, "remove", f"removes {member.label}, whose host is not available", remove=member.id)
@@ -103,7 +106,12 @@ def _remove_from_other_host(view: ClusterView, member: Member, candidates: t.Seq
 
 
 def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Refusal]:
-    """Refuse a name that several members have, unless all but one of these members are named by their IDs."""
+    """Refuse each name in etcd_remove_members that several members have.
+
+    Members that etcd_remove_members also names by their IDs do not count.
+
+    :param listed: the listed members, by host.
+    """
     hosts = {member.id: host for host, member in listed.items()}
     named = view.options.remove
     for name in filter(None, named):
@@ -122,7 +130,10 @@ def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) ->
 def _check_kept_members(
     view: ClusterView, removed: t.Sequence[Member], leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> t.Iterator[Refusal]:
-    """Yield a refusal for each ``removed`` member that is listed for a host in ``view.desired``, which is to stay."""
+    """Yield a refusal for each ``removed`` member that is listed for a host in ``view.desired``, which is to stay.
+
+    :param listed: the listed members, by host.
+    """
     names = {desired.host: desired.name for desired in (*view.desired, *leaving)}
     names.update(view.future_names)
     for desired in view.desired:

@@ -23,7 +23,10 @@ from .view import ClusterView
 def restart_unhealthy_members(
     view: ClusterView, forecast: Forecast, restarts: t.Sequence[tuple[Desired, Member]]
 ) -> Forecast:
-    """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members."""
+    """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members.
+
+    Each restarted member counts as healthy afterwards. A move to another member's peer URL adds a refusal.
+    """
     for desired, member in restarts:
         if not view.is_healthy(desired.host):
             reason = f"{restart_reason(desired, view.observed[desired.host])} and is unhealthy"
@@ -41,8 +44,9 @@ def restart_healthy_members(
     """Add a turn for each healthy member among the restarts: learners first, and the leader last.
 
     That order gives way if a member moves to a peer URL that another member still has: members whose desired URLs are
-    free go first. A restart that would lose the quorum adds a refusal instead of a turn, unless downtime is allowed.
-    Leadership is only transferred to voters that are up, and neither restart nor leave afterwards.
+    free go first. A restart that would lose the quorum adds a refusal instead of a turn, unless downtime is allowed or
+    the member is the only voter. In these cases, a warning says that writes stop. Leadership is only transferred to
+    voters that are up, and neither restart nor leave afterwards.
 
     :param leaving_ids: the IDs of the members that a later turn removes.
     """
@@ -68,8 +72,8 @@ def restart_healthy_members(
 def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, step: Step) -> Forecast:
     """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum.
 
-    If downtime is allowed, the restart is added with a warning that writes stop. Another warning is added if the quorum
-    depends on members whose hosts are unreachable.
+    If downtime is allowed or the member is the only voter, such a restart is added with a warning that writes stop.
+    Another warning is added if the quorum depends on members whose hosts are unreachable.
     """
     members = tuple(forecast.members.values())
     verdict = gate(members, forecast.up, step.member_id, self_healthy=True, allow_downtime=view.options.allow_downtime)
@@ -86,7 +90,10 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
 
 
 def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_id: str) -> t.Iterator[Message]:
-    """Warn if the quorum during a restart depends on members whose hosts are unreachable."""
+    """Warn if the quorum during the restart of the member ``member_id`` depends on members whose hosts are unreachable.
+
+    There is no warning if downtime is allowed.
+    """
     members = tuple(forecast.members.values())
     unreachable = [missing.name for missing in view.absent if missing.why == "is unreachable"]
     surely_up = {member.id for member in members if member.id in forecast.up and member.name not in unreachable}
@@ -98,7 +105,10 @@ def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_i
 
 
 def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: str) -> Forecast:
-    """Add the turn of a restart, and the change of peer URLs that may come with it."""
+    """Add the turn of a restart, and the change of peer URLs that may come with it.
+
+    If another member has one of the new URLs, a refusal is added as well.
+    """
     forecast = forecast.with_turn([step], turn_reason)
     return forecast.after_move(step.member_id, desired.peer_urls) if step.move else forecast
 

@@ -157,7 +157,10 @@ def _prepare_data(view: ClusterView, token: str, revision_bump: int) -> t.Iterat
 def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
     """Return the turn that replaces the data on the hosts in ``new_ids``.
 
-    The leader stops last, so that it spends no time on a leadership transfer.
+    All servers restart at the same time, and a quorum of them must start. The leader stops last, so that it spends no
+    time on a leadership transfer.
+
+    :param new_ids: the member IDs in the restored cluster, by host.
     """
     leader_id = view.leader_id()
     leaders = [host for host, observed in view.observed.items() if leader_id and observed.data.member_id == leader_id]

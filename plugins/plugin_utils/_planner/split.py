@@ -39,6 +39,7 @@ def group_by_cluster(
 
     :param peer_urls: the desired peer URLs of each host. If a single member is listed with the URLs of one host, other
         hosts with the same member have a copy of its data. They stay in the group, and are refused as copies.
+        Otherwise, as without ``peer_urls``, single-member servers with the same IDs are separate clusters.
     """
     views = {host: view for host, each in observed.items() for view in [_read_server_view(each)] if view is not None}
     homes = {frozenset(urls) for urls in peer_urls}

@@ -72,6 +72,7 @@ def _check_readiness(
     healthy and up to date according to ``switchover_obstacles``.
 
     :param coming: the desired members that become the voters.
+    :param listed: the listed members, by host.
     """
     datacenter = view.options.switchover_to
     # With authentication, a learner does not report its ID, and it only answers at an address that is not listed.

@@ -40,8 +40,8 @@ def list_intermediate_versions(
 ) -> tuple[Version, ...]:
     """Return the intermediate releases of an upgrade from ``oldest`` to ``desired``, without these two versions.
 
-    The result has a release of each minor version in between. It also has a newer release of the current minor version
-    if ``oldest`` is too old for the next minor version.
+    The result has the newest known release of each minor version in between. It also has a newer release of the current
+    minor version if ``oldest`` is too old for the next minor version.
 
     :param through: releases to use instead of the newest known release of their minor version.
     """
@@ -75,6 +75,7 @@ def plan_steps(
     not returned.
 
     :param steps: the desired members at each step.
+    :param rename: returns a desired member under another name.
     :raises PlanRefused: any of the steps is refused, or there are several steps and a listed member cannot be upgraded.
         The exception has the refusals of all steps that were planned.
     """
@@ -127,6 +128,8 @@ def _check_missing_members(
 
     This run cannot upgrade such a member. It would keep the cluster version from advancing, and the second step would
     fail.
+
+    A member passes if a desired host that is not drained has the member's data or is desired at one of its peer URLs.
     """
     why = {missing.name: f"its host {missing.host} {missing.why}" for missing in absent}
     away = {host for host, seen in observed.items() if seen.process is None and seen.service.away}
@@ -155,7 +158,7 @@ def _prepend_backup(
 ) -> Plan:
     """Return the plan with a backup as its new first turn, if a server gets a newer version and there is a quorum.
 
-    Otherwise, the plan is unchanged.
+    The snapshot goes to ``options.backup_dir``. Without an upgrade or a quorum, the plan is unchanged.
 
     :raises PlanRefused: the backup is refused, for example because no voter can write a snapshot.
     """
@@ -173,7 +176,11 @@ def _prepend_backup(
 def _forecast_observations(
     desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]
 ) -> dict[str, ObservedHost]:
-    """Return the observations, by host, that are expected once all these members are healthy and run as desired."""
+    """Return the observations, by host, that are expected once all these members are healthy and run as desired.
+
+    The member list has exactly these members, all as voters. A host without data gets its inventory name as its member
+    ID. The observations of other hosts are unchanged.
+    """
     ids = {desired.host: observed[desired.host].data.member_id or desired.host for desired in desired_hosts}
     members = tuple(
         Member(ids[desired.host], desired.name, desired.peer_urls, desired.client_urls) for desired in desired_hosts

@@ -55,7 +55,10 @@ def find_cluster_version(view: ClusterView) -> Version | None:
 
 
 def forgets_promotions(view: ClusterView) -> bool:
-    """Return whether a healthy member runs a version that forgets the promotion of a learner."""
+    """Return whether a healthy member runs a version that forgets the promotion of a learner.
+
+    These are the versions before ``MIN_VERSION_FOR_PROMOTION``.
+    """
     return any(version < MIN_VERSION_FOR_PROMOTION for version in _list_healthy_versions(view))
 
 
@@ -96,8 +99,8 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
     """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log.
 
     A ``joining`` host is refused unless its minor version is the cluster's version or the next one. Otherwise, it is
-    refused if it desires ``MINOR_WITHOUT_V2_REQUESTS`` or later while a host that is not joining has an older version.
-    Nothing is refused if the cluster version is unknown.
+    refused if it desires 3.7 (``MINOR_WITHOUT_V2_REQUESTS``) or later while a host that is not joining has an older
+    version. Nothing is refused if the cluster version is unknown.
     """
     cluster = find_cluster_version(view)
     if cluster is None:
@@ -141,6 +144,9 @@ def _find_obstacle(
     * a raft snapshot is needed, but the server is unmanaged, the cluster has no quorum, or the host has lost an address
       of the previous configuration
     * a downgrade must be enabled, but the server is down
+
+    :param before: the server's current version.
+    :param path: what the change requires according to ``version_path``.
     """
     observed, after = view.observed[desired.host], Version.parse(desired.version)
     if view.options.users and (before[:2] <= (3, 4)) != (after[:2] <= (3, 4)):

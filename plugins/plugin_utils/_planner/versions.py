@@ -103,9 +103,9 @@ def _find_downgrade_path(
     If no downgrade to that version has begun and the cluster version is not newer than ``after``, an unfinished upgrade
     is reverted, which needs nothing.
 
-    Any other downgrade is refused for the first of these reasons: it skips a minor version, its target is too old, the
-    cluster version is unknown, or it is neither allowed nor has begun. If it is accepted and ``before`` is 3.6 or
-    later, the cluster's downgrade must be enabled first.
+    Any other downgrade is refused for the first of these reasons: it skips a minor version, its target is older than
+    ``MIN_DOWNGRADE_TARGET``, the cluster version is unknown, or it is neither allowed nor has begun. If it is accepted
+    and ``before`` is 3.6 or later, the cluster's downgrade must be enabled first.
     """
     begun = agreed.target is not None and agreed.target[:2] == after[:2]
     if not begun and agreed.cluster is not None and agreed.cluster[:2] <= after[:2]:

@@ -51,7 +51,7 @@ class ClusterView:
         return dataclasses.replace(self, observed={**self.observed, **changed})
 
     def get_desired(self, host: str) -> Desired:
-        """Return the desired member of a host."""
+        """Return the desired member of a host. The host must be in ``desired``, or ``StopIteration`` is raised."""
         return next(desired for desired in self.desired if desired.host == host)
 
     def is_healthy(self, host: str) -> bool:
@@ -69,11 +69,17 @@ class ClusterView:
         return tuple(filter(None, written.split(",")))
 
     def bootstrap_settings(self, host: str) -> dict[str, str]:
-        """Return the content of a host's ``bootstrap.env``, which only exists until the member has joined."""
+        """Return the content of a host's ``bootstrap.env``, or ``{}`` if there is no such file.
+
+        The file only exists until the member has joined.
+        """
         return self.observed[host].files.bootstrap or {}
 
     def leader_id(self) -> str:
-        """Return the member ID of the leader, or an empty string if it is unknown."""
+        """Return the member ID of the leader, or an empty string if it is unknown.
+
+        The desired hosts' servers are consulted. If they disagree, the server with the highest raft term decides.
+        """
         answers = [self.observed[desired.host].local for desired in self.desired]
         return reported_leader_id(local.status for local in answers if local is not None and local.status is not None)
 
@@ -82,7 +88,7 @@ class ClusterView:
         return {alarm for host in self.observed.values() if host.local is not None for alarm in host.local.alarms}
 
     def healthy_voters(self) -> list[tuple[Desired, Status]]:
-        """Return the healthy voters, each with its status."""
+        """Return the desired members that are healthy voters, each with its status."""
         voters = []
         for desired in self.desired:
             local = self.observed[desired.host].local

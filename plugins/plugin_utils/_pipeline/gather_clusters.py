@@ -49,6 +49,7 @@ def gather_cluster(
 
     :param hosts: the hosts of all clusters.
     :param errors: conflicts between this cluster and other clusters.
+    :param evaluate: evaluates a host's variables for an etcd version and a default address.
     :param operation: only ``converge`` has specs for the intermediate steps of an upgrade. Only a restore or a
         switchover may choose another primary data center.
     :param rounds: how many plans this run has made for the cluster before.
@@ -83,12 +84,15 @@ def build_specs(
 ) -> tuple[list[list[MemberSpec]], tuple[ValidationError, ...]]:
     """Return the specs of a cluster's observed hosts for each step of an upgrade, and the errors in these specs.
 
-    The last list of specs is the desired state. Without ``in_steps``, it is the only list. In the lists before it, the
-    settings are translated to the version of the step. Hosts with invalid variables are left out.
+    The last list of specs is the desired state. Without ``in_steps``, it is the only list. In that list, ``newer_data``
+    is set for each member that is or was downgraded from 3.5 to 3.4. In the lists before it, the settings are
+    translated to the version of the step. Hosts with invalid variables are left out.
 
     A host's variables are evaluated again if its version or its default address differs from the first evaluation. The
     version of a host without ``etcd_version`` depends on its cluster, and so does the address of a new host without
     ``etcd_address``.
+
+    :param evaluate: evaluates a host's variables for an etcd version and a default address.
     """
     errors: dict[ValidationError, None] = {}
 
@@ -150,7 +154,8 @@ def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[
 def version_at_step(step: str, desired: str, present: str) -> str:
     """Return a host's version at an upgrade step: the lower of ``step`` and ``desired``, or ``present`` if higher.
 
-    A version that is empty or invalid is ignored.
+    All arguments are etcd versions, and ``present`` is the host's current version. A version that is empty or invalid
+    is ignored, but ``step`` or ``desired`` must be valid.
     """
     versions = [Version.parse_or_none(text) for text in (step, desired, present)]
     ahead = min(filter(None, versions[:2]))

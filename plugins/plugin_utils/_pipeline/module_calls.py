@@ -87,6 +87,9 @@ class Timing:
     """The options of the module ``server`` that control how it waits for a start.
 
     :ivar simultaneous: whether other servers of the cluster start at the same time.
+    :ivar phase: ``start`` does not wait until the server is healthy, ``wait`` only waits, and ``turn`` does both.
+    :ivar return_after: after how many seconds to return if the server is not healthy yet; 0 to keep waiting.
+    :ivar failed_peers: the inventory hosts whose servers have failed to start, if too few remain for a quorum.
     """
 
     simultaneous: bool = False
@@ -121,7 +124,7 @@ def take_turn(
 
     :param discovery: the environment variables that the discovery token adds to a bootstrap.
     :param secrets: the confidential environment variables for discovery.
-    :param sign: issues the certificates for the host's public keys.
+    :param sign: issues the certificates for the host's public keys. Without it, no certificates are installed.
     :raises Refused: the backup during an upgrade over several minor versions could not be verified.
     """
     if step.action == CERTIFY:
@@ -228,7 +231,11 @@ def _make_lost_backup_call(plan: HostPlan) -> Call:
 
 
 def _make_reconnect_call(plan: HostPlan, step: Step) -> Call:
-    """Return the call that reconnects the members of a cluster at their new addresses, before this member starts."""
+    """Return the call that reconnects the members of a cluster at their new addresses, before this member starts.
+
+    The module ``reconnect`` receives the member and server options that it accepts, the desired release, environment
+    and unit, the other members' client URLs, and the step's options.
+    """
     options = {name: value for name, value in {**plan.member, **plan.server}.items() if name in _RECONNECT_OPTIONS}
     desired = plan.desired
     server = {"release": desired.release, "environment": desired.environment, "unit": desired.unit}

@@ -393,7 +393,7 @@ def count_voters_after_run(cluster: Cluster) -> int:
 
 
 def with_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Iterator[AbsentHost]:
-    """Yield the absent hosts with their ``datacenter`` filled in from the inventory."""
+    """Yield the absent hosts with their ``datacenter`` filled in from ``etcd_datacenter``, or empty if it is unset."""
     for host in absent:
         yield dataclasses.replace(host, datacenter=str(hostvars[host.host].get("etcd_datacenter") or ""))
 

@@ -72,6 +72,7 @@ def prepare_tls(
     5. If the CAs must change, the plan has turns, and the run is not in check mode, the cluster is recorded as the
        directory's owner and the CAs are written. Step 4 is then repeated with them.
 
+    :param open_directory: opens the CA directory at a path.
     :param others: the names of other clusters' members.
     :raises InvalidInput: the variables or the user's certificates are invalid.
     :raises PlanRefused: the TLS change or the plan is refused.
@@ -150,7 +151,13 @@ def make_plan(
 def plan_options(
     cluster: Cluster, spec: MemberSpec, others: tuple[str, ...], *, check_mode: bool = False
 ) -> PlanOptions:
-    """Return the planner's options from one member's spec. These variables are the same for all members."""
+    """Return the planner's options from one member's spec. These variables are the same for all members.
+
+    The operation, the restore's source and ``again`` come from ``cluster``. ``size`` is 0 unless the cluster bootstraps
+    through a discovery service.
+
+    :param others: the names of other clusters' members.
+    """
     return fill(
         PlanOptions,
         vars(spec),
@@ -170,7 +177,11 @@ def plan_options(
 
 
 def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
-    """Raise ``PlanRefused`` if a TLS change would cut off the cluster's clients, unless downtime is allowed."""
+    """Raise ``PlanRefused`` if a TLS change would cut off the cluster's clients, unless downtime is allowed.
+
+    Clients are cut off if a member stops serving the scheme that they use (``change.cut_off``), or starts to require
+    client certificates (``change.open``).
+    """
     if cluster.specs[0].allow_downtime:
         return
     refusals = Refusals(cluster.name, again=cluster.round > 0)
@@ -190,6 +201,7 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     directory for snapshot copies.
 
     :param inventories: the names of the inventory files that contain the cluster's hosts.
+    :raises InvalidInput: in a backup, it is not certain which cluster owns the directory for snapshot copies.
     """
     spec = cluster.specs[0]
     identity = dataclasses.asdict(cluster_identity(cluster.specs, cluster.observed))
@@ -249,7 +261,8 @@ def update_operator_files(
     the directory's owner.
 
     Yields a note if keys in clear text were encrypted. If new client files were written, yields a note on how to use
-    them and, without a vault password, a note that the keys are not encrypted.
+    them and, without a vault password, a note that the keys are not encrypted. Nothing is written until the caller
+    iterates over the notes.
     """
     if not directory.is_kept:
         return

@@ -56,6 +56,8 @@ def is_snapshot_path(setting: str) -> bool:
 
     Any value is a path unless it is empty, ``latest``, ``survivors``, ``restic`` or a point in time, with or without an
     ``@`` suffix. The file need not exist.
+
+    :raises InvalidInput: the value looks like a time, but that time does not exist or is ambiguous.
     """
     setting = _split_cluster_id(setting)[0]
     word = setting.partition("@")[0]
@@ -110,9 +112,10 @@ def find_source(
     two cases. Either backups exist, but ``own_backups`` selects none. Or no ID was chosen, and the cluster on the hosts
     seems to have replaced another cluster with backups recently.
 
+    :param cluster: the cluster's name.
     :param directory: the directory with copies of snapshots on the controller.
     :param identity: the cluster's identity, by which its backups are recognized.
-    :param log_every: how often hosts write to their WAL archives.
+    :param log_every: how often hosts write to their WAL archives, as a duration such as ``1m``.
     :raises InvalidInput: the value is empty or invalid, its file cannot be read, ``directory`` cannot be read for
         ``latest``, no WAL archive covers the point in time, or the survivors have data of several clusters.
     """
@@ -217,7 +220,12 @@ def own_backups(cluster: Identity, kept: t.Sequence[HostBackup]) -> tuple[Identi
 
 
 def _list_host_candidates(cluster: str, observed: ObservedHosts) -> t.Iterator[Candidate]:
-    """Yield a candidate for each backup on the hosts, with the time range that the backup covers."""
+    """Yield a candidate for each backup on the hosts, with the time range that the backup covers.
+
+    The range spans the snapshot and the WAL archive, in seconds since the epoch. Both ends are 0 if there is neither.
+
+    :param cluster: the cluster name that all candidates get.
+    """
     for _host, backup in list_host_backups(observed):
         times = [*(moment for span in backup.moments for moment in span), *([backup.time] if backup.time else [])]
         yield Candidate(cluster, backup.identity, min(times, default=0.0), max(times, default=0.0), backup.revision)
@@ -232,7 +240,11 @@ def _list_copy_candidates(cluster: str, copied: t.Iterable[ClusterBackups]) -> t
 
 
 def _others_text(others: t.Iterable[Candidate], now: float, setting: str) -> str:
-    """Return sentences that list the backups of other clusters, and the option that chooses among them."""
+    """Return sentences that list the backups of other clusters, and the option that chooses among them.
+
+    :param now: the current time, in seconds since the epoch.
+    :param setting: the value of ``etcd_restore`` to suggest, such as ``latest@ID``.
+    """
     return f"There are also backups of {clusters_text(others, now)}. To choose one: -e etcd_restore={setting}"
 
 
@@ -251,6 +263,7 @@ def _with_owner(
     :param name: the owner's cluster name.
     :param cluster: the identity of the cluster that is restored.
     :param owner: the identity of the cluster that made the backup.
+    :param now: the current time, in seconds since the epoch. It is only used to describe the ``others``.
     """
     same, described = cluster.is_same(owner), f"{name} ({owner.label})"
     is_own = same or dataclasses.replace(cluster, ids=()).is_same(owner)
@@ -268,7 +281,9 @@ def _with_owner(
 def _make_restic_source(when: str | None, passing: str, now: float) -> Source:
     """Return a source in the restic repository: the point in time ``when``, or the newest state if that is ``None``.
 
+    :param when: a time as the user writes it in ``etcd_restore``.
     :param passing: the temporary file on the controller through which the snapshot is copied.
+    :param now: the current time, in seconds since the epoch, which is the ``time`` of the newest state.
     :raises InvalidInput: ``when`` is not a valid time.
     """
     if when is None:
@@ -290,6 +305,7 @@ def _find_latest_source(
 
     :param own: the cluster's backups as (host, backup) pairs. The host is empty for a copy on the controller.
     :param passing: the temporary file on the controller through which a host's snapshot is copied.
+    :param now: the current time, in seconds since the epoch.
     :param log_every: how often hosts write to their archives. An archive is live if its host still has data and wrote
         to the archive within this interval plus a minute. A live archive wins over a snapshot with the same cluster ID.
     """
@@ -327,6 +343,8 @@ def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | Non
 
     Snapshots from after a restore win over snapshots from before it. With the same cluster ID, the revision decides,
     and then the time. Between unrelated cluster IDs, the time decides. A time in the future counts as the oldest time.
+
+    :param now: the current time, in seconds since the epoch.
     """
 
     def age_of(pair: HostBackup) -> Age:
@@ -345,6 +363,10 @@ def _is_archive_newer(log: ObservedBackup, snapshot: ObservedBackup, until: floa
     With the same cluster ID, a live archive is always newer, because the host writes what it has read before the
     archive is used; otherwise the higher revision wins. If the cluster IDs differ, or the revisions are equal or
     unknown, the times are compared.
+
+    :param log: the backup with the WAL archive.
+    :param until: a time in seconds since the epoch.
+    :param is_live: whether the host is still archiving its WAL.
     """
     revision = log.revisions[0]
     if log.identity.ids[:1] == snapshot.identity.ids[:1]:
@@ -375,6 +397,7 @@ def _find_point_in_time_source(
     equal archives, the host whose newest snapshot is closest before ``moment`` wins, because it has the least WAL to
     replay.
 
+    :param moment: the point in time to restore, in seconds since the epoch, like ``now``.
     :param others: the backups of other clusters, which the error message offers.
     :param own: the cluster's backups as (host, backup) pairs.
     :param passing: the temporary file on the controller through which the snapshot is copied.
@@ -400,8 +423,8 @@ def _find_hosts_that_missed_restore(observed: ObservedHosts, moment: float) -> s
     """Return the hosts whose data has another cluster ID than the data of the last restore.
 
     Such a host missed the restore, and still archives the WAL of the previous cluster. The result is empty if there was
-    no restore, or if the last restore happened after ``moment``. The staged data of an interrupted restore is ignored,
-    unless there is no other data.
+    no restore, or if the last restore happened after ``moment``, in seconds since the epoch. The staged data of an
+    interrupted restore is ignored, unless there is no other data.
     """
     data_by_host = _without_staged_data(
         {host: candidate.data for host, candidate in observed.items() if candidate.data.cluster_id}
@@ -432,13 +455,21 @@ def _without_data_before_restore(data_by_host: t.Mapping[str, ObservedData]) -> 
 def _estimate_read_time(written: float, now: float) -> float:
     """Estimate the time up to which a host has read its WAL, if its archive ends at the time ``written``.
 
-    Returns ``now`` if the archive was written within ``_MAX_ARCHIVE_LAG_SECONDS``, and otherwise ``written``.
+    Returns ``now`` if the archive was written within ``_MAX_ARCHIVE_LAG_SECONDS``, and otherwise ``written``. All times
+    are in seconds since the epoch.
     """
     return now if now - written < _MAX_ARCHIVE_LAG_SECONDS else written
 
 
 def _make_archive_source(moment: float, host: str, backup: ObservedBackup, passing: str, now: float) -> Source:
-    """Return the source that restores a point in time from the WAL archive on a host."""
+    """Return the source that restores a point in time from the WAL archive on a host.
+
+    The source has the kind ``moment``. Its ``place`` is the backup's directory, and its ``revision`` is the lower of
+    ``backup.revisions``.
+
+    :param moment: the point in time to restore, in seconds since the epoch, like ``now``.
+    :param passing: the temporary file on the controller through which the snapshot is copied.
+    """
     lowest, highest = backup.revisions
     revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
     parts = (time_text(moment), f"{duration_text(max(now - moment, 0))} ago", revision if lowest else "")
@@ -450,7 +481,7 @@ def _make_archive_source(moment: float, host: str, backup: ObservedBackup, passi
 
 
 def _describe_snapshot(path: str, age: float, revision: int) -> str:
-    """Describe a snapshot by its path, its age, and its revision if that is known. ``age`` is in seconds."""
+    """Describe a snapshot by its path, its age, and its revision unless that is 0 (unknown). ``age`` is in seconds."""
     return f"{path}, {duration_text(max(age, 0))} old" + (f", revision {revision:,}" if revision else "")
 
 
@@ -464,10 +495,12 @@ def _find_survivor_source(observed: ObservedHosts, passing: str, cluster: Identi
     2. Data that was restored from survivors but never used, while the previous cluster advanced.
     3. Data from before the last restore.
 
-    The source remembers the cluster IDs of the chosen data, and also the IDs of ``cluster`` if both share an ID.
+    Among equal data, the first host in ``observed`` wins. The source remembers the cluster IDs of the chosen data, and
+    also the IDs of ``cluster`` if both share an ID.
 
     :param passing: the temporary file on the controller through which the data is copied.
     :param named: if not empty, only data that has this current or previous cluster ID counts.
+    :param now: the current time, in seconds since the epoch, which becomes the source's ``time``.
     :raises InvalidInput: ``named`` is empty, and the hosts have data of several clusters.
     """
     data_by_host = {

@@ -103,7 +103,7 @@ class Members(t.NamedTuple):
     listed: tuple[Member, ...]
 
     def peer_url(self, host: str) -> str:
-        """Return the desired peer URL of a host's member."""
+        """Return the first desired peer URL of a host's member."""
         return self.desired[host].peer_urls[0]
 
 
@@ -268,6 +268,10 @@ def _operation_fields(
 
     ``operation`` has the module's options. ``local`` is the controller's directory for a backup's copy, or its path of
     a restore's snapshot; a defragmentation has no ``local``. For other kinds of plans, the result is empty.
+
+    :param kind: the kind of the plan. A restore of keys counts as a restore.
+    :param login: the module options for connecting to the cluster, such as ``ca_path``.
+    :param others: the client URLs of the other voters.
     """
     observed = cluster.observed[desired.host]
     if kind == BACKUP:
@@ -343,7 +347,10 @@ def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: M
 
 
 def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
-    """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``."""
+    """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``.
+
+    A relative directory is joined to ``spec.procfile_dir``.
+    """
     steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
     if not any(step.starts_new_member for step in steps):
         return ""
@@ -367,6 +374,8 @@ def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
 
     Members may serve clients both with and without TLS, but a proxy uses only one scheme: the scheme of its own first
     client URL, which is http if there are both. If no member has that scheme, all URLs are returned.
+
+    :param others: the members' client URLs to choose from.
     """
     scheme = desired.client_urls[0].partition(":")[0]
     return sorted(url for url in others if url.startswith(f"{scheme}:")) or sorted(others)
@@ -385,7 +394,7 @@ def certificate_options(
 
 
 def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
-    """Return the options of the module ``server`` that are the same in every turn, without empty values."""
+    """Return the options of the module ``server`` that are the same in every turn, without empty strings."""
     options = {
         **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
         **{name: getattr(spec, name) for name in _SPEC_OPTIONS},
@@ -404,7 +413,10 @@ def is_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:
 
 
 def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
-    """Return whether the run is limited to the tag ``install``. All tasks of the role have that tag."""
+    """Return whether ``install`` is among the run's ``--tags``, even with other tags.
+
+    All tasks of the role have that tag.
+    """
     return "install" in variables.get("ansible_run_tags", ())
 
 
@@ -447,10 +459,12 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
     """Yield the role's task files that carry out these host plans, in order, as ``{"tasks": FILE}``.
 
     A file is yielded if any plan has a value in one of the fields that ``_TASKS`` lists for the file. Each turn of the
-    longest plan has its own entry, with the turn's number in ``turn``.
+    longest plan has its own entry, with the turn's index, counted from 0, in ``turn``.
 
     Ansible runs the includes of a loop in the order of the hosts, not of the loop. So all hosts include the same files,
     and skip the tasks that they do not need.
+
+    :param parts: the hosts' plans, as ``encode_host_plan`` returns them.
     """
     for file, fields in _TASKS.items():
         if file == "turn":
@@ -461,7 +475,7 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
 
 
 def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
-    """Return the name of the task file for a turn.
+    """Return the name of the task file for the turn with index ``number`` in the encoded host plans ``parts``.
 
     That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` for a restore of the cluster or of
     keys, or for servers that start at the same time, and otherwise ``turn``.
@@ -497,6 +511,8 @@ def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinis
       ``_LAST_ROUND_AFTER_COLD_START`` is not reached. This lower limit keeps a run from restarting a cluster that loses
       its quorum again after each cold start.
 
+    Except for that switchover, a plan without steps is the last, even if it is ``unfinished``.
+
     :param unfinished: whether an upgrade or a TLS change needs another plan.
     """
     if cluster.operation == SWITCHOVER and not (cluster_plan.turns or cluster.round):
@@ -515,9 +531,9 @@ def encode_host_step(
 ) -> dict[str, t.Any]:
     """Return the host's step in the turn with index ``number`` as plain data, or an empty dictionary if it has no step.
 
-    The result also describes the turn: its hosts, and how many servers must start if they start together. Such servers
-    start in the same task. If tasks do not run on all hosts ``at_once``, a second task waits for the servers
-    (``two_phase``).
+    The step's ``changes`` are left out. The result also describes the turn: its hosts, its ``first`` host, and how many
+    servers must start if they start together. Such servers start in the same task. If tasks do not run on all hosts
+    ``at_once``, a second task waits for the servers (``two_phase``).
 
     The key ``needs`` lists the other hosts that must not have failed before the step. The first rule that applies
     decides:

@@ -47,7 +47,7 @@ OWNER_FILE = "cluster.json"
 
 
 def read_owner(directory: str) -> NamedCluster | None:
-    """Return the recorded owner of a directory, or ``None`` if there is no record.
+    """Return the recorded owner of a directory, or ``None`` if ``cluster.json`` is missing or unreadable.
 
     :raises InvalidInput: ``cluster.json`` is damaged, for example by a merge conflict.
     """
@@ -101,7 +101,7 @@ def own_directory(
     :param asks: whether to raise an error if the owner is uncertain. Otherwise, the directory counts as the cluster's.
     :param signs: whether the directory's keys will sign certificates for the hosts. What the hosts report is then not
         enough evidence.
-    :raises InvalidInput: the owner of a directory is uncertain.
+    :raises InvalidInput: the owner of a directory is uncertain, or a ``cluster.json`` is damaged.
     """
     if not is_default(path, cluster):
         return path, ""
@@ -152,6 +152,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
     (``ansible_host``, or else its name). The first candidate whose owner also has a host's inventory file wins, or else
     the only candidate.
 
+    :param hostvars: the variables of each host, by inventory name.
     :raises InvalidInput: there is no candidate, or there are several and the inventory files do not decide.
     """
     recorded = {sibling: read_owner(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
@@ -177,7 +178,7 @@ def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, 
     cluster's own sibling or an unused sibling is chosen. An unused sibling is also chosen if only the hosts' reports
     tie the choice to this cluster. Nothing is created.
 
-    :param authorities: the cluster's CA directory.
+    :param authorities: the path of the cluster's CA directory.
     :param reads: whether the caller only reads copies. If the chosen directory does not exist yet, ``path`` is then
         returned, unless only the hosts' reports tie ``path`` to the cluster, or ``path`` has an owner and the cluster
         has no ID by which to distinguish its copies.
@@ -271,6 +272,7 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
     Snapshots with an ID of the default directory's owner stay.
 
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
+    :raises OSError: a snapshot cannot be moved.
     """
     claim(path, cluster)
     default = os.path.join(os.path.dirname(path), cluster.cluster)
@@ -294,7 +296,7 @@ def render_owner(owner: NamedCluster) -> str:
 
 
 def _with_siblings(path: str) -> list[str]:
-    """Return a path, followed by the other visible entries of its parent directory."""
+    """Return a path, followed by the paths of the other entries of its parent directory, except for dot files."""
     parent, name = os.path.split(path)
     others = [other for other in list_directory(parent) if other != name and not other.startswith(".")]
     return [os.path.join(parent, each) for each in (name, *others)]

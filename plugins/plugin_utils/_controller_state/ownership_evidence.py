@@ -150,7 +150,7 @@ def choose_directory(
     :param directories: the cluster's default directory, followed by its siblings.
     :param accepts: tells whether the members accept the CA at a path, and have a certificate from that CA.
     :param is_used: tells whether a run has created CAs at a path.
-    :param restored: the cluster whose snapshot is being restored.
+    :param restored: the cluster whose snapshot is being restored, or ``None`` if the run restores nothing.
     :param signs: the directory's keys will sign certificates for the hosts.
     """
     most_ties = max(count_ties(cluster, directory) for directory in directories)

@@ -97,7 +97,7 @@ def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
     """Return whether Go's verifier handles an extension, which it must if the extension is critical.
 
     In name constraints, all names must be of a type that Go knows. In subject alternative names, one such name is
-    enough. Any other extension must be in ``_KNOWN_TO_GO``.
+    enough. Any other extension must be in ``_KNOWN_TO_GO``, as the basic constraints and the key usages are.
     """
     if isinstance(extension.value, x509.NameConstraints):
         return all(isinstance(name, _NAMES_KNOWN_TO_GO) for name in _subtrees(extension.value))

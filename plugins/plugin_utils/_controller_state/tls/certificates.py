@@ -58,10 +58,10 @@ class SigningCA:
 
 
 def generate_ca(name: str, now: dt.datetime) -> SigningCA:
-    """Generate a self-signed CA with a new P-256 key.
+    """Generate a self-signed CA with a new P-256 key, valid from a day before ``now`` until 20 years after.
 
-    The common name is ``name`` followed by a digest of the key. It must be unique because clients look up issuers by
-    name.
+    The common name is ``name``, cut to 48 bytes, followed by a digest of the key. The common name must be unique
+    because clients look up issuers by name.
     """
     key = ec.generate_private_key(ec.SECP256R1())
     public_key = key.public_key()
@@ -77,7 +77,9 @@ def is_generated(authority: x509.Certificate) -> bool:
 
 
 def renew_ca(authority: SigningCA, now: dt.datetime) -> SigningCA:
-    """Return the same CA, self-signed, with a new validity period. All certificates that it has signed stay valid.
+    """Return the same CA, self-signed and valid for another 20 years.
+
+    All certificates that it has signed stay valid.
 
     The path length, name constraints and extended key usage are kept, because they limit what the CA can sign. The
     serial number is kept, because certificates from some tools refer to it and OpenSSL compares it.
@@ -212,7 +214,7 @@ def read_certificates(text: str) -> tuple[x509.Certificate, ...]:
 
 
 def readable_certificates(text: str | None) -> tuple[x509.Certificate, ...]:
-    """Parse all PEM certificates in a string, or return an empty tuple if any certificate cannot be parsed."""
+    """Parse all PEM certificates in a string, or return an empty tuple if there are none or any cannot be parsed."""
     try:
         return read_certificates(text or "")
     except ValueError:
@@ -312,7 +314,8 @@ def replacement_reason(
     3. It lacks one of the ``names``.
     4. With ``renews``, it is past half of its lifetime.
 
-    :param text: the content of the certificate file, or ``None`` if there is no file.
+    :param text: the content of the certificate file, or ``None`` if there is no file. Only the first certificate is
+        checked.
     :param names: the names that the certificate must be valid for. It may have more names.
     :param keeps: other CAs whose certificates stay until they expire, because a certificate from ``authority`` would
         not be accepted yet.
@@ -408,7 +411,10 @@ def issuer_name(text: str) -> str:
 
 
 def has_issued(authority: x509.Certificate, text: str) -> bool:
-    """Return whether the signature of the first certificate in a PEM string verifies against the CA."""
+    """Return whether the signature of the first certificate in a PEM string verifies against the CA.
+
+    The result is false if the string cannot be parsed. Validity periods are not checked.
+    """
     try:
         certificate = read_certificates(text)[0]
         if hasattr(certificate, "verify_directly_issued_by"):  # since version 40 of cryptography
@@ -441,7 +447,10 @@ def _verify_signature(authority: x509.Certificate, certificate: x509.Certificate
 
 
 def is_for_servers(certificate: x509.Certificate) -> bool:
-    """Return whether a server can present the certificate. The certificates of applications are for clients only."""
+    """Return whether a certificate has no extended key usage, or a usage that allows server authentication.
+
+    The certificates of applications are for clients only.
+    """
     usages = find_extension(certificate, x509.ExtendedKeyUsage)
     serving = {ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE}
     return usages is None or not serving.isdisjoint(usages)

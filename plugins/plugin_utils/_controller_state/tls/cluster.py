@@ -72,6 +72,7 @@ def needed_certificates(
     them if another run has changed its files since the observation, so only one of several concurrent runs starts
     servers.
 
+    :param trusts: the CAs that the members will trust, by kind.
     :param complete: whether every member of the cluster was observed.
     :param renews: whether to replace certificates that are past half of their lifetime.
     """
@@ -180,8 +181,9 @@ def trusted_by_members(
 ) -> dict[str, tuple[str, ...]]:
     """Return the distinct contents of the parsable CA files that members trust, by kind of CA.
 
-    The result is empty if no member has the collection's files. If a file's name has the digest of a CA bundle in
-    ``trusts``, the bundle's content is used instead, because the run restores that content.
+    The kinds are ``CLIENTS`` and ``PEERS``. The result is empty if no member has the collection's files. If a file's
+    name has the digest of a CA bundle in ``trusts``, the bundle's content is used instead, because the run restores
+    that content.
     """
     trusted = {}
     for kind, files in trusted_files(specs, observed).items():
@@ -191,7 +193,12 @@ def trusted_by_members(
 
 
 def trusted_everywhere(kind: str, specs: Specs, observed: ObservedHosts, trusts: Trusts) -> bool:
-    """Return whether every existing server is configured with the current CA file of this kind."""
+    """Return whether every existing server is configured with the current CA file of this kind.
+
+    The result is also true if no server exists. Only the names of the files are compared.
+
+    :param kind: ``CLIENTS`` or ``PEERS``.
+    """
     environments = [server_environment(observed[spec.host]) for spec in specs]
     running = [trusted_path.get(TRUST_SETTINGS[kind], "") for trusted_path in environments if trusted_path]
     return all(path.endswith(f"/{kind}-{trusts[kind].digest}.crt") for path in running)

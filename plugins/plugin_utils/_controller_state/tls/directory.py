@@ -177,7 +177,8 @@ class Directory:
     def trusts(self) -> Trusts | None:
         """Return the CAs that servers should trust, by kind, or ``None`` if the client CA or the peer CA is missing.
 
-        Each bundle has the current CA and the previous CA. The bundle for clients also has the CAs in ``accepted/``.
+        The kinds are ``CLIENTS`` and ``PEERS``. Each bundle has the current CA and the previous CA. The bundle for
+        clients also has the CAs in ``accepted/``.
 
         :raises InvalidInput: a file cannot be used.
         """
@@ -214,6 +215,7 @@ class Directory:
     def authority(self, kind: str, now: dt.datetime) -> certificates.SigningCA:
         """Load the client CA or the peer CA with its private key and chain, ready for signing.
 
+        :param kind: ``CLIENTS`` or ``PEERS``.
         :raises InvalidInput: a file is missing or cannot be used.
         """
         return self._read_consistently(lambda: self._authority(kind, now))
@@ -259,7 +261,13 @@ class Directory:
     # --- changes ---
 
     def preview(self, update: Update, now: dt.datetime) -> Directory:
-        """Return an in-memory copy of the directory with an update applied. The update is not written to disk."""
+        """Return an in-memory copy of the directory with an update applied. The update is not written to disk.
+
+        The copy has only the files of the CAs and the accepted CAs. If the update creates CAs, each call generates
+        different CAs.
+
+        :raises InvalidInput: a file cannot be used, or no vault identity is chosen for a new key.
+        """
         return self._read_consistently(lambda: self._preview(update, now))
 
     def _preview(self, update: Update, now: dt.datetime) -> Directory:
@@ -279,6 +287,7 @@ class Directory:
         The directory is locked, so only one of several concurrent runs makes the change.
 
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
+        :raises InvalidInput: a file cannot be used, or no vault identity is chosen for a new key.
         """
         with self._locked():
             texts = self._changed_texts(update, now)
@@ -289,6 +298,9 @@ class Directory:
         """Encrypt any plaintext CA keys if the run has a vault password, and return whether a key was encrypted.
 
         CAs in memory are left unchanged.
+
+        :raises InvalidInput: no vault identity is chosen for the encryption.
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
         if not self.encrypts or self._given:
             return False
@@ -324,6 +336,9 @@ class Directory:
     def write(self, name: str, text: str, mode: int = 0o644) -> bool:
         """Write a file in the directory unless it already has this content, and return whether it was written.
 
+        The directory is created if needed. The content is not encrypted, and ``mode`` only applies if the file is
+        written.
+
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
         if self._data(name) == text.encode():
@@ -333,7 +348,11 @@ class Directory:
         return True
 
     def write_plainly(self, name: str) -> None:
-        """Rewrite a certificate file as plain PEM if etcdctl cannot read its format, unless it is vault-encrypted."""
+        """Rewrite a certificate file as plain PEM if etcdctl cannot read its format, unless it is vault-encrypted.
+
+        :raises InvalidInput: the file is missing, or has no certificate that can be parsed.
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
+        """
         text = (self._data(name) or b"").decode("utf-8", errors="replace")
         if not is_pem(text) and not is_vault_data(text):
             self.write(name, "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or ""))))
@@ -347,7 +366,8 @@ class Directory:
 
         1. The peer CA is missing, and the client CA has issued ``update.former_peer``: reuse the client CA for peers.
         2. With ``update.adopt``, the CA exists: record the CAs that the members trust as its previous CAs.
-        3. The CA is missing, or ``update.replace`` is set and there is no previous CA yet: generate a new CA.
+        3. The CA is missing, or ``update.replace`` is set and there is no previous CA yet: generate a new CA. The
+           replaced CA, or else the CAs in ``update.trusted``, become the previous CA.
         4. The CA is self-signed and past half of its lifetime: renew its certificate.
 
         Then ``update.forget`` removes the previous peer CA, and ``update.replaced_peers`` is appended to the previous
@@ -385,8 +405,9 @@ class Directory:
     def _new_authority_texts(self, kind: str, before: str, cluster: str, now: dt.datetime) -> dict[str, str | None]:
         """Generate a new CA, and return the contents of its files by name, with ``None`` for a file to remove.
 
-        :param before: the certificates of the CA that is replaced, if any. That CA is kept as the previous CA, and
-            cross-signs the new CA if its key is usable.
+        :param before: the PEM certificates of the CA that is replaced, or an empty string. That CA is kept as the
+            previous CA, and cross-signs the new CA if its key is usable.
+        :param cluster: the cluster's name, which becomes part of the CA's name.
         """
         authority = certificates.generate_ca(f"etcd {cluster} {_SUBJECTS[kind]}", now)
         texts: dict[str, str | None] = {f"{kind}-cross.crt": None}
@@ -441,7 +462,12 @@ class Directory:
         return str(self._vault.encrypt(text, secrets[chosen], vault_id=chosen).decode())
 
     def _write(self, texts: t.Mapping[str, str | None]) -> None:
-        """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock."""
+        """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock.
+
+        Keys get the mode 0600, and other files 0644.
+
+        :param texts: the contents by file name. ``None`` counts as empty.
+        """
         if not texts:
             return
         prepared = os.path.join(self.path, f"{_STAGING_NAME}.{os.getpid()}")

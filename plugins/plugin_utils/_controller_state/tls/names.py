@@ -55,7 +55,7 @@ class Names:
 
 
 def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> dict[str, Names]:
-    """Return the ``Names`` for each host's certificates, assuming that the CAs in ``trusts`` sign them.
+    """Return the ``Names`` for the certificates that the CAs in ``trusts`` will sign, by inventory host.
 
     The names come from the inventory, from the hosts' IP addresses and from verified current certificates. A host name
     that only the host reports is signed only if the collection generated all signing CAs.

@@ -35,7 +35,9 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     certificate from the previous CA is kept, and etcdctl gets the file ``operator.ca.crt`` with both CAs instead of
     ``ca.crt``.
 
+    :param directory: a directory that already has both CAs.
     :param urls: the members' client URLs. Only the https URLs are written.
+    :raises Refused: a file must change, but the directory cannot be written or its files would not outlast the run.
     """
     first = directory.read(ENVIRONMENT) is None
     trust = (directory.trusts() or {})[CLIENTS]
@@ -68,7 +70,8 @@ def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[De
     """Yield the members' client URLs in a form that the controller can use.
 
     If a member bootstraps by DNS and the collection manages the DNS servers (``dns_hosts``), the host in its URLs is
-    replaced by its first own address, because only these servers can resolve the name. Other URLs are unchanged.
+    replaced by the first IP address of its DNS records, if there is one, because only these servers can resolve the
+    name. Other URLs are unchanged.
     """
     served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
     for member in desired:

@@ -87,8 +87,8 @@ def _unreadable_file_errors(
 ) -> t.Iterator[ValidationError]:
     """Yield an error for each TLS file in the desired ``environment`` that the service user cannot read.
 
-    A file that the server already uses for the same setting only counts during an adoption, because the previous unit
-    may run as another user.
+    Each file gets at most one error. A file that the server already uses for the same setting only counts during an
+    adoption, because the previous unit may run as another user.
     """
     is_adopted = observed.process is not None and observed.files.environment is None
     uses = server_environment(observed)
@@ -103,7 +103,10 @@ def _unreadable_file_errors(
 
 
 def first_expiry(observed: ObservedHost) -> dt.datetime | None:
-    """Return the earliest expiry of the server's client-facing and peer certificates, or ``None`` if it has none."""
+    """Return the earliest expiry of the server's client-facing and peer certificates, or ``None`` if it has none.
+
+    Certificates that cannot be parsed, and the CAs in a certificate's chain, are ignored.
+    """
     presented = [file.text for file in observed.certificates if set(file.settings) & set(_LEAVES)]
     leaves = [leaf for text in presented for leaf in certificates.readable_certificates(text)[:1]]
     return min(map(certificates.not_after, leaves), default=None)
@@ -123,7 +126,8 @@ def _certificate_problem(
     name, a ``member_problem``, a CA that etcd cannot parse, and no CA in ``authorities`` that issued the certificate or
     its chain. An empty file without a reported problem passes.
 
-    :param authorities: the CA file that must contain the certificate's issuer, if there is such a file.
+    :param authorities: the CA file that must contain the certificate's issuer, or ``None`` to skip the checks of the
+        CAs.
     :param names: the host names and addresses that the certificate must cover.
     :param connects: whether the member also uses the certificate as a client certificate.
     """
@@ -155,7 +159,10 @@ def _certificate_problem(
 
 
 def matches_certificate_name(name: str, valid: t.Collection[str]) -> bool:
-    """Return whether a host name or IP address matches any of a certificate's ``valid`` names, including wildcards."""
+    """Return whether a host name or IP address matches any of a certificate's ``valid`` names, including wildcards.
+
+    Case is ignored. A wildcard matches exactly one label, and never an IP address.
+    """
     ip = parse_ip(name)
     if ip is not None:
         return str(ip) in valid

@@ -115,9 +115,11 @@ def _plan_tls(
 
     The update creates, renews, rotates or adopts CAs, and drops the previous peer CA once no member needs it. The
     update is only previewed, and nothing is written. Notes report a postponed rotation, a previous peer CA that lost
-    members still need, a CA that expires soon, and CAs that are copied from the members. ``secure`` describes the other
-    parameters.
+    members still need, a CA that expires within 30 days, and CAs that are copied from the members.
 
+    :param complete: whether every member was observed. If not, the previous peer CA is kept.
+    :param new_authority: whether to rotate the CAs, or to switch to the CAs of a directory that the user has named.
+    :param has_lost_members: whether members from before a failover may return. If so, the previous peer CA is kept.
     :param renews: whether to renew CAs and certificates that are past half of their lifetime.
     :raises PlanRefused: the hosts have CAs that the directory lacks, members or applications would reject certificates
         during or after the change, or a host's clock is too far off.
@@ -233,9 +235,10 @@ def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[
     Nothing is removed while the host has files for a rollback or runs a proxy. A proxy switches to new files last, and
     restarts with the previous files until then.
 
-    The options also give the files' owner and group, list the existing CA files, and say whether the server has no
-    configuration yet. Empty options are omitted. A member that has yet to restart with a new group keeps its current
-    user as the owner.
+    The options also give the directory, the names of the keys, and the files' owner, group and access. They list the
+    existing CA files (``authorities``), and say whether the server has no configuration yet (``first``). Empty and
+    false options are omitted, except for ``authorities``. A member that has yet to restart with a new group keeps its
+    current user as the owner.
 
     :param environment: the server's desired environment.
     """
@@ -268,7 +271,8 @@ def make_signer(
 ) -> t.Callable[[t.Mapping[str, str]], dict[str, str]]:
     """Return a function that signs a host's public keys, and returns its certificates and CA files by file name.
 
-    The function raises ``PlanRefused`` if the CAs in the directory have changed since the plan was made.
+    The function takes the PEM public keys by leaf name. It raises ``PlanRefused`` if the CAs in the directory have
+    changed since the plan was made.
 
     :param names: the host names and addresses for the certificates.
     :param leaves: the certificates to sign, ``server`` or ``peer``. The host keeps its other certificates.
@@ -278,6 +282,7 @@ def make_signer(
     def sign(public_keys: t.Mapping[str, str]) -> dict[str, str]:
         """Sign the public key of each leaf, and return the certificates and the CA files by file name.
 
+        :param public_keys: the PEM public keys by leaf name, ``server`` or ``peer``.
         :raises PlanRefused: the CAs have changed since the plan was made.
         """
         trusts = directory.trusts() or {}
@@ -301,7 +306,8 @@ def with_connections(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[M
 def _refuse_clock_skew(observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime, refusals: Refusals) -> None:
     """Refuse the run if a host's clock is too far from the controller's clock to use new certificates.
 
-    That is the case if the clock is before ``valid_from``, or more than a day ahead.
+    That is the case if the clock is before ``valid_from``, or more than a day ahead of ``now``. A host whose clock is
+    unknown is skipped.
 
     :raises PlanRefused: a clock differs too much.
     """
@@ -337,6 +343,7 @@ def _refuse_required_names(
     and the current settings of members with other certificates are checked. A cluster with a single member is not
     checked.
 
+    :param names: the names for the new certificates, by inventory host.
     :raises PlanRefused: a member would reject its peers.
     """
     for spec in specs if len(specs) > 1 else ():
@@ -363,6 +370,8 @@ def _unknown_peer_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts |
     The list is empty unless the members trust client CAs and the directory has all of them. Another cluster that shares
     the directory may then have rotated the peer CA. Another cluster's own directory, or an older copy, would not have
     the client CAs.
+
+    :param trusted: the contents of the members' CA files, by kind.
     """
     clients = "".join(trusted.get(CLIENTS, ()))
     if trusts is None or not clients or not all(_check_cas_known(clients, trusts)):
@@ -399,7 +408,11 @@ def _copied_ca_names(update: Update, before: Trusts | None, after: Trusts) -> li
 
 
 def _has_unknown_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> bool:
-    """Return whether, for clients or for peers, the directory has none of the CAs that the members trust."""
+    """Return whether, for clients or for peers, the directory has none of the CAs that the members trust.
+
+    :param trusted: the contents of the members' CA files, by kind. A kind without files is ignored.
+    :param trusts: the CAs in the directory, or ``None`` if they are missing.
+    """
     return any(texts and not any(_has_known_ca(text, trusts) for text in texts) for texts in trusted.values())
 
 
@@ -407,6 +420,7 @@ def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Director
     """Refuse the run because the directory lacks the cluster's CA or has a different CA.
 
     :param location: the words of the message that say where the cluster's CA was seen.
+    :param trusts: the CAs in the directory, or ``None`` if they are missing.
     :raises PlanRefused: always.
     """
     state = "is missing from" if trusts is None else "is not the one in"
@@ -415,12 +429,18 @@ def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Director
 
 
 def _has_known_ca(text: str, trusts: Trusts | None) -> bool:
-    """Return whether ``trusts`` has at least one of the CAs in a PEM string, compared by subject and key."""
+    """Return whether ``trusts`` has at least one of the CAs in a PEM string, compared by subject and key.
+
+    :raises ValueError: the string has no certificate, or cannot be parsed.
+    """
     return any(_check_cas_known(text, trusts))
 
 
 def _check_cas_known(text: str, trusts: Trusts | None) -> list[bool]:
-    """Return a boolean for each CA in a PEM string: whether ``trusts`` has a CA with the same name and key."""
+    """Return a boolean for each CA in a PEM string: whether ``trusts`` has a CA with the same name and key.
+
+    :raises ValueError: the string has no certificate, or cannot be parsed.
+    """
     trusted = [
         certificate for trust in (trusts or {}).values() for certificate in certificates.read_certificates(trust.text)
     ]

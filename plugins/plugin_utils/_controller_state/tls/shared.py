@@ -86,6 +86,7 @@ def find_ca_directory(
         address.
     :param restored: the cluster whose snapshot is being restored, if any.
     :raises InvalidInput: the owner of a directory is uncertain.
+    :raises Refused: the copy cannot be written.
     """
     directory = open_directory(path)
     if directory.is_given:
@@ -141,7 +142,8 @@ def _check_shared_ca(
     rotate the other cluster's CA too. Otherwise, the note is empty.
 
     :param own: the directory from which this cluster's CAs are read.
-    :param path: the default directory, which belongs to the other cluster ``owner``.
+    :param path: the default directory, which belongs to the other cluster.
+    :param owner: the other cluster, for the note, or ``None`` if ``path`` has no record.
     :param target: this cluster's directory, which may not exist yet in check mode.
     """
     present, theirs = (_client_trust(open_directory(each)) for each in (own, path))
@@ -170,7 +172,9 @@ def _new_machines_note(
 
     A restored cluster whose directory has no CAs needs new certificates for its applications. A cluster that inherits
     the CAs of an owner at other addresses keeps the certificates. There is no note for a cluster with data, or for a
-    directory that is not a default directory.
+    ``path`` that is not a default CA directory.
+
+    :param restored: the cluster whose snapshot is being restored, or ``None`` if the run restores nothing.
     """
     if cluster.ids or not is_default(path, cluster):
         return ""

@@ -73,6 +73,7 @@ def refuse_split_pairs(specs: Specs, former: t.Sequence[UnmanagedCertificate], r
 
     etcd reads both files for each connection, so the server would stop accepting connections.
 
+    :param former: the members' current certificates, which come from another tool.
     :raises PlanRefused: a certificate has a path that the collection writes to, and its key has another path.
     """
     directories = {spec.host: certificate_directory(spec.config_dir) for spec in specs}

@@ -75,7 +75,8 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
     3. Only if ``every`` is set: the directory must be set and be outside ``/tmp`` and ``/var/tmp``, ``every`` must
        divide an hour or be a number of hours that divides a day, and ``keep`` must be set.
 
-    The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``.
+    ``every`` is the interval of snapshots, ``log_every`` the interval of WAL archiving, and ``keep`` the retention,
+    each as a duration such as ``12h``. The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``.
     """
     # Modules expand a leading ~ or $VARIABLE, but the unit of a scheduled backup does not.
     if directory and not directory.startswith(("/",) if every else ("/", "~", "$")):
@@ -104,8 +105,8 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
 def calendar_expression(every: int, offset: int = 0) -> str:
     """Return a systemd ``OnCalendar=`` expression that fires every ``every`` seconds, delayed by ``offset`` seconds.
 
-    The expression uses UTC, so all hosts fire at the same time. Return an empty string unless the interval divides an
-    hour, or is a number of hours that divides a day.
+    The interval must be a positive number of whole minutes. The expression uses UTC, so all hosts fire at the same
+    time. Return an empty string unless the interval divides an hour, or is a number of hours that divides a day.
     """
     minutes, seconds = divmod(offset, 60)
     if every < _HOUR_SECONDS and _HOUR_SECONDS % every == 0:
@@ -121,7 +122,7 @@ def _schedule_offset_seconds(cluster: str, every: int) -> int:
     """Return the seconds by which a cluster's snapshots are delayed, derived from a hash of the cluster's name.
 
     The delay keeps clusters that share a repository or a disk from starting at the same time. It is less than a quarter
-    of the interval ``every``, and less than ten minutes.
+    of the interval of ``every`` seconds, and less than ten minutes.
     """
     return int(hashlib.sha256(cluster.encode()).hexdigest(), 16) % min(every // 4, _MAX_OFFSET_SECONDS)
 
@@ -139,15 +140,18 @@ def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def timer_environment(restic: t.Mapping[str, t.Any], user: object, password: object) -> dict[str, t.Any]:
-    """Build the environment of scheduled backups: restic's variables, and etcdctl's login if there is a user."""
+    """Build the environment of scheduled backups: restic's variables, and etcdctl's login if there is a user.
+
+    The login is ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD``.
+    """
     return {**restic, **({"ETCDCTL_USER": user, "ETCDCTL_PASSWORD": password} if user else {})}
 
 
 def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Render the files for scheduled backups, or return an empty dictionary if the schedule is off or invalid.
 
-    The keys are ``config``, ``environment``, ``service`` and ``timer``, and ``log_service`` if the WAL is archived. The
-    host tool that the units run is not included.
+    The values are the files' contents. The keys are ``config``, ``environment``, ``service`` and ``timer``, and
+    ``log_service`` if the WAL is archived. The host tool that the units run is not included.
 
     The timer is delayed by an offset that depends on the cluster's name. The units are sandboxed, and have a private
     ``/tmp`` unless the server's files are there. Environment variables without a value are omitted.
@@ -193,6 +197,9 @@ def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, s
 
     The backup, metrics and ``programs`` directories are writable. So are ``/tmp`` and ``/var/tmp`` without
     ``private_tmp``, and the parent of a local restic repository below ``/usr`` or ``/etc``.
+
+    :param config: the host tool's configuration, of which ``directory``, ``metrics`` and ``config_dir`` are read.
+    :param environment: the units' environment variables. restic is used if they name a repository.
     """
     writable = [config["directory"], config["metrics"], f"{config['config_dir']}/programs"]
     writable += [] if private_tmp else ["/tmp", "/var/tmp"]  # noqa: S108

@@ -32,7 +32,8 @@ def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
     """Return the value of ``dnsmasq_etcd_domains``: an entry for each domain and service name, in host order.
 
     An entry has ``domain``, ``service_name``, ``servers``, and the flags ``tls`` and ``client_tls``, which say whether
-    the peer and client records are for https.
+    the peer and client records are for https. Each of the ``servers`` has ``name``, ``addresses``, ``peer_port`` and
+    ``client_port``.
 
     :param hosts: the name and the variables of each inventory host. Hosts that do not bootstrap by DNS are skipped.
     :raises InvalidInput: variables are invalid. The message lists all errors.
@@ -70,6 +71,8 @@ def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
 
     If TLS is optional for clients, the client records are for http only. A client that finds both kinds of records
     tries both, and fails at https if it has no certificate.
+
+    :param members: the variables of each host that has records for one domain and service name.
     """
     settings = [_settings(variables.get("etcd_settings")) for variables in members]
     running = list(filter(None, map(_environment, members)))
@@ -99,7 +102,10 @@ def _environment(variables: Variables) -> t.Mapping[str, str]:
 def _majority_scheme(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
     """Return the scheme, http or https, that most running servers use in an environment variable.
 
-    A tie goes to the ``desired`` scheme, including when no server runs.
+    A tie goes to the ``desired`` scheme, including when no server runs. A server with both schemes counts for both.
+
+    :param running: the environment of each server.
+    :param setting: the name of the environment variable, such as ``ETCD_LISTEN_PEER_URLS``.
     """
     served = [_schemes(environment.get(setting, "").split(",")) for environment in running]
     other = "http" if desired == "https" else "https"
@@ -114,7 +120,8 @@ def _schemes(urls: t.Iterable[str]) -> set[str]:
 def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
     """Return the value of ``etcd_settings`` as a mapping, without copying a dictionary.
 
-    Ansible templates each value when it is read, and a copy would read settings that use facts that are not known yet.
+    A string is parsed as YAML, and ``None`` gives an empty mapping. Ansible templates each value when it is read, and a
+    copy would read settings that use facts that are not known yet.
 
     :raises ValueError: the value is not a dictionary.
     """

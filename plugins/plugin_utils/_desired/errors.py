@@ -27,6 +27,7 @@ def format_messages(texts: t.Mapping[str, t.Any], code: str, *keys: str, **value
     """Return the templates ``keys`` of an entry in a message catalog, each formatted with ``values``.
 
     :param code: the name of the entry in ``texts``, or ``NAME/CASE`` if the entry has several cases.
+    :param keys: the names of the templates in the entry, such as ``problem`` and ``remedy``.
     """
     name, _slash, case = code.partition("/")
     entry = texts[name][case] if case else texts[name]
@@ -36,6 +37,7 @@ def format_messages(texts: t.Mapping[str, t.Any], code: str, *keys: str, **value
 def invalid(code: str, subject: str = "", **values: object) -> ValidationError:
     """Build a ``ValidationError`` from the entry ``code`` of ``errors.yml``, formatted with ``values``.
 
+    :param code: the name of the entry, or ``NAME/CASE`` if the entry has several cases.
     :param subject: the variable that the error is about. The default is the part of ``code`` before the slash.
     """
     return ValidationError(
@@ -44,6 +46,10 @@ def invalid(code: str, subject: str = "", **values: object) -> ValidationError:
 
 
 def fatal(code: str, kind: type[QuorumError] = InvalidInput, **values: object) -> QuorumError:
-    """Build, but do not raise, an exception of class ``kind`` from the entry ``code`` of ``errors.yml``."""
+    """Build, but do not raise, an exception of class ``kind`` from the entry ``code`` of ``errors.yml``.
+
+    :param code: the name of the entry, or ``NAME/CASE`` if the entry has several cases.
+    :param values: the values for the placeholders in the entry's problem and remedy.
+    """
     problem, remedy = format_messages(_texts(), code, "problem", "remedy", **values)
     return kind(problem, remedy=remedy)

@@ -36,7 +36,7 @@ def default_member_address(observed: ObservedHost, named: t.Iterable[str] = ()) 
        or the default route changes, for example because of a VPN.
     2. The first of the inventory's addresses (``named``) that is a permanent address of the host. An address that the
        host does not have belongs to a NAT.
-    3. The address of the default route.
+    3. The address of the default route, or an empty string if that is unknown.
     """
     kept = _current_member_address(observed)
     if kept:
@@ -86,7 +86,7 @@ def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterab
     The first rule that applies decides:
 
     1. An unused server that a package has started keeps its version if the desired address is a loopback address.
-    2. A member keeps its version, unless it is being replaced.
+    2. A member keeps its version, if that is known, unless ``etcd_replace_members`` names the member.
     3. If the collection does not install etcd on the host, and no required package is missing, use the version of the
        installed binary, or else of the package.
     4. Use the oldest version of the healthy members, or of all members if no member is healthy. That version also works
@@ -121,10 +121,10 @@ DOWNGRADE_SOURCE_VERSION = (3, 5)
 def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
     """Return the spec with ``newer_data`` set if the member is being downgraded from 3.5 to 3.4, or has been.
 
-    The spec is unchanged unless the member has data, and its desired version is a 3.4 release that supports the
-    downgrade. ``newer_data`` is then true if the observed version is 3.5 or newer, or if the server already has the
-    setting that reads newer data. The member keeps that setting after the downgrade, because removing it would need a
-    restart.
+    The spec is unchanged unless the member has data, and its desired version is a 3.4 release from 3.4.32 on.
+    ``newer_data`` is then true if the observed version is 3.5 or newer, or if the server already has
+    ``next-cluster-version-compatible`` on. The member keeps that setting after the downgrade, because removing it would
+    need a restart.
     """
     version = Version.parse_or_none(spec.version)
     if (
@@ -146,7 +146,8 @@ def desired_member(spec: MemberSpec) -> Desired:
 
     In addition to the settings, the environment has the peer URL, ``initial-cluster`` settings that keep a member
     without data from bootstrapping a new cluster, the digest of the unit, the marker of a standby member, and the
-    variable that etcd 3.4 needs on arm64.
+    variable that etcd 3.4 needs on arm64. With a bootstrap by DNS, ``first_start`` has the ``ETCD_DISCOVERY_SRV*``
+    variables.
     """
     merged = member_settings(spec)
     peer_urls = (peer_url(spec),)

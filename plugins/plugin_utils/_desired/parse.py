@@ -92,9 +92,11 @@ def read(
 ) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
     """Parse a host's variables, and return either its spec and no errors, or ``None`` and all errors.
 
-    Only types and required values are checked here. An unset value gets the field's default. With a bootstrap by DNS,
-    the address is converted to lower case without a trailing dot.
+    Only types and required values are checked here. An unset value gets the field's default. An optional string, or a
+    number whose default is 0, may also be "off" (see ``is_off``). With a bootstrap by DNS, the address is converted to
+    lower case without a trailing dot.
 
+    :param host: the host's inventory name.
     :param machine: a string that is equal for all hosts on the same machine.
     :param variables: the values, keyed by the field names of ``MemberSpec``.
     """
@@ -134,8 +136,9 @@ def _none_if_blank(field: str, value: t.Any) -> t.Any:
 def convert_field(field: str, value: t.Any) -> t.Any:
     """Convert a value to the type of a ``MemberSpec`` field, with lists instead of tuples.
 
-    ``None``, and an empty string for a number or a boolean, give ``None``. An invalid value is returned unchanged, so
-    that ``read`` reports it later.
+    ``None``, and an empty string for a number or a boolean, give ``None``. A value that means "off" gives ``""`` for an
+    optional string, and 0 for a number whose default is 0. An invalid value is returned unchanged, so that ``read``
+    reports it later.
     """
     try:
         value = _none_if_blank(field, value)
@@ -147,6 +150,8 @@ def convert_field(field: str, value: t.Any) -> t.Any:
 
 def variables_of_fields(computed: t.Mapping[str, str]) -> dict[str, str]:
     """Map each field of ``MemberSpec`` to the variable that it comes from, in the order of evaluation.
+
+    Fields that come from no variable, such as ``host`` and ``connections``, are left out.
 
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     """
@@ -188,7 +193,10 @@ def tls_mode(value: t.Any) -> str:
 
 
 def _to_string_tuple(value: t.Any) -> tuple[str, ...]:
-    """Convert a value to a tuple of strings, and raise ``ValueError`` if that is not possible."""
+    """Convert a value to a tuple of strings, and raise ``ValueError`` if that is not possible.
+
+    A string is split at commas, or parsed as a YAML list. Items must not be booleans, lists or dictionaries.
+    """
     return tuple(_to_string(item) for item in to_list(value))
 
 

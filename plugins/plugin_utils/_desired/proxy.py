@@ -73,7 +73,8 @@ def _certificate_errors(variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 def _setting_errors(variables: t.Mapping[str, t.Any], settings: t.Mapping[t.Any, t.Any]) -> t.Iterator[str]:
     """Yield messages for an invalid version, service name or flag name, and for values with control characters.
 
-    A flag in ``settings`` is also rejected if another variable of the role sets that flag.
+    A version that is set must be an exact release of 3.4 to 3.7. A flag in ``settings``, the value of
+    ``proxy_settings``, is also rejected if another variable of the role sets that flag.
     """
     version, service = str(variables["proxy_version"] or ""), str(variables["proxy_service"])
     if version and not re.fullmatch(r"3\.[4-7]\.[0-9]+", version):

@@ -69,7 +69,7 @@ def _metrics_scheme_and_port(variables: t.Mapping[str, t.Any], address: str) -> 
 
     The first non-loopback URL in ``listen-metrics-urls``, ``advertise-client-urls`` or ``listen-client-urls`` is used.
     Otherwise the port is ``etcd_client_port``, and the scheme is https if ``etcd_tls`` is true, or is unset for a
-    member that is not on loopback.
+    member whose ``address`` and ``etcd_listen_address`` are not loopback addresses.
 
     :raises ValueError: a variable is invalid.
     """

@@ -65,7 +65,8 @@ _MIN_VERSION_FOR_NAME_LISTS = Version(3, 5, 15)
 def check_setting(name: object, value: object, version: Version) -> list[ValidationError]:
     """Return the errors in one of the user's settings, or an empty list if the setting is valid.
 
-    The value ``None`` removes a setting, so only the name is checked in that case.
+    The list has at most one error: the name is unknown, is managed by the collection or is not in this version, or else
+    the value is invalid. The value ``None`` removes a setting, so only the name is checked in that case.
     """
     if not isinstance(name, str):
         return [_unknown_name(str(name), version)]
@@ -204,7 +205,8 @@ def _pattern_check(pattern: str, problem: str, remedy: str) -> t.Callable[[str, 
 def _check_number(name: str, text: str, _version: Version) -> _Problem:
     """Return a problem and its remedy unless the value is an integer in the range of the setting's type.
 
-    ``max-concurrent-streams`` has a lower maximum than its type.
+    The type is a signed or unsigned 64-bit integer, but ``max-concurrent-streams`` has 32 bits. Leading zeros are
+    invalid.
     """
     is_unsigned = table.SETTINGS[name][0] == "uint"
     if not INTEGER.match(text) or (is_unsigned and text.startswith("+")):
@@ -220,7 +222,7 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
 def _check_duration(_name: str, text: str, _version: Version) -> _Problem:
     """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``.
 
-    A duration of more than 292 years, which is etcd's limit, is a problem too.
+    ``0`` needs no unit. A duration of more than 292 years, which is etcd's limit, is a problem too.
     """
     if _DURATION.match(text):
         is_too_long = abs(duration_seconds(text)) >= _INT64_LIMIT / 10**9
@@ -329,7 +331,10 @@ def _check_retention(_name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
-    """Return a problem and its remedy if a cipher suite's name is malformed, or if no suite supports HTTP/2."""
+    """Return a problem and its remedy if a cipher suite's name is malformed, or if no suite supports HTTP/2.
+
+    HTTP/2 needs an ECDHE suite with ``AES_128_GCM_SHA256``. The names are not compared with the suites that Go knows.
+    """
     suites = [item.strip() for item in text.split(",")]
     for suite in suites:
         if not _CIPHER_SUITE.match(suite):
@@ -340,7 +345,7 @@ def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_identities(_name: str, text: str, version: Version) -> _Problem:
-    """Return a problem and its remedy if several allowed certificate names are given, but the version takes one."""
+    """Return a problem and its remedy if several allowed certificate names are given for a version before 3.5.15."""
     if "," not in text or version >= _MIN_VERSION_FOR_NAME_LISTS:
         return None
     return (

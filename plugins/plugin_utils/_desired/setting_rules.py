@@ -44,7 +44,7 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
     the certificates and the ``host-whitelist`` that they need.
 
     :param defaults: the role's settings, into which the user's settings are merged for the rules that span several
-        settings. With ``None``, the rules about settings that require other settings are skipped.
+        settings. With ``None``, the checks of the listeners' certificates and of ``host-whitelist`` are skipped.
     """
     errors = []
     for name in sorted(settings, key=str):
@@ -125,7 +125,10 @@ class _MergedSettings(t.NamedTuple):
     version: Version
 
     def effective(self, name: str) -> str:
-        """Return a setting's value or else etcd's default, or an empty string if this version lacks the setting."""
+        """Return a setting's value or else etcd's default, or an empty string if this version lacks the setting.
+
+        The default also replaces an invalid value.
+        """
         described = setting(name)
         if described is None or not described.known(self.version):
             return ""
@@ -144,7 +147,7 @@ class _MergedSettings(t.NamedTuple):
 def _check_timing(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield an error if the election timeout is less than five heartbeat intervals, or else if it is too long.
 
-    The limit is etcd's maximum. etcd's defaults apply to unset settings.
+    The limit is etcd's maximum of 50,000 ms. etcd's defaults apply to unset settings.
     """
     heartbeat, election = (
         _integer_or_zero(merged.effective(name)) for name in ("heartbeat-interval", "election-timeout")
@@ -166,7 +169,7 @@ def _check_successors(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_compaction(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield an error if the compaction mode is ``revision`` but the retention is not a number."""
+    """Yield an error if the compaction mode is ``revision`` but the retention is set and is not an integer."""
     retention = merged.values.get("auto-compaction-retention") or "0"
     if merged.effective("auto-compaction-mode") == "revision" and not INTEGER.match(retention):
         yield invalid("auto-compaction-retention", retention=retention)

@@ -90,7 +90,10 @@ def environment_variable(name: str) -> str:
 
 
 def describe_replacement(old: str) -> str:
-    """Describe what replaces a setting, such as ``log-outputs`` or ``feature-gates with InitialCorruptCheck``."""
+    """Describe what replaces a setting, such as ``log-outputs`` or ``feature-gates with InitialCorruptCheck``.
+
+    :raises KeyError: nothing replaces the setting ``old``.
+    """
     gate = GATE_OF.get(old)
     return f"feature-gates with {gate}" if gate else table.REPLACED_BY[old]
 
@@ -114,7 +117,10 @@ def in_range(since: str, until: str, version: Version) -> bool:
 
 
 def _first_supporting_version(since: str, version: Version) -> Version:
-    """Return the release in ``since`` that has the same minor version as ``version``, or else the earliest release."""
+    """Return the release in ``since`` that has the same minor version as ``version``, or else the earliest release.
+
+    :param since: versions separated by spaces, where ``3.6`` means ``3.6.0``.
+    """
     floors = [Version.parse(word if word.count(".") > 1 else word + ".0") for word in since.split()]
     of_line = [floor for floor in floors if floor.line == version.line]
     return max(of_line) if of_line else min(floors)
@@ -124,6 +130,8 @@ def first_release(since: str, version: Version) -> str:
     """Return the release that ``version`` must reach to have a setting, such as ``3.5.8`` or ``3.6``.
 
     If ``since`` has a release of the same minor version, that release is returned, and otherwise the earliest release.
+
+    :param since: the first releases with the setting, separated by spaces.
     """
     floor = _first_supporting_version(since, version)
     return str(floor) if floor.patch else floor.line
@@ -170,9 +178,9 @@ def effective_value(name: str, text: str | None, version: Version) -> str:
     For a setting that the version does not have, return an empty string, because etcd ignores its environment variable.
     Otherwise, etcd's default applies if ``text`` is empty or ``None``.
 
-    Booleans become ``true`` or ``false``, and lists are sorted without duplicates. Durations are given in seconds; a
-    plain number counts as nanoseconds, or as hours for ``auto-compaction-retention``. The default quota of 2 GiB
-    becomes ``0``.
+    Booleans become ``true`` or ``false``, and lists are sorted without duplicates, with ``localhost`` in listen URLs
+    replaced by ``127.0.0.1``. Durations are given in seconds, such as ``90s``; a plain number counts as nanoseconds, or
+    as hours for ``auto-compaction-retention``. The default quota of 2 GiB becomes ``0``.
     """
     described = setting(name)
     if described is None or not described.known(version):
@@ -208,7 +216,7 @@ def _normalize_list_item(name: str, text: str) -> str:
 
 
 def duration_seconds(duration: str) -> float:
-    """Convert a valid Go duration, such as ``1h30m``, to seconds."""
+    """Convert a valid Go duration, such as ``1h30m``, to seconds. A sign is ignored."""
     return sum(float(number) * _SECONDS_PER_UNIT[unit] for number, unit in _DURATION_PART.findall(duration))
 
 

@@ -65,7 +65,10 @@ class TlsChange:
     any_source: bool = False
 
     def connections(self, client_trust: str, peer_trust: str) -> Connections:
-        """Return a member's ``Connections`` for this step, given the digests of its client and peer CA files."""
+        """Return a member's ``Connections`` for this step, given the digests of its client and peer CA files.
+
+        The digests are ignored if the members do not have the collection's certificates in this step.
+        """
         trusts = (client_trust, peer_trust) if self.files else ("", "")
         return Connections(SCHEMES[self.mode], self.peers, self.files, *trusts, any_source=self.any_source)
 
@@ -73,8 +76,10 @@ class TlsChange:
 def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True) -> TlsChange:
     """Return the next step toward the TLS mode in ``etcd_tls``, given the servers' current settings.
 
-    If ``etcd_tls`` is unset, ``_mode`` chooses the mode. Peer URLs change their scheme in two steps, because every
-    member must be able to reach the others at all times. The first step is marked as unfinished.
+    If ``etcd_tls`` is unset, an existing cluster keeps its mode, which is ``false`` without the collection's
+    certificates. A new cluster then gets TLS, unless it only uses loopback or has the user's certificates. Peer URLs
+    change their scheme in two steps, because every member must be able to reach the others at all times. The first step
+    is marked as unfinished.
 
     * Turning TLS on: all members get certificates. Peers switch to https once every existing server has a CA file for
       peers, or immediately if no server uses http for peers, as in a new cluster.

@@ -116,7 +116,8 @@ def is_temporary(path: str) -> bool:
 def hidden_directory(path: str) -> str:
     """Return the home or temporary directory that contains a path, such as ``/home``, or else an empty string.
 
-    The unit hides these directories from the server unless a setting needs them.
+    The unit hides ``/home``, ``/root``, ``/run/user``, ``/tmp`` and ``/var/tmp`` from the server unless a setting needs
+    them.
     """
     match = _HOME.match(path) or _TEMPORARY.match(path)
     return match.group() if match else ""
@@ -342,7 +343,11 @@ def _writable_dirs(spec: MemberSpec) -> list[str]:
 
 
 def _log_dirs(spec: MemberSpec) -> list[str]:
-    """Return the directories of etcd's log files and Unix sockets, except for ``/``, ``/dev`` and ``/proc``."""
+    """Return the directories of etcd's log files and Unix sockets, except for ``/``, ``/dev`` and ``/proc``.
+
+    The directories come from the absolute paths in the user's ``log-outputs``, ``listen-client-urls`` and
+    ``listen-peer-urls``. Directories below ``/dev`` and ``/proc`` are left out too.
+    """
     listed = (str_list(spec.settings.get(name)) for name in ("log-outputs", "listen-client-urls", "listen-peer-urls"))
     files = (re.sub(r"\Aunixs?://", "", item.strip()) for items in listed for item in items)
     places = (posixpath.dirname(file) for file in files if file.startswith("/"))

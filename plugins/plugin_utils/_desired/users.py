@@ -26,8 +26,9 @@ _USER_OPTIONS = ("password", "certificate", *ACCESS, "state")
 def without_secrets(field: str, value: t.Any) -> t.Any:
     """Return the value of a ``MemberSpec`` field with its passwords masked, so that it can appear in task results.
 
-    This covers the password fields, passwords in ``release_sources`` URLs, and the passwords and unknown options in
-    ``users``. A ``users`` value that is not a dictionary is masked entirely. Other fields are returned unchanged.
+    A password field becomes ``***``, or an empty string if it is unset. The masking covers the password fields,
+    passwords in ``release_sources`` URLs, and the passwords and unknown options in ``users``. A ``users`` value that is
+    not a dictionary is masked entirely. Other fields are returned unchanged.
     """
     if field.endswith("password"):
         return _MASK if value else ""
@@ -71,7 +72,8 @@ def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
 
     All three variables must be the same on all members, and the other checks use the first member's values. With
     ``etcd_auth``, a password must be set, and if it is, ``etcd_auth_user`` must be root. The user that the playbooks
-    log in as must not be in ``etcd_users``, and ``_user_problems`` checks each other entry.
+    log in as must not be in ``etcd_users``, and neither must root. Each other entry needs valid options, and a present
+    user needs either a password or ``certificate: true``.
     """
     first = specs[0]
     for name in ("auth", "auth_user", "users"):
@@ -94,7 +96,12 @@ def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
 
 
 def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """Yield a warning for each user that is to log in by certificate, but whose name is too long for a certificate."""
+    """Yield a warning for each user that is to log in by certificate, but whose name is too long for a certificate.
+
+    The limit is 64 bytes. Users with ``state: absent`` are skipped.
+
+    :param users: the value of ``etcd_users``: each user's options, by name.
+    """
     for name, options in users.items():
         is_wanted = isinstance(options, dict) and options.get("certificate") and options.get("state") != "absent"
         if is_wanted and len(str(name).encode()) > MAX_COMMON_NAME_BYTES:

@@ -96,7 +96,8 @@ def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationE
 def check_steps(steps: t.Sequence[t.Sequence[MemberSpec]]) -> tuple[ValidationError, ...]:
     """Return the errors in all steps of a multi-step upgrade.
 
-    It is also an error if two steps need different versions from the same release path or image.
+    Each step is validated by ``check``, and repeated errors are reported once. It is also an error if two steps need
+    different versions from the same release path or image.
 
     :param steps: the cluster's specs for each version. The last step is the desired state.
     """
@@ -117,6 +118,8 @@ def check_proxies(
     """Return an error for each reason why a host in ``proxies`` cannot run a proxy.
 
     The reasons are another tool's proxy unit, a Procfile deployment, and ``etcd_install: package`` outside a container.
+
+    :param proxies: the inventory names of the hosts that are to run a proxy.
     """
     errors = []
     for spec in (spec for spec in specs if spec.host in proxies):
@@ -159,8 +162,8 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
     """Yield errors for members that do not fit together in their variables, versions, data centers or listeners.
 
     Cluster-wide variables must be equal, versions at most one minor version apart, and the data centers valid. On
-    several machines, each member must listen on its peer port, and not only on loopback. ``listen-client-http-urls`` is
-    only allowed with a single member.
+    several machines, each member must listen on its peer port, and not only on loopback unless its address is a
+    loopback address. ``listen-client-http-urls`` is only allowed with a single member.
     """
     yield from _check_common_variables(specs)
     yield from _check_versions(specs)
@@ -253,7 +256,8 @@ def _check_unique(
 def _other_addresses(specs: t.Sequence[MemberSpec]) -> str:
     """Describe the other addresses of machines that share one address, for use in a remedy.
 
-    Return an empty string if two of the hosts are the same machine, or if a host has no other address.
+    The text has the form "a has 10.0.0.1; b has 10.0.0.2", with the addresses from each spec's ``machine``. Return an
+    empty string if two of the hosts are the same machine, or if a host has no other address.
     """
     addresses = {spec.host: [one for one in spec.machine.split()[1:] if one != spec.address] for spec in specs}
     if len({spec.machine for spec in specs}) < len(specs) or not all(addresses.values()):
@@ -264,10 +268,10 @@ def _other_addresses(specs: t.Sequence[MemberSpec]) -> str:
 def _separate_duplicates(
     specs: t.Sequence[MemberSpec],
 ) -> tuple[list[MemberSpec], list[tuple[set[str], ValidationError]]]:
-    """Remove the specs that duplicate an earlier spec's machine, ports, service and directories.
+    """Return the specs that do not duplicate an earlier spec's machine, ports, service and directories, and errors.
 
-    Such hosts are the same machine by mistake. Return the remaining specs, and the cluster names and an error for each
-    group of duplicates.
+    Duplicates are the same machine by mistake. The second value has a pair for each group of duplicates: the names of
+    the group's clusters, and an error.
     """
     alike: dict[_Resources, list[MemberSpec]] = {}
     for spec in specs:
@@ -350,7 +354,9 @@ def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[V
 def _service_key(spec: MemberSpec) -> tuple[str, str, str]:
     """Return a key that is equal for two services on one machine if their names conflict.
 
-    Unit names must be unique on the machine, and Procfile entries only within their directory.
+    Unit names must be unique on the machine, and Procfile entries only within the parent of the configuration
+    directory. The key consists of ``unit`` or ``procfile``, the service name, and that parent, which is empty for a
+    unit.
     """
     own = posixpath.dirname(spec.config_dir) if spec.deployment == "procfile" else ""
     return "procfile" if own else "unit", spec.service, own

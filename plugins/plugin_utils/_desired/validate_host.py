@@ -84,6 +84,9 @@ def check_dns_variables(
 
     ``domain`` and ``address`` must be host names and not IP addresses, ``service_name`` must be empty or one DNS label,
     and ``addresses`` must be IP addresses.
+
+    :param address: the host's name in the records, from ``etcd_address``.
+    :param addresses: the addresses that this name resolves to, from ``etcd_dns_addresses``.
     """
     if not is_host_name(domain):
         yield invalid("etcd_dns_domain/invalid", domain=domain)
@@ -155,7 +158,7 @@ def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield errors for invalid choices, unavailable packages, and invalid names or bootstrap tokens.
 
     The choices are the bootstrap, the deployment and the installation method. The names are the member's, cluster's,
-    service's, user's and group's.
+    service's, user's and group's. The token is not checked with a bootstrap by discovery.
     """
     for variable, value, choices in (
         ("etcd_bootstrap", spec.bootstrap, BOOTSTRAPS),
@@ -180,7 +183,10 @@ def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def check_line(variable: str, text: str) -> t.Iterator[ValidationError]:
-    """Yield an error if a string has control characters, which would break the unit line that it becomes part of."""
+    """Yield an error if a string has control characters, which would break the unit line that it becomes part of.
+
+    :param variable: the name of the variable that holds ``text``, as the subject of the error.
+    """
     if re.search(r"[\x00-\x1f\x7f]", text):
         yield invalid("control-characters", variable)
 
@@ -194,7 +200,10 @@ def check_service(variable: str, name: str) -> t.Iterator[ValidationError]:
 def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
     """Yield an error if a path is not safe to use in units and shell commands.
 
-    The path must be absolute and normalized, must not be ``/``, and must have no spaces or special characters.
+    The path must be absolute and normalized, must not be ``/``, and must have no spaces or characters that are special
+    in units or shells. A trailing slash is allowed.
+
+    :param variable: the name of the variable that holds ``path``, as the subject of the error.
     """
     if path.strip("/") == "":
         yield invalid("directory/root", variable, path=path)

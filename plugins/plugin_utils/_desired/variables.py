@@ -207,7 +207,10 @@ class MemberSpec:
 
     @property
     def own_addresses(self) -> tuple[str, ...]:
-        """The IP addresses for the host's DNS records: ``dns_addresses``, or else the IP address that Ansible uses."""
+        """The IP addresses for the host's DNS records: ``dns_addresses``, or else the IP address that Ansible uses.
+
+        The result is empty if the fallback is a host name, a loopback address or a link-local address.
+        """
         return served_addresses(self.dns_addresses, self.reached_at)
 
     @property
@@ -226,7 +229,10 @@ class MemberSpec:
 
 
 def connect_options(fields: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Return the module options for the variables ``etcd_connect_*`` that are set, given the fields of a spec."""
+    """Return the module options for the variables ``etcd_connect_*`` that are set, given the fields of a spec.
+
+    The keys are ``ca_path``, ``client_cert`` and ``client_key``, and the values are paths on the host.
+    """
     return {option: fields[f"connect_{option}"] for option in CONNECT_OPTIONS if fields.get(f"connect_{option}")}
 
 
@@ -318,7 +324,10 @@ def _tls_settings(spec: MemberSpec) -> dict[str, object]:
 
 
 def any_source_setting(version: str) -> str:
-    """Return the name that ``peer-skip-client-san-verification`` has in this etcd version."""
+    """Return the name that ``peer-skip-client-san-verification`` has in this etcd version.
+
+    The name has the prefix ``experimental-`` in 3.4 and 3.5.
+    """
     return ANY_SOURCE[1] if version.startswith(("3.4.", "3.5.")) else ANY_SOURCE[0]
 
 
@@ -381,7 +390,8 @@ class DesiredListener(t.NamedTuple):
 def parse_listeners(spec: MemberSpec, name: str) -> list[DesiredListener]:
     """Parse the URLs of a member's setting, such as ``listen-peer-urls``, into listeners.
 
-    URLs without a valid host and port are skipped. The validation of settings reports invalid URLs.
+    The setting comes from ``member_settings``, so the role's default applies. URLs without a valid host and port are
+    skipped. The validation of settings reports invalid URLs.
     """
     listeners = []
     for url in str_list(member_settings(spec).get(name)):
@@ -422,8 +432,9 @@ def cluster_id_history(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
 def cluster_identity(specs: Specs, observed: ObservedHosts) -> Identity:
     """Build the ``Identity`` of a cluster: its IDs, peer addresses and member names.
 
-    The addresses and names come from the specs, and from the data and member lists of hosts with the current cluster
-    ID.
+    The IDs come from ``cluster_id_history``, without the ID that all unconfigured servers share. The addresses have the
+    form ``HOST:PORT``, and exclude loopback. The addresses and names come from the specs, including the addresses that
+    Ansible connects to, and from the data and member lists of hosts with the current cluster ID.
     """
     ids = cluster_id_history([observed[spec.host] for spec in specs])
     urls = [

@@ -56,7 +56,10 @@ class Histogram:
 
     @classmethod
     def read(cls, values: t.Mapping[str, float], name: str) -> Histogram:
-        """Build the histogram ``name`` from a server's metrics, or an empty histogram if the metric is missing."""
+        """Build the histogram ``name`` from a server's metrics, or an empty histogram if the metric is missing.
+
+        :param values: the value of each series, by its name with labels, such as ``NAME_bucket{le="0.1"}``.
+        """
         start, end = f'{name}_bucket{{le="', '"}'
         buckets = sorted(
             (float(series[len(start) : -len(end)]), count)
@@ -163,7 +166,10 @@ class Server(t.NamedTuple):
         return self.performance.after.series.get(series, 0.0)
 
     def setting(self, name: str) -> str:
-        """Return a setting's effective value, normalized so that ``1h`` and ``60m`` are equal."""
+        """Return a setting's effective value, normalized so that ``1h`` and ``60m`` are equal.
+
+        etcd's default applies to an unset setting. If the server's version is unknown, 3.4 is assumed.
+        """
         return effective_value(name, self.configured(name), self.host.version or _OLDEST_VERSION)
 
     def configured(self, name: str) -> str:
@@ -181,6 +187,8 @@ def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding
 
     Each server is checked for data in a container volume, open files, memory, CPU waits, package scripts and disk
     latency. The cluster is checked for network latency, leader changes, lag, clocks, compaction, versions and settings.
+
+    :param cluster: the cluster's name, which is the subject of the findings that concern no single member.
     """
     if not servers:
         return ()
@@ -238,8 +246,9 @@ def _check_disk(server: Server) -> str:
 def _check_write_latency(server: Server, writes: str, series: str, limit: float) -> str:
     """Describe the latency in the histogram ``series`` if it exceeds the limit, or else return an empty string.
 
-    The writes during the measurement are checked first. If they are within the limit but few, all writes since the
-    server's start are checked, provided that there are enough of them and the server started within the last day.
+    The writes during the measurement are checked first. If they are within the limit but fewer than 100, all writes
+    since the server's start are checked, provided that there are at least 1,000 and the server started within the last
+    day.
 
     :param writes: what the message calls these writes.
     :param limit: the acceptable 99th percentile in seconds. It is raised for a server that waits for a CPU.
@@ -263,7 +272,10 @@ def _check_write_latency(server: Server, writes: str, series: str, limit: float)
 
 
 def _check_network(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``network-slow`` if the longest round trip between two members exceeds the heartbeat interval."""
+    """Yield ``network-slow`` if the longest round trip between two members exceeds the heartbeat interval.
+
+    The interval is the setting of the member that measured this round trip.
+    """
     names = {server.id: server.name for server in servers}
     peers = [(peer.round_trip, server, peer) for server in servers for peer in server.performance.peers]
     if not peers:
@@ -337,7 +349,7 @@ def _check_compaction(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately.
 
     Auto-compaction must be off on all servers. The server that has run longest must have more than
-    ``MAX_HISTORY_REVISIONS`` revisions since its last compaction, and have compacted long ago or never.
+    ``MAX_HISTORY_REVISIONS`` revisions since its last compaction, and have compacted more than a day ago or never.
     """
     if any(server.setting("auto-compaction-retention") != "0s" for server in servers):
         return
@@ -366,7 +378,11 @@ def _check_versions(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_settings(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``settings-differ`` if members other than standby members differ in any of the ``_COMMON_SETTINGS``."""
+    """Yield ``settings-differ`` if members other than standby members differ in any of the ``_COMMON_SETTINGS``.
+
+    These are the settings for the Raft timing, the quota, the request limits and auto-compaction. Their effective
+    values are compared.
+    """
     differences = []
     servers = [server for server in servers if not server.stands_by]  # standby members have no quota
     for name in _COMMON_SETTINGS:

@@ -18,7 +18,7 @@ def choose_readers(logs: t.Mapping[str, Log]) -> dict[str, str]:
     in one cluster if they have the same cluster name and share a cluster ID. A host without IDs belongs to the first
     cluster with its cluster name.
 
-    :param logs: the extent of each host's WAL, as ``history_info`` returns it.
+    :param logs: the return value ``log`` of ``history_info``, which describes the WAL archive, by inventory host.
     """
     clusters: list[list[str]] = []
     # A host without data has no cluster IDs. It is assigned to the first cluster that has its cluster name.

@@ -90,7 +90,8 @@ def _cluster_remedies(cluster: str, names: t.AbstractSet[str]) -> t.Iterator[Rem
 def has_run_since(remedy: Remedy, attempts: t.Iterable[Attempt], time: float, now: float) -> bool:
     """Return whether a successful run of the remedy's playbook for its cluster has started after ``time``.
 
-    Attempts dated after ``now`` are ignored, because a clock that was ahead has recorded them.
+    ``time`` and ``now`` are in seconds since the epoch. Attempts dated after ``now`` are ignored, because a clock that
+    was ahead has recorded them.
     """
     return any(
         time < attempt.time <= now and attempt.outcome in SUCCESS for attempt in _matching_attempts(remedy, attempts)
@@ -100,7 +101,8 @@ def has_run_since(remedy: Remedy, attempts: t.Iterable[Attempt], time: float, no
 def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
     """Return why a remedy must not run automatically, or an empty string if it may run.
 
-    Either its alerts need an operator, or its playbook has already run ``MAX_RUNS_PER_DAY`` times within a day.
+    Either its alerts need an operator, or its playbook has already run ``MAX_RUNS_PER_DAY`` times for the cluster, with
+    any outcome, in the 24 hours before ``now`` (seconds since the epoch).
     """
     if not remedy.automatic:
         return MIXED if "etcdClustersMixed" in remedy.alerts else AT_STAKE
@@ -117,6 +119,8 @@ def needs_operator(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
 
     An operator is needed if the hosts are or may be in several clusters, or else if the status does not confirm a
     quorum, which includes an empty status. The status is checked because alerts may arrive late.
+
+    :param shown: the ``ClusterStatus`` as a dictionary, as ``Inventory.status`` returns it.
     """
     if shown.get("parts") or shown.get("unidentified"):
         return MIXED, MANUAL["etcdClustersMixed"]

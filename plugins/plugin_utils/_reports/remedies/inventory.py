@@ -40,7 +40,7 @@ class Inventory:
     """An inventory with its clusters, and the record of the playbooks that alerts have started for them."""
 
     def __init__(self, path: str, loader: DataLoader) -> None:
-        """Load the inventory at ``path``, and group its hosts by cluster.
+        """Load the inventory at ``path``, and store the hosts of its group ``etcd`` in ``clusters``, by cluster name.
 
         :raises InvalidInput: the name of a host's cluster is unknown.
         """
@@ -59,9 +59,9 @@ class Inventory:
     def run(self, command: t.Sequence[str]) -> dict[str, t.Any]:
         """Run an ``ansible-playbook`` command while showing its output, and return the content of its outcome file.
 
-        The command runs in the inventory's directory, without ansible-runner's environment changes, and with the
-        callback ``outcome`` enabled. Its exit status is ignored. Return an empty dictionary if the run wrote no
-        outcome, for example because it was killed.
+        The command runs in the inventory's directory, without ansible-runner's environment changes, and with
+        ``ANSIBLE_CALLBACKS_ENABLED`` set to only the callback ``outcome``. Its exit status is ignored. Return an empty
+        dictionary if the run wrote no outcome, for example because it was killed.
         """
         with tempfile.TemporaryDirectory() as directory:
             outcome = os.path.join(directory, "outcome.json")
@@ -84,7 +84,10 @@ class Inventory:
             return t.cast("t.Dict[str, t.Any]", json.loads(read_text(outcome) or "{}"))
 
     def status(self, cluster: str) -> dict[str, t.Any]:
-        """Run ``quorum.etcd.status``, and return the cluster's status, or an empty dictionary if the run fails."""
+        """Run ``quorum.etcd.status`` while showing its output, and return the cluster's status as a dictionary.
+
+        The dictionary has the fields of ``ClusterStatus``. It is empty if the run wrote no status for the cluster.
+        """
         with tempfile.TemporaryDirectory() as directory:
             status = os.path.join(directory, "status.json")
             self.run([*self.command(cluster, "quorum.etcd.status"), f"--extra-vars=etcd_status_file={status}"])
@@ -137,7 +140,8 @@ def users_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
     """Return a copy of an environment without the changes that ansible-runner has made to it.
 
     This removes ansible-runner's variables for the cache, retry files and the stdout callback, the last directory of
-    ``ANSIBLE_CALLBACK_PLUGINS``, and ``ANSIBLE_HOST_KEY_CHECKING=False``.
+    ``ANSIBLE_CALLBACK_PLUGINS``, and ``ANSIBLE_HOST_KEY_CHECKING=False``. ``ANSIBLE_CALLBACK_PLUGINS`` is an empty
+    string if no directory remains, even if the variable was unset.
     """
     variables = {name: value for name, value in environment.items() if name not in _RUNNER_VARIABLES}
     # ansible-runner appends its own plugin directory, whose callback adds event data to each line of output.

@@ -20,6 +20,8 @@ def summarize_clients(
     The clients are unknown for the ``absent`` hosts, and for running servers whose connections were not observed. The
     result is an empty string if the clients of no server are known, and says "none connected" if the known servers have
     no clients.
+
+    :param name_addresses: finds the inventory hosts that have the clients' IP addresses.
     """
     known = [each.clients for each in observed.values() if each.clients is not None]
     if not known:

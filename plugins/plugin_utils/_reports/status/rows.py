@@ -65,6 +65,9 @@ def find_member(observed: ObservedHost | None, name: str, members: t.Sequence[Me
     """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``.
 
     The ID in the host's data wins over the ID that its server reports.
+
+    :param observed: the observed host, or ``None`` if the host is absent.
+    :param name: the host's member name. It is not tried if the host has an ID that is not listed.
     """
     identity = observed.data.member_id if observed is not None else ""
     if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
@@ -79,6 +82,8 @@ def unobserved_row(member: Member | None, name: str, host: str, problem: str) ->
 
     The role is ``unobserved``, or ``learner (unobserved)`` for a listed learner. A listed member supplies the row's ID
     and replaces ``name``.
+
+    :param host: the inventory host, or an empty string for a member that has no host.
     """
     if member is None:
         return Row(name, host, "unobserved", healthy=False, problem=problem)
@@ -118,8 +123,14 @@ def observed_row(
 ) -> Row:
     """Build the status row of an observed host, with its role, health, alarms, start time and certificate expiry.
 
+    A server that runs without its data is not healthy. A proxy's row has no ``problem``.
+
+    :param host: the host's inventory name.
+    :param name: the host's member name, which is used if ``member`` is ``None``.
     :param member: the host's entry in the member list, if it has one.
-    :param cluster: the ID of the cluster, to recognize a host that has another cluster's data.
+    :param view: the leader and the alarms that the cluster's servers report.
+    :param cluster: the ID of the cluster, to recognize a host that has another cluster's data, or an empty string if
+        the ID is unknown.
     """
     local = observed.local
     status = local.status if local is not None else None
@@ -184,7 +195,7 @@ def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other
 
 
 def _describe_disk_problems(data: ObservedData) -> t.Iterator[str]:
-    """Yield a phrase if a disk of the data has no room for a new WAL file, and a phrase if a disk is not mounted."""
+    """Yield a phrase if a disk of the data lacks 64 MiB for a new WAL file, and a phrase if a disk is not mounted."""
     if data.free is not None and data.free < _WAL_SEGMENT_BYTES:
         place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
         yield f"the disk of {place} is full ({size_text(data.free)} free)"

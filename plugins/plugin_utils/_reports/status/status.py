@@ -113,7 +113,10 @@ class ClusterStatus:
 def _newest_backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
     """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot.
 
-    The summary also counts the snapshots of all ``own`` backups.
+    "Newest" refers to the cluster's state, so the revision counts before the time. The summary also counts the
+    snapshots of all ``own`` backups.
+
+    :param now: the current time in seconds since the epoch. A snapshot's time in the future counts as the oldest time.
     """
     found = newest_snapshot(own, now)
     if found is None:
@@ -144,7 +147,10 @@ def _recent_changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChan
 
 
 def _database_spaces(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[tuple[Space, int]]:
-    """Yield each responding member's database size and quota, with the bytes that defragmenting would free."""
+    """Yield each responding member's database size and quota, with the bytes that defragmenting would free.
+
+    Members whose process was not observed are skipped, because the quota comes from the process's environment.
+    """
     for host in observed.values():
         if host.local is not None and host.local.status is not None and host.process is not None:
             quota = int(host.process.environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0)
@@ -167,9 +173,10 @@ def cluster_status(
     quorum, newest backup, recovery periods or time of the last upload to restic. A part marks listed members whose
     hosts are in another part.
 
-    :param absent: the reason for each host that was not observed.
-    :param names: the member name of each host.
-    :param performance: the measurements, for the hosts that were measured.
+    :param absent: the reason for each host that was not observed, by inventory name.
+    :param names: the member name of each observed or absent host, by inventory name.
+    :param performance: the measurements by inventory name, for the hosts that were measured. Without measurements,
+        there are no findings.
     :param name_addresses: finds the inventory hosts that have the addresses of connected clients.
     """
     measured = performance or {}
@@ -237,6 +244,9 @@ def _assign_remaining_hosts(
 
     A remaining host joins a cluster if only that cluster lists its member name. Any other hosts form a last entry with
     an empty cluster ID.
+
+    :param found: the ID and the inventory hosts of each cluster.
+    :param names: the member name of each observed or absent host, by inventory name.
     """
     listed = [{member.name for member in listed_members(observed[host] for host in hosts)} for _id, hosts in found]
     placed = [(cluster, set(hosts)) for cluster, hosts in found]
@@ -266,6 +276,10 @@ def _single_cluster_status(
 
     The newest backup, the damaged snapshots and the recovery periods only cover backups that belong to this cluster.
     Findings only cover the hosts in ``performance``.
+
+    :param name: the cluster's name.
+    :param absent: the reason for each host that was not observed, by inventory name.
+    :param names: the member name of each observed or absent host, by inventory name.
     """
     answers = [host.local for host in observed.values() if host.local is not None]
     listed = listed_members(observed.values(), with_quorum=True)

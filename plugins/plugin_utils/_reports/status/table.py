@@ -30,7 +30,8 @@ def table(status: ClusterStatus, now: float = 0.0) -> str:
     If the hosts are in several clusters (``status.parts``), a warning comes first, and each cluster gets its own title,
     table and notes. So do the hosts whose cluster is unknown. Times in the table are in UTC.
 
-    :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates.
+    :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates. The
+        default of 0 is used as it is, and does not stand for the current time.
     """
     if not status.parts:
         return _cluster_text(_title(status), status, now)
@@ -44,6 +45,8 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
 
     The table has a column for the expiry of certificates if any member has a certificate. The notes cover the members'
     problems, fencing, expiring certificates, clients, pending reboots, backups, database space and the last changes.
+
+    :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates.
     """
     head = ("NAME", "ID", "ROLE", "HEALTH", "VERSION", "DB", "IN USE", "INDEX", "LAG", "ALARMS", "SINCE")
     lines = [head, *(_cells(row) for row in status.rows)]
@@ -156,6 +159,8 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
 
     Without a snapshot, one line says the first of these that applies: the backup is not known, a scheduled backup has
     not run yet, or a cluster with a quorum has no backup. Otherwise, there is no such line.
+
+    :param now: the current time in seconds since the epoch, from which the ages are calculated.
     """
     if status.backup_failed:
         where = ", ".join(status.backup_failed)
@@ -229,7 +234,11 @@ def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
 
 
 def _cells(row: Row) -> tuple[str, ...]:
-    """Return the table cells of a member's row, with ``-`` for missing values."""
+    """Return the table cells of a member's row, with ``-`` for missing values.
+
+    The cells are the name, ID, role, health, version, database size, size in use, raft index, lag, alarms and start
+    time in UTC.
+    """
     since = _format_utc(row.since) if row.since is not None else "-"
     return (
         row.name,

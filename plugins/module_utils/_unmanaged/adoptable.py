@@ -89,7 +89,7 @@ class AdoptableService(Service):
     def pause(self) -> None:
         """Stop the unit and the server, but leave the restart policy of the server's container unchanged.
 
-        The server's supervisor is asked to stop it only if that supervisor has no unit. A static pod is stopped
+        The supervisor is asked to stop the server only if no systemd unit runs the container. A static pod is stopped
         permanently.
         """
         observed = self.observed()
@@ -150,9 +150,9 @@ class AdoptableService(Service):
         The first case that applies decides:
 
         1. If the unit's main process is etcd outside a container, the state is unchanged.
-        2. If a server in a container uses the instance's data and has a supervisor, that server becomes the active main
-           process, and its supervisor is remembered. The main process of another tool's unit may only be waiting for
-           that container.
+        2. If a server in a container uses the instance's current, previous or original data directory and has a
+           supervisor, that server becomes the active main process, and its supervisor is remembered. The main process
+           of another tool's unit may only be waiting for that container.
         3. If a rollback has asked a supervisor to restart the server and the unit has not failed, the state is
            ``activating``, without a main process.
         4. Otherwise the supervisor that could start the server, if any, is added to the state.
@@ -194,7 +194,7 @@ class AdoptableService(Service):
         return dataclasses.replace(observed, keeper=keeper) if has_manifest else observed
 
     def _previous_supervisor(self) -> Supervisor | None:
-        """Return the supervisor that ran the server before its adoption, or ``None`` if there is none on record."""
+        """Return the supervisor that ran the server before its adoption, or ``None`` without a readable record."""
         try:
             former = self._files.former()
         except DataError:  # only root may read the record
@@ -211,7 +211,7 @@ class AdoptableService(Service):
 
     @functools.cached_property
     def _idle_supervisor(self) -> Supervisor | None:
-        """The kubelet or container of a stopped server with the current or previous data directory, if any."""
+        """The kubelet or container of a stopped server with the current or previous data directory, if any. Cached."""
         return next(
             filter(None, (find_idle_supervisor(path, self._systemd, self._run) for path in self._data_dirs)), None
         )

@@ -58,12 +58,12 @@ def read_surroundings(
 ) -> dict[str, tuple[str, ...]]:
     """Return the runtime settings that a server would lose if the collection's unit replaced its unit or container.
 
-    The settings come from ``unit``, and from the process's environment and output. Without a ``keeper``, the other
-    commands in the process's unit are added. With Docker or Podman as the ``keeper``, the container's options and
-    network neighbours are added instead. Nothing is added for the kubelet.
+    The settings come from ``unit``, the text of the unit file, and from the process's environment and output. Without a
+    ``keeper``, the other commands in the process's unit are added. With Docker or Podman as the ``keeper``, the
+    container's options and network neighbours are added instead. Nothing is added for the kubelet.
 
-    The result maps each setting, such as a unit directive, to its values. Settings in ``drop_ins`` are left out,
-    because drop-ins stay in effect.
+    The result maps each setting, such as a unit directive, to its values. Settings in the text ``drop_ins`` are left
+    out, because drop-ins stay in effect.
     """
     own = {
         **unit_directives(unit),

@@ -41,7 +41,8 @@ def find_pod_by_data_dir(data_dir: str) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this data directory, or ``None`` if no manifest matches.
 
     A manifest matches if it contains ``--data-dir=`` and the volume ``path: DATA_DIR``. The server need not be running.
-    A manifest that was moved away matches too, and then the supervisor has no ``problem``.
+    The ``problem`` is set if the kubelet is down or a file is in the way of moving the manifest. A manifest that was
+    moved away matches too, without a ``problem``.
     """
     keeper = _find_pod(["--data-dir=", f"path: {data_dir}\n"])
     # If the manifest has already been moved away, no problem prevents an adoption.

@@ -51,9 +51,9 @@ def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | Non
     """Return the supervisor of a running server in a container, with any problem that prevents an adoption.
 
     The supervisor is the first that applies of: a product that owns the server, the kubelet, a Docker or Podman
-    container, and an unsupported runtime.
+    container, and an unsupported runtime. The result is never ``None``.
 
-    :param service: the name of the unit that would replace the supervisor.
+    :param service: the name of the unit that would replace the supervisor, without ``.service``.
     """
     keeper = (
         find_owning_product(pid)
@@ -118,8 +118,9 @@ def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Su
 def _with_takeover_problem(keeper: Supervisor | None, service: str, run: RunCommand) -> Supervisor | None:
     """Return the supervisor with the problem, if any, that prevents the unit ``service`` from replacing it.
 
-    There is a problem if a unit with another name runs the container, or if the container would start at the next boot
-    and that cannot be prevented. ``None``, and a supervisor that already has a problem, are returned unchanged.
+    ``service`` has no ``.service`` suffix. There is a problem if a unit with another name runs the container, or if the
+    container would start at the next boot and that cannot be prevented. ``None``, and a supervisor that already has a
+    problem, are returned unchanged.
     """
     if keeper is None or keeper.problem:
         return keeper

@@ -117,7 +117,8 @@ class SupervisorControl:
 
         :param pid: the PID of the server, or 0 for a server that is down but that its supervisor might start again.
         :param keep: a keep-alive callback, which is called repeatedly during the wait.
-        :raises ServiceError: the server did not stop, and runs as before.
+        :raises ServiceError: the supervisor failed, or the server did not stop within ``STOP_TIMEOUT_SECONDS``. After a
+            timeout, the supervisor is asked to run the server as before.
         """
         earliest_end = time.monotonic() + (0.0 if pid else self._driver(keeper).reaction_seconds())
         notes = self.retire(keeper)

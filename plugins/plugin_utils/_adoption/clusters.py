@@ -32,9 +32,10 @@ def find_clusters(
 ) -> t.Sequence[t.Sequence[ObservedServer]]:
     """Return the servers of each cluster in inventory order, with standby members last.
 
-    Hosts without an etcd member are left out.
+    Hosts without an etcd member are left out, and so are hosts whose etcd is a proxy or part of other software.
 
     :param absent: for each host that was not observed, the reason, as words that follow the host's name.
+    :param refusals: collects the refusals, which are raised together.
     :raises PlanRefused: there is no cluster, a server cannot be adopted as it runs, members share a name or cannot
         reach each other's client ports, or a member is down, is a learner but not a standby member, cannot be read, or
         has no host in the inventory.
@@ -113,8 +114,10 @@ def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None
     """Add a refusal for the first of these cases that applies to the host. A host without etcd passes.
 
     1. The host was not observed as root.
-    2. A server runs and its supervisor has a problem. This is ignored for a healthy server, unless it is rootless.
-    3. The instance has a process: only ``_refuse_unadoptable_server`` decides, and the server may pass.
+    2. A server runs and its supervisor has a problem. This is ignored for a healthy server, unless its container
+       runtime is unsupported, such as rootless Podman.
+    3. The instance has a process. The server is refused only if ``_refuse_unadoptable_server`` finds a problem with its
+       health, settings, data or unit.
     4. Several servers run, and none of them is the selected instance.
     5. A single server runs without a unit.
     6. The service is activating or has failed, and there is no data.
@@ -227,7 +230,11 @@ def _is_learner(local: ObservedEndpoint | None) -> bool:
 
 
 def _refuse_learner(subject: str, member_id: str, observed: ObservedHost, refusals: Refusals) -> None:
-    """Add a refusal for a learner that is not known to be a standby. ``observed`` is any host of its cluster."""
+    """Add a refusal for a learner that is not known to be a standby member.
+
+    :param subject: the learner's inventory host, or the member's label if the host is unknown.
+    :param observed: any host of the cluster. The refusal's text depends on whether that host allows standby members.
+    """
     code = "member-is-learner/datacenters" if allows_standby_members(observed) else "member-is-learner/single"
     refusals.add(code, subject, member_id=member_id)
 
@@ -263,7 +270,8 @@ def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) 
 def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refusals) -> None:
     """Add a refusal for each voter that accepts clients only on loopback, although its peer URL is not on loopback.
 
-    The quorum gate on the other machines needs the client port. Add nothing if all voters are on one machine.
+    ``hosts`` are the servers of one cluster. The quorum gate on the other machines needs the client port. Add nothing
+    if all voters are on one machine.
     """
     voters = [server for server in hosts if not server.member.is_learner]
     if len({server.observed.system.addresses for server in voters}) < 2:
@@ -282,7 +290,10 @@ def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refu
 
 
 def _has_only_sockets(settings: t.Mapping[str, str]) -> bool:
-    """Return whether a server with this environment listens for clients only on Unix sockets."""
+    """Return whether a server with this environment listens for clients only on Unix sockets.
+
+    The result is false if ``ETCD_LISTEN_CLIENT_URLS`` is unset.
+    """
     urls = settings.get("ETCD_LISTEN_CLIENT_URLS") or "http:"
     return all(url.strip().startswith("unix") for url in urls.split(","))
 

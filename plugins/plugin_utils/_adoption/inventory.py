@@ -47,7 +47,8 @@ def split_shared_variables(
     """Split the hosts' variables, and return the group variables and the remaining variables of each host.
 
     A variable becomes a group variable if all hosts have it, and either have the same value or values that a single
-    Jinja template produces. With a single host, the variables that identify the host stay host variables.
+    Jinja template produces. A dictionary is shared only if all its keys can be shared. With a single host,
+    ``ansible_host``, ``etcd_name`` and ``etcd_address`` stay host variables.
 
     :param expressions: the variables that a template may use, each with its value on every host.
     """
@@ -75,6 +76,9 @@ def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expres
     4. Values that are not strings, or that contain braces, are not shared.
     5. In each host's value, the values of ``expressions`` on that host are replaced with ``{{ variable }}``. If that
        gives all hosts the same string, it is returned, as a ``Template`` if anything was replaced.
+
+    :param name: the name of the variable or setting.
+    :param values: its value on each inventory host.
     """
     first = next(iter(values.values()))
     if all(isinstance(value, dict) for value in values.values()):
@@ -147,7 +151,7 @@ class ObservedServer:
 
     @property
     def others(self) -> tuple[str, ...]:
-        """The service names of the other etcd servers on the host."""
+        """The service names, without ``.service``, of the host's other etcd servers that have a unit."""
         names = (service.rpartition(".")[0] for service in self.services)
         return tuple(name for name in names if name not in ("", self.observed.service.name))
 
@@ -181,7 +185,8 @@ def describe(
     ``etcd_NUMBER``.
 
     :param groups: the hosts of each group in the current inventory.
-    :param user: the etcd user with which the servers were observed, if they require a login.
+    :param user: the etcd user with which the servers were observed, or empty without a login. A user other than root
+        becomes ``etcd_auth_user``.
     """
     if len(clusters) == 1:
         service = clusters[0][0].observed.service.name
@@ -239,6 +244,8 @@ def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]
     The result includes the host's ``etcd_connect_*`` variables, and its data center if the cluster has standby members.
     A standby member is described with the settings that it needs after a switchover, which are derived from the first
     voter.
+
+    The result also has the variables whose values are the role's defaults.
     """
     observed, member = server.observed, server.member
     datacenter = standby_datacenter(observed) or name_primary_datacenter(other.observed for other in cluster)
@@ -297,7 +304,10 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
 
 
 def _without_defaults(server: ObservedServer, described: Variables, overridden: t.Collection[str]) -> Variables:
-    """Drop the variables that equal the role's defaults, except for ``etcd_settings`` and the ``overridden`` names."""
+    """Return ``described`` without the variables that equal the role's defaults for this server.
+
+    ``etcd_settings`` and the variables named in ``overridden`` are always kept.
+    """
     defaults = role_defaults(server.observed, described, server.host)
     return {
         name: value
@@ -321,7 +331,12 @@ def _template_variables(hosts: t.Sequence[ObservedServer]) -> Expressions:
 
 
 def _address_variable(hosts: t.Sequence[ObservedServer], described: t.Mapping[str, Variables]) -> Expressions:
-    """Return ``etcd_address`` as a further template variable, unless an Ansible variable already has these values."""
+    """Return ``etcd_address`` as a further template variable, unless an Ansible variable already has these values.
+
+    In that case the result is empty. The Ansible variables are those that ``_template_variables`` returns.
+
+    :param described: the role variables of each inventory host.
+    """
     addresses = {host: str(variables["etcd_address"]) for host, variables in described.items()}
     return {} if addresses in _template_variables(hosts).values() else {"etcd_address": addresses}
 
@@ -426,6 +441,7 @@ def _render_entry(key: str, value: object, indent: str, *, in_one_line: bool = F
 
     :param in_one_line: whether to write a flat dictionary in flow style if it fits on the line, and an empty dictionary
         as a bare key instead of ``{}``.
+    :param key: the key as YAML text, which is written without further quoting.
     """
     if not isinstance(value, dict):
         return [f"{indent}{key}: {_render_scalar(value)}"]

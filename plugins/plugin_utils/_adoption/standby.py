@@ -43,9 +43,10 @@ def environment_after_switchover(
 ) -> dict[str, str]:
     """Return the environment that a standby member needs once its data center is the primary.
 
-    A standby member listens on loopback and has no quota, whatever the inventory says. If these two values were written
-    to the inventory, no client could reach the member after a switchover. They are replaced by a voter's values, with
-    the standby member's own address and port.
+    A standby member listens on loopback and has no quota, whatever the inventory says. If its
+    ``ETCD_LISTEN_CLIENT_URLS`` and ``ETCD_QUOTA_BACKEND_BYTES`` were written to the inventory, no client could reach
+    the member after a switchover. Both are replaced by the voter's values, with the standby member's own address and
+    port. The rest of the standby member's running environment is unchanged.
     """
     hosts = {
         _listen_host(voter): _listen_host(standby),

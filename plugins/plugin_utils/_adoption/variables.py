@@ -60,8 +60,10 @@ def server_variables(
     replaced. Data and WAL directories in a container volume, or that the unit's sandbox would hide, get new paths, and
     so do log files in a container volume.
 
-    :param datacenter: the value for ``etcd_datacenter``.
-    :param settings_from: the environment to describe instead of the server's current environment.
+    :param host: the server's inventory host.
+    :param datacenter: the value for ``etcd_datacenter``, which is empty for a cluster in one data center.
+    :param settings_from: the environment to describe instead of the server's current environment, unless it is ``None``
+        or empty.
     """
     environment = dict(settings_from or observed.running)
     owner = next((item for item in observed.directories if item.path == observed.data.path), None)
@@ -126,7 +128,7 @@ def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str,
     """Return the address and the port at which peers reach a member, from its first peer URL.
 
     If that URL has an unusable address such as ``0.0.0.0``, return the host's default address instead, or ``127.0.0.1``
-    if the server listens on loopback.
+    if the server listens for peers on loopback. The port defaults to 2380.
     """
     address, port = _first_host_and_port(member.peer_urls[0], PEER_PORT)
     if not unreachable_reason(address, alone=True):
@@ -172,7 +174,11 @@ def _with_published_ports(urls: str, observed: ObservedHost) -> str:
 
 
 def _find_client_address(environment: t.Mapping[str, str], member_address: str) -> str:
-    """Return the member's address if the server accepts clients there, or else the first address at which it does."""
+    """Return the member's address if the server accepts clients there, or else the first address at which it does.
+
+    A wildcard listen address counts as accepting clients at the member's address. The member's address is also returned
+    if no listen URL has a host.
+    """
     urls = (environment.get("ETCD_LISTEN_CLIENT_URLS") or _DEFAULT_CLIENT_URL).split(",")
     hosts = [host for host, _port in (_first_host_and_port(url, CLIENT_PORT) for url in urls) if host]
     is_served = not hosts or any(host in (member_address, "0.0.0.0", "::") for host in hosts)
@@ -196,7 +202,12 @@ def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
 
 
 def role_defaults(observed: ObservedHost, variables: Variables, host: str) -> Variables:
-    """Return the role's default for each variable that ``server_variables`` describes, for this host."""
+    """Return the role's default for each variable that ``server_variables`` describes, for this host.
+
+    :param variables: the result of ``server_variables``. Only its ``etcd_user`` is used, as the default of
+        ``etcd_group``.
+    :param host: the inventory host, which is the default of ``etcd_name``.
+    """
     return {
         "etcd_name": host,
         "etcd_address": default_member_address(observed),
@@ -288,8 +299,8 @@ def _connections(environment: t.Mapping[str, str]) -> Connections:
 def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
     """Return the settings whose effective values in the environment differ from what the role derives from the spec.
 
-    The values are converted for YAML. Reserved settings, discovery settings, ``data-dir`` and the settings for the
-    collection's certificates are left out.
+    The keys are flag names such as ``log-level``, and the values are converted for YAML. Reserved settings, discovery
+    settings, ``data-dir`` and the settings for the collection's certificates are left out.
     """
     version = Version.parse(spec.version)
     own = role_settings(spec)

@@ -68,6 +68,8 @@ class Action(ActionBase):
         The host tool or its checksum is added to the options if the module needs either. Progress lines name the
         module's activity during the call. A failure of the module is returned as a failed result, with one exception.
 
+        :param module: the module's short name, such as ``server``.
+        :param variables: the task's variables.
         :raises InvalidInput: the module failed with a ``SyntaxError``, which means that the host's Python is too old.
         """
         options = {**options, **host_tool_options(module, options)}
@@ -167,7 +169,8 @@ def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
 def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a copy of the options with ``moment``, if it is set, as a string of seconds since the epoch.
 
-    The controller converts the time because the hosts may be in other time zones.
+    A time without a zone is in the controller's time zone. The controller converts the time because the hosts may be in
+    other time zones.
 
     :raises InvalidInput: ``moment`` is not a valid time.
     """

@@ -59,7 +59,8 @@ class ValidatingAction(Action):
         result includes any gathered facts, and warnings about values that end with an INI comment. If gathering facts
         fails, that failed result is returned.
 
-        :param only: limits the validation to these variables and to the variables that they use.
+        :param only: limits the validation to these variables and to the variables that they use. ``None`` validates all
+            variables.
         :returns: the task result, which is failed if there are errors, and the host's variables including its facts.
         :raises AnsibleError: a variable cannot be evaluated, and no other variable is invalid.
         """
@@ -108,6 +109,9 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
     a boolean counts as unset.
 
     A message shows a shortened value that cannot be converted, unless the variable is secret.
+
+    :param spec: the ``options`` of the argument spec, by variable name.
+    :param variables: the evaluated values by variable name. Each name must be in ``spec``.
     """
     unset = {name for name, value in variables.items() if value == "" and spec[name].get("type") in ("int", "bool")}
     variables = {name: value for name, value in variables.items() if name not in unset}
@@ -169,10 +173,12 @@ _CONVERTERS: dict[str, t.Callable[[t.Any], t.Any]] = {**TYPES, "int": _to_int}
 
 
 def lacks_facts(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> bool:
-    """Return whether any of these variables uses a fact that is missing, directly or through other variables.
+    """Return whether a variable in ``names`` uses a fact that is missing, directly or through other variables.
 
     The templates are searched instead of evaluated, because ``default`` may hide a missing fact and give a different
-    value.
+    value. Any ``ansible_*`` word counts as a fact, unless it is a defined variable or a connection variable.
+
+    :param variables: all variables of the host before templating.
     """
     gathered = variables.get("ansible_facts") or {}
     for template in templates_behind(names, variables):

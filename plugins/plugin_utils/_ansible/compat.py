@@ -54,7 +54,10 @@ LookupFailed: type[Exception] = errors.AnsibleError if _HAS_DATA_TAGGING else er
 
 
 def as_data(value: T) -> T:
-    """Mark a value as unsafe, so that Ansible never templates its strings. Since 2.19, that is the default."""
+    """Return the value marked as unsafe, so that Ansible never templates its strings.
+
+    Since ansible-core 2.19, that is the default, and the value is returned unchanged.
+    """
     if _HAS_DATA_TAGGING:
         return value
     from ansible.utils.unsafe_proxy import wrap_var  # due for deprecation
@@ -102,7 +105,10 @@ def raw_variables(hostvars: t.Any, host: str) -> t.Mapping[str, t.Any]:
 
 
 def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
-    """Return the variables that a host has in a task. ``hostvars`` lacks the variables of the play and the role."""
+    """Return the variables that a host has in a task, before templating.
+
+    ``hostvars`` lacks the variables of the play and the role.
+    """
     inventory_host = hostvars._inventory.get_host(host)
     return dict(task.get_variable_manager().get_vars(play=task.play, host=inventory_host, task=task))
 
@@ -110,7 +116,8 @@ def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
 def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
     """Return the variables that the inventory source sets for a host and its groups. Host variables take precedence.
 
-    ``hostvars`` mixes these variables with all others.
+    The values are not templated, and ``group_vars`` and ``host_vars`` files are not included. ``hostvars`` mixes these
+    variables with all others.
     """
     inventory_host = hostvars._inventory.get_host(host)
     of_groups = {name: value for group in inventory_host.get_groups() for name, value in group.vars.items()}
@@ -130,8 +137,8 @@ def is_set_by_task(task: t.Any, host: str, name: str) -> bool:
 def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables with the facts added as Ansible adds them after a task.
 
-    The facts appear both at the top level and in ``ansible_facts``. Connection variables are removed from the top
-    level.
+    The facts appear at the top level, and they replace the previous content of ``ansible_facts``. Connection variables
+    are removed from the top level.
     """
     return {**variables, **clean_facts(facts), **namespace_facts(facts)}
 
@@ -173,7 +180,7 @@ def read_task_outcome(outcome: t.Any) -> TaskOutcome:
 
 
 def hide_result(result: dict[str, t.Any]) -> None:
-    """Mark a result so that Ansible does not print it. The keyword ``no_log`` would hide the task's errors too."""
+    """Mark a result in place so that Ansible does not print it. ``no_log`` would hide the task's errors too."""
     result["_ansible_no_log"] = True
 
 
@@ -191,7 +198,10 @@ def ansible_setting(name: str) -> t.Any:
 
 
 def setting_with_origin(name: str) -> tuple[t.Any, str]:
-    """Return a setting of Ansible and where it was set, for a message that says where to change it."""
+    """Return the value of an Ansible setting, and its origin for a message that says where to change it.
+
+    The origin is a string such as ``default``, ``env: NAME`` or the path of ``ansible.cfg``.
+    """
     value, origin = constants.config.get_config_value_and_origin(name)
     return value, str(origin)
 
@@ -204,7 +214,7 @@ def command_line_option(name: str) -> t.Any:
 def prints_for_people() -> bool:
     """Return whether the stdout callback prints human-readable text, and not JSON or a similar format.
 
-    That is assumed for the default callback and its subclasses.
+    That is assumed for the default callback and its subclasses, and if the configured callback is not found.
     """
     callback = callback_loader.get(constants.config.get_config_value("DEFAULT_STDOUT_CALLBACK"), class_only=True)
     return callback is None or issubclass(callback, CallbackModule)

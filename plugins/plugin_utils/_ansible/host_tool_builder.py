@@ -68,7 +68,9 @@ def _find_imports(name: str, source: str) -> t.Iterator[str]:
 
     For ``from .a import b``, these are ``a.py`` and ``a/b.py``, because ``b`` may be a module too.
 
-    :param name: the path of the source file, against which the imports are resolved.
+    :param name: the path of the source file below ``module_utils``. The yielded paths are relative to the same
+        directory.
+    :param source: the content of that file.
     """
     for found in _RELATIVE_IMPORT.finditer(source):
         dots, module, first = found.groups()

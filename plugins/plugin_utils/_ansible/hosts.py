@@ -75,7 +75,7 @@ class PlayHost:
 
     @functools.cached_property
     def parsed_spec(self) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
-        """The ``MemberSpec``, or the errors in the variables. An absent host has neither."""
+        """The ``MemberSpec`` and no errors, or ``None`` and the errors in the variables. An absent host has neither."""
         return (None, ()) if self.spec is None else read(self.known.host, self.known.machine, self.spec)
 
 
@@ -99,6 +99,7 @@ def play_hosts(
     Only observations of the current batch count. An absent host was excluded from the run, is in another batch, is
     unreachable, or has failed. A host on which the role does not run is left out, unless etcd lists its member.
 
+    :param variables: the variables of the task.
     :param variables_of: returns the variables of a host. The default reads ``hostvars``.
     :param for_status: whether to accept observations made for a status report, whose specs have only a few fields.
     :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
@@ -146,7 +147,12 @@ def known_hosts(
 
 
 def read_observations(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, ObservedHost]:
-    """Return the observation that this run has of each host. Hosts without an observation are left out."""
+    """Return the observation that this run has of each inventory host, including observations of earlier batches.
+
+    Hosts without an observation are left out.
+
+    :raises InvalidInput: a host is not in the inventory.
+    """
     records = _read_records(hosts, hostvars)
     return {host: record.observed for host, record in records.items() if record.observed is not None}
 
@@ -213,7 +219,8 @@ def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
 def _known_host(host: str, record: _HostRecord, variables_of: VariablesOf) -> KnownHost:
     """Identify a host by its spec, or by its inventory variables if it was not observed.
 
-    For an observed host, ``machine`` consists of its hostname and all its addresses.
+    For an observed host, ``machine`` consists of its hostname and all its addresses. For any other host, ``machine`` is
+    empty, the cluster defaults to ``etcd``, and the member name defaults to the inventory name.
 
     :raises InvalidInput: the name of the cluster cannot be evaluated, for example because facts are missing.
     """
@@ -267,7 +274,8 @@ def unread_variables(
     Ansible reads them anyway. An entry whose name does not start with ``etcd`` may be meant for other plays, so it only
     counts if it has variables of this collection.
 
-    :param started: the playbooks on the command line.
+    :param started: the paths of the playbooks on the command line. Anything but a list or a tuple counts as no
+        playbook.
     """
     sources = [source for source in variables.get("ansible_inventory_sources") or () if os.path.exists(source)]
     beside_sources = [path if os.path.isdir(path) else os.path.dirname(path) for path in sources]

@@ -50,7 +50,11 @@ def refuse_injected_facts(task: t.Any, variables: t.Mapping[str, t.Any]) -> None
 
 
 def _is_role_variable(name: str) -> bool:
-    """Return whether a name is a documented or a private variable of one of the collection's roles."""
+    """Return whether a name is a documented or a private variable of one of the collection's roles.
+
+    A name that begins with ``etcd_``, ``proxy_`` or ``dnsmasq_`` must be in that role's argument spec. A private name
+    only needs a prefix such as ``__etcd_``.
+    """
     if not name.startswith(_PUBLIC_PREFIXES):
         return name.startswith(_PRIVATE_PREFIXES)
     specification = (_ROLES / name.partition("_")[0] / "meta" / "argument_specs.yml").read_text(encoding="utf-8")

@@ -48,6 +48,8 @@ def _resolve(hosts_by_name: t.Mapping[str, str]) -> dict[str, str]:
     """Resolve host names in parallel threads for at most two seconds, and return the inventory hosts by address.
 
     Names that fail to resolve, or do not resolve in time, are left out.
+
+    :param hosts_by_name: maps each DNS name to resolve to its inventory host.
     """
     pending, resolved = list(hosts_by_name), {}
 

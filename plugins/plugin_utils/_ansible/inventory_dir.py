@@ -61,7 +61,8 @@ def locked_against_move(path: str) -> t.Iterator[str]:
 def ignore_snapshots_in_git(directory: str) -> None:
     """Add the missing snapshot patterns to a directory's ``.gitignore``, and create that file if needed.
 
-    The patterns do not match ``cluster.json``, which is meant to be committed.
+    The patterns match snapshots (``*.db``), their companion files and partial downloads. They do not match
+    ``cluster.json``, which is meant to be committed.
 
     :raises OSError: ``.gitignore`` cannot be written.
     """
@@ -75,7 +76,8 @@ def ignore_snapshots_in_git(directory: str) -> None:
 def ignore_earlier_snapshots_in_git(directory: str) -> None:
     """Add the snapshot patterns to ``.gitignore`` in ``directory`` and each ``DIRECTORY-*``, if it has ``*.db`` files.
 
-    An earlier version may have copied snapshots there without that file. Write errors are ignored.
+    If only the legacy or hidden counterpart of ``directory`` exists, the counterpart is used. An earlier version may
+    have copied snapshots there without a ``.gitignore``. Write errors are ignored.
     """
     pattern = glob.escape(existing_path(directory))
     for snapshot_directory in {
@@ -111,7 +113,7 @@ def move_out_of_inventory(
     directory. Check mode only announces the move, and a failed move causes a warning. Any other path was configured by
     the user. It is never moved, and causes a warning if Ansible parses it.
 
-    :param paths: the paths that the collection writes to, each with the name of its variable.
+    :param paths: maps each path that the collection writes to the name of the variable that sets the path.
     :param sources: the inventory sources.
     :returns: notes about the moved directories, and warnings about paths that Ansible still parses.
     """
@@ -148,7 +150,7 @@ def is_parsed_as_inventory(path: str, sources: t.Iterable[str]) -> bool:
 
 
 def _move(former: str, path: str) -> bool:
-    """Move a legacy directory to its hidden path, and return ``False`` if it no longer exists.
+    """Move the legacy directory ``former`` to its hidden ``path``. Return ``False`` if ``former`` no longer exists.
 
     A lock ensures that only one of several concurrent runs moves the directory. Its parent is removed if that is empty.
 
@@ -173,7 +175,7 @@ def _move(former: str, path: str) -> bool:
 def _counterpart_path(path: str) -> str:
     """Convert a hidden path (below ``.etcd``) to its legacy path without that component, or the reverse.
 
-    Any other path is returned unchanged.
+    A legacy path has the form ``DIR/pki/NAME`` or ``DIR/backups/NAME``. Any other path is returned unchanged.
     """
     inventory = _inventory_directory(path)
     if inventory:

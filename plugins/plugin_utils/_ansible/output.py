@@ -21,6 +21,9 @@ def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[s
 
     The command also sets ``etcd_inventory_group`` if that differs from the default. Inventory paths are relative, and
     sources that are not files or directories are omitted.
+
+    :param variables: the variables of the task.
+    :param limit: the inventory hosts for ``--limit``. The option is omitted if there are none.
     """
     sources = variables.get("ansible_inventory_sources") or ()
     inventories = [os.path.relpath(path) for path in sources if os.path.exists(path)]

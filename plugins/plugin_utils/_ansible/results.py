@@ -60,8 +60,9 @@ def allowed_keys(module: str) -> frozenset[str]:
 def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
     """Return only the documented keys of a module's result, with a warning added if other keys were dropped.
 
-    The only fact that is kept is the discovered Python interpreter. Control characters in messages are escaped, and
-    ``needs``, the release that the host asks for, is reduced to a release and a valid version.
+    The keys that all modules may return, such as ``changed`` and the error details, count as documented. The only fact
+    that is kept is the discovered Python interpreter. Control characters in messages are escaped, and ``needs``, the
+    release that the host asks for, is reduced to a release and a valid version, or else to an empty dictionary.
     """
     result = _filter_keys(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
     if "needs" in result:
@@ -72,7 +73,8 @@ def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
 def filter_facts(answer: t.Mapping[str, t.Any]) -> Result:
     """Return the result of the module ``setup`` without the facts that could override variables.
 
-    Keys that are not common to all modules are dropped too, and a warning names everything that was dropped. Control
+    The facts that are kept begin with ``ansible_``, ``facter_`` or ``ohai_``, or describe the gathering itself. Keys
+    that are not common to all modules are dropped too, and a warning names everything that was dropped. Control
     characters in messages are escaped.
     """
     return _filter_keys(answer, _COMMON_KEYS, lambda name: bool(_SETUP_FACT.match(name)))

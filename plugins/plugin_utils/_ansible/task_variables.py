@@ -72,6 +72,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         """Template a variable on its first use, and return the cached value afterwards.
 
         :raises KeyError: the variable is missing, or evaluates to ``omit``.
+        :raises AnsibleError: the variable's template cannot be evaluated.
         """
         if name not in self._values:
             evaluated = evaluate_variable(self._templar, name, self.raw)
@@ -87,7 +88,12 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return len(self.raw)
 
     def changed(self, changes: t.Mapping[str, t.Any]) -> TaskVariables:
-        """Return a copy with these variables overridden. Cached values are kept unless they may depend on a change."""
+        """Return a copy with these variables overridden. Cached values are kept unless they may depend on a change.
+
+        A value may depend on a change if its templates name a changed variable, directly or through other variables.
+        Values that use ``vars``, the time, randomness, or a lookup other than ``env``, ``file`` and ``unvault`` are
+        dropped too.
+        """
         raw = {**self.raw, **changes}
         reasons = _VOLATILE_WORDS.union(changes)
         kept = {name: value for name, value in self._values.items() if not _depends_on(name, raw, reasons)}
@@ -112,7 +118,11 @@ class TaskVariables(t.Mapping[str, t.Any]):
 
 
 def _depends_on(name: str, variables: t.Mapping[str, t.Any], reasons: t.AbstractSet[str]) -> bool:
-    """Return whether a variable is in ``reasons``, or its templates use such a word, directly or indirectly."""
+    """Return whether a variable is in ``reasons``, or its templates use such a word, directly or indirectly.
+
+    :param variables: all variables of the host before templating.
+    :param reasons: variable names and other words of templates, such as ``lookup``.
+    """
     return name in reasons or any(
         not reasons.isdisjoint(template_words(template)) for template in templates_behind([name], variables)
     )
@@ -122,6 +132,7 @@ def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -
     """Yield these names, and the names of the variables that they may use, directly or through other variables.
 
     Only names that are in ``variables`` are yielded, once each. ``groups``, ``hostvars`` and ``vars`` are skipped.
+    ``variables`` has the values before templating, and any word in a template counts as a possible name.
     """
     waiting, seen = list(names), {"groups", "hostvars", "vars"}
     while waiting:
@@ -173,7 +184,7 @@ def evaluate_spec_fields(
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     :param unset_version: returns the version to use if none is set, given the fields so far. The remaining variables
         are evaluated with that version.
-    :param only: the fields to evaluate.
+    :param only: the names of the fields to evaluate, by default all fields.
     """
     fields: dict[str, t.Any] = {}
     for field, name in variables_of_fields(computed).items():

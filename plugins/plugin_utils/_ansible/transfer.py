@@ -139,6 +139,7 @@ class TransferringAction(_RemoteDirectoryAction):
         are removed. The files of a snapshot are skipped if its ``.db.json`` file already exists, which marks a complete
         copy. Each file appears atomically, with mode 0600.
 
+        :param names: the names of the files in ``remote_directory``.
         :raises Refused: a name is not a plain ``.db``, ``.db.json`` or ``.db.ids`` file name. Nothing is copied then.
         """
         for name in names:
@@ -176,11 +177,11 @@ class CopyingAction(_RemoteDirectoryAction):
     def act(self, options: Result, variables: Result) -> Result:
         """Run the module repeatedly, uploading each controller file that it asks for, and return its final result.
 
-        The module asks for one of the ``sources``, which is a file or a directory with release archives. The next call
-        receives the uploaded copy and the later sources in ``options``. If the controller lacks the file, the next call
-        receives only the later sources, and without any, the result is a failure. In check mode, an existing file is
-        not uploaded, and the result is ``changed`` with that ``source``. A failure message names the source instead of
-        the uploaded copy.
+        The module asks, in its result ``wanted``, for one of the ``controller://`` URLs in ``sources``, which is a file
+        or a directory with release archives. The next call receives the uploaded copy and the later sources in
+        ``options``, which is changed in place. If the controller lacks the file, the next call receives only the later
+        sources, and without any, the result is a failure. In check mode, an existing file is not uploaded, and the
+        result is ``changed`` with that ``source``. A failure message names the source instead of the uploaded copy.
 
         :raises Refused: the module asks for something that is not one of the remaining sources on the controller.
         """
@@ -211,7 +212,10 @@ class CopyingAction(_RemoteDirectoryAction):
                     return {"failed": True, "msg": f"The controller has {what}: {next_source}."}
 
     def _call_long(self, options: Result, variables: Result) -> Result:
-        """Run the module, poll its background job while showing its progress, and return the final result."""
+        """Run the module, poll its background job while showing its progress, and return the final result.
+
+        A progress line is printed about every 20 seconds while the job runs.
+        """
         began = time.monotonic()
         job: dict[str, str] = {}
         while True:
@@ -223,7 +227,10 @@ class CopyingAction(_RemoteDirectoryAction):
             self._progress.show(f"{variables['inventory_hostname']}: {result['progress']} ({passed})")
 
     def _copy(self, path: str, temporary: str) -> str:
-        """Upload a file, and the checksum file next to it if there is one, and return the copy's ``file://`` URL."""
+        """Upload a controller file to the host's directory ``temporary``, and return the copy's ``file://`` URL.
+
+        A ``SHA256SUMS`` file next to the file is uploaded too. The copies are made readable for the module's user.
+        """
         sums = os.path.join(os.path.dirname(path), SUMS)
         copied = [self._remote.upload(file, temporary) for file in ((path, sums) if os.path.exists(sums) else (path,))]
         self._remote.let_module_read([temporary, *copied])
@@ -257,6 +264,7 @@ def _read_offset(path: str) -> int:
 def _position_of_wanted(wanted: t.Any, sources: t.Sequence[str]) -> int:
     """Return the index in ``sources`` of the controller file that a host asks for.
 
+    :param wanted: the module's request, which is a ``controller://`` URL or a dictionary with that URL in ``source``.
     :raises Refused: the host asks for something that the task has not offered from the controller.
     """
     asked = str(wanted.get("source") if isinstance(wanted, dict) else wanted).rstrip("/")

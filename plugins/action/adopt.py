@@ -136,7 +136,8 @@ class ActionModule(Action):
     def _write(self, path: str, text: str, refusals: Refusals) -> bool:
         """Write the inventory unless an equivalent file exists, and return whether that is a change.
 
-        Nothing is written in check mode. With ``--diff``, the differences from an existing file are printed.
+        A file is equivalent if it differs only in comments and layout. An empty file counts as missing. Nothing is
+        written in check mode. With ``--diff``, the differences from an existing file are printed.
 
         :raises PlanRefused: the file exists with different content, or cannot be written.
         """
@@ -170,7 +171,8 @@ def _connection_variables(hostvars: t.Any, host: str) -> tuple[dict[str, object]
 
     The variables are the host's ``ansible_*`` inventory variables, and the equivalents of command-line options such as
     ``--become`` that differ from Ansible's configuration. An inventory variable overrides an option. An inventory
-    variable is secret if its name matches ``_SECRET_NAME_PATTERN`` or its value is encrypted with Ansible Vault.
+    variable is secret if its name contains ``pass``, ``secret`` or ``token`` or ends in ``private_key``, or if its
+    value is encrypted with Ansible Vault. The returned values are templated.
     """
     set_variables = inventory_variables(hostvars, host)
     connection: dict[str, object] = {}
@@ -210,7 +212,11 @@ def _summary(
     *,
     outcome: str,
 ) -> str:
-    """Return the report for the user: the file, its clusters, the servers left out, and the next command."""
+    """Return the report for the user: the file, its clusters, the servers left out, and the next command.
+
+    :param left_out: for each host, why it was left out. A host with an empty reason is not mentioned.
+    :param outcome: what happened to the file, such as "written".
+    """
     lines = [f"{path}: {outcome}"]
     lines += [f"  {group.name}: {', '.join(group.hosts)}" for group in groups]
     lines += [

@@ -63,6 +63,8 @@ class ActionModule(Action):
         certificate, when the certificate ``expires``, and a ``diff``. If a certificate that is still usable cannot be
         renewed, it is kept with a warning. If the host's files cannot be read, the module's failed result is returned.
 
+        :param options: the options for every call of ``certificate_files``, such as the path and the owner.
+        :param arguments: the task's validated options.
         :raises InvalidInput: an option is invalid, or a required certificate cannot be signed.
         """
         now = dt.datetime.now(dt.timezone.utc)
@@ -120,8 +122,9 @@ def default_names(host: str) -> list[str]:
 def check(user: str, names: t.Iterable[str], file: str, ca_file: str) -> None:
     """Validate the user, the names and the file names of a client certificate.
 
-    :raises InvalidInput: the user name is too long, a name is not a host name or IP address, or the certificate and the
-        CA have the same file name.
+    :param names: the host names and IP addresses that the certificate is for.
+    :raises InvalidInput: the user name is longer than 64 bytes, a name is not a host name or IP address, or the
+        certificate and the CA have the same file name.
     """
     if len(user.encode()) > _MAX_USER_BYTES:
         raise InvalidInput(f"user: the user name in a certificate is limited to {_MAX_USER_BYTES} bytes in UTF-8.")
@@ -144,11 +147,13 @@ def replacement_reason(
 ) -> str:
     """Return the first reason why the application needs a new certificate, or an empty string if there is none.
 
-    The reasons of ``certificates.replacement_reason`` come first: a missing certificate, its names, its CA and its
-    lifetime. Then the certificate must match the key, which must exist, and its common name must be ``user``.
+    The reason is a phrase that follows the file name, such as "does not fit its key". The reasons of
+    ``certificates.replacement_reason`` come first: a missing certificate, its names, its CA and its lifetime. Then the
+    certificate must match the key, which must exist, and its common name must be ``user``.
 
     :param text: the current PEM certificate, or ``None`` if the file does not exist.
     :param public_key: the public half of the application's key, or ``None`` if there is no key.
+    :param user: the etcd user, or an empty string for a certificate without a common name.
     :param renews: whether to replace a certificate that is past half of its lifetime.
     """
     reason = certificates.replacement_reason(text, names, authority, now, renews=renews)

@@ -34,7 +34,10 @@ class ActionModule(Action):
         hosts = list(map(str, variables["ansible_play_hosts"]))
 
         def results(name: str, field: str) -> dict[str, t.Any]:
-            """Return a field of the registered result that the option ``name`` refers to, by host."""
+            """Return a field of the registered result that the option ``name`` refers to, by host.
+
+            Hosts of the play whose result lacks the field are left out.
+            """
             found = {host: raw_variables(variables["hostvars"], host).get(options[name]) or {} for host in hosts}
             return {host: result[field] for host, result in found.items() if field in result}
 

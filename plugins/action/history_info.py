@@ -26,7 +26,8 @@ class ActionModule(Action):
     def act(self, options: Result, variables: Result) -> Result:
         """Run the module with times as seconds since the epoch and without empty options, and add a table as ``msg``.
 
-        With the option ``values``, the result and the connection's output are hidden from Ansible's output.
+        The table is only added if the result has ``changes``, and never shows values. With the option ``values``, the
+        result and the connection's output are hidden from Ansible's output.
 
         :raises InvalidInput: ``since`` or ``until`` is not a valid time or age.
         """

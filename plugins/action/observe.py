@@ -73,10 +73,11 @@ class ActionModule(ValidatingAction):
         default ``address``, and ``follows``, which says that the spec's version is provisional until the cluster's
         version is known. If the validation or the module fails, its failed result is returned.
 
-        The option ``spec`` names a variable that maps each field of the spec to the variable with its value. An
-        ``earlier`` observation is reused if it is still up to date. ``validated`` skips the validation. ``for_status``
-        also verifies the backup and measures performance, and only validates and evaluates the variables that a status
-        needs.
+        The option ``spec`` names a variable that maps fields of the spec to the variables with their values, where
+        these are not the usual ``etcd_*`` variables. An ``earlier`` observation is reused if it is still up to date.
+        ``validated`` skips the validation. ``for_status`` also verifies the backup and measures performance, and only
+        validates and evaluates the variables that a status needs. ``installs_client`` checks for the Python client, and
+        ``restic`` is used for the digest of the backup timer. All other options are passed to the module.
 
         :raises InvalidInput: the option ``spec`` refers to an undefined variable.
         """
@@ -159,7 +160,13 @@ class ActionModule(ValidatingAction):
 
 
 def _status_variables(computed: t.Mapping[str, str]) -> list[str]:
-    """Return the variable names behind the observation and status fields of a spec, plus ``_STATUS_VARIABLES``."""
+    """Return the names of the variables that a status needs.
+
+    These are the variables of the spec fields that the observation needs or that identify a member, and the variables
+    that the status tasks use, such as the passwords.
+
+    :param computed: variable names, by field, that override the usual ``etcd_*`` names.
+    """
     names = variables_of_fields(computed)
     return [*(names[field] for field in (*OBSERVATION_FIELDS, *_STATUS_FIELDS)), *_STATUS_VARIABLES]
 
@@ -191,7 +198,7 @@ def _evaluate_spec(
     Variables that do not depend on the observation keep their earlier values. If no etcd version is set, the version is
     ``running_version``, or the newest version if ``running_version`` is empty.
 
-    :param computed: the name of the variable for each field.
+    :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     :returns: the spec, and whether its version is provisional and has to follow the version of the cluster. That is the
         case if no version is set, and either ``running_version`` is empty or the field ``replace`` is set.
     """
@@ -210,8 +217,9 @@ def _evaluate_spec(
 def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
     """Build the options for the module ``server_info`` from a host's spec, without ``None`` and empty strings.
 
-    The connection options, the users, the TLS files and the fields in ``_PASSED_FIELDS`` are copied. The WAL directory
-    defaults to ``member/wal`` in the data directory. The other options request observations:
+    The connection options, the users, the TLS files and the fields in ``_PASSED_FIELDS``, such as the service, its
+    directories and the version, are copied. The WAL directory defaults to ``member/wal`` in the data directory. The
+    other options request observations:
 
     * the release directory and, for a package installation, the package, unless the server runs in a container
     * the last WAL entry, for a failover or a restore from survivors

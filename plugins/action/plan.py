@@ -64,9 +64,9 @@ class ActionModule(Action):
 
         If a host lacks the gRPC client library and ``client_installed`` is false, nothing is planned, and the result
         only asks the role to install the library. Otherwise, the result has each host's plan or failure in ``hosts``,
-        the task files to include in ``tasks``, and the ``client_urls``. An error in one cluster becomes a refusal for
-        that cluster's hosts. An observed host that is not in ``etcd_hosts`` also fails. With ``again``, only the
-        clusters that were observed again are planned.
+        the task files to include in ``tasks``, the ``client_urls``, and the printed text in ``msg``. An error in one
+        cluster becomes a refusal for that cluster's hosts. An observed host that is not in ``etcd_hosts`` also fails.
+        With ``again``, only the clusters that were observed again are planned.
 
         Before planning, and not in check mode, this moves TLS and backup directories that Ansible would parse as an
         inventory from their legacy path ``DIR/NAME`` to ``DIR/.etcd/NAME``, and writes ``.gitignore`` next to earlier
@@ -172,7 +172,7 @@ def count_previous_plans(members: t.Iterable[PlayHost], former: Parts) -> int | 
 
     Return ``None`` if no member has been observed again since the last plan, so that no new plan is needed.
 
-    :param former: the hosts' parts of the last plan.
+    :param former: each inventory host's part of the last plan. Hosts without a part do not count as observed again.
     """
     for member in members:
         part = former.get(member.known.host)
@@ -197,7 +197,11 @@ def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exceptio
 
 
 def failure(error: Exception) -> dict[str, t.Any]:
-    """Convert an error to a failed task result, with its ``details``, or with the traceback if it is unexpected."""
+    """Convert an error to a failed task result, with its ``details``, or with the traceback if it is unexpected.
+
+    A ``QuorumError`` or an ``AnsibleError`` is expected. For any other error, call this function while the error is
+    being handled, because the traceback is that of the current exception.
+    """
     is_expected = isinstance(error, (QuorumError, AnsibleError))
     details = getattr(error, "details", {}) if is_expected else {"exception": traceback.format_exc()}
     return {"failed": True, "msg": str(error), **details}

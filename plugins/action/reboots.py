@@ -57,6 +57,8 @@ def plan(hosts: t.Sequence[PlayHost], arguments: t.Mapping[str, t.Any], hostvars
     may have downtime if any of its hosts sets ``allow_downtime``. A host whose reboot would end this Ansible process
     gets a command for a manual reboot.
 
+    :param arguments: the action's options. ``selected`` has names of hosts or members, or ``all``. If it is empty, the
+        machines that need a reboot are selected.
     :raises InvalidInput: a selected name is neither ``ALL`` nor the host or member name of an observed host.
     """
     registries, dns_hosts = set(arguments["registries"]), set(arguments["dns_hosts"])
@@ -125,6 +127,8 @@ def _cluster_title(host: PlayHost, registries: t.Container[str]) -> str:
     """Return the title of a host's cluster, which is ``cluster NAME`` or, for a discovery service, ``registry NAME``.
 
     The prefix is needed because a discovery service may have the same name as the cluster that uses it.
+
+    :param registries: the inventory hosts that run a discovery service.
     """
     return f"{'registry' if host.known.host in registries else 'cluster'} {host.known.cluster}"
 
@@ -133,7 +137,9 @@ def host_step_result(planned: t.Mapping[str, t.Any], turn: int, variables: t.Map
     """Return a task result with this host's step in the given turn, or with an empty step.
 
     The result is a failure in turn 0 if the host's cluster was refused, and in the host's own turn if a host that had
-    to reboot earlier has failed.
+    to reboot earlier has failed. The second kind of failure has ``left`` set.
+
+    :param planned: the result of the action's earlier call, which made the plan.
     """
     host = str(variables["inventory_hostname"])
     step = planned["steps"].get(host) or {}

@@ -36,9 +36,9 @@ class ActionModule(CopyingAction):
 def with_separate_passwords(options: Result) -> Result:
     """Return the options with URL passwords moved to ``passwords_from``, which Ansible does not log.
 
-    The URLs in ``sources`` lose their passwords. ``passwords_from`` becomes the list of all URLs with a password in
-    ``sources`` and ``passwords_from``. If either option is not a valid list, the options are returned unchanged for the
-    module to reject.
+    The passwords in the URLs in ``sources`` are masked. ``passwords_from`` becomes the list of all URLs with a password
+    in ``sources`` and ``passwords_from``. If either option is not a valid list, the options are returned unchanged for
+    the module to reject.
     """
     try:
         sources, known = (list(map(str, TYPES["list"](options.get(name) or []))) for name in _WITH_URLS)

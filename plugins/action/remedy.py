@@ -98,6 +98,7 @@ def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float,
        the playbook for that case.
     4. The remedy runs, and the cluster gets a notice if the remedy fails.
 
+    :param received: the time at which the alerts arrived, in seconds since the epoch.
     :param check: whether to run the playbooks in check mode, without recording the attempts.
     :raises OSError: an attempt cannot be recorded.
     """
@@ -138,8 +139,10 @@ def run_remedy(inventory: Inventory, remedy: Remedy, command: list[str], *, chec
 def send(alertmanager: str, notices: t.Mapping[str, str]) -> None:
     """Send each cluster's notice to Alertmanager as the critical alert ``etcdNeedsPerson``.
 
-    The alert expires after ``NOTICE_LIFETIME``. An empty notice resolves the cluster's alert.
+    The alert expires after ``NOTICE_LIFETIME``, which is one hour. An empty notice resolves the cluster's alert.
 
+    :param alertmanager: the base URL of Alertmanager.
+    :param notices: the text of the notice by cluster name. Nothing is sent if the mapping is empty.
     :raises OSError: Alertmanager did not accept the alerts.
     """
     now = dt.datetime.now(dt.timezone.utc)

@@ -109,12 +109,12 @@ class ActionModule(TransferringAction):
         """Run the modules that ``calls`` yields, with their file transfers, and send each result back to the generator.
 
         Stop when a module fails or the host is unreachable, and print any ``progress`` that a module returns. A
-        ``QuorumError`` becomes a failed result. These options are added:
+        ``QuorumError`` becomes a failed result without a ``snapshot``. These options are added:
 
-        * ``login``, for all modules except ``certificate_files`` and ``proxy``
+        * the user and passwords in ``login``, for all modules except ``certificate_files`` and ``proxy``
         * the nonce of this run's observation, for ``member`` and ``server``
         * the time of the last observed change, for ``server``
-        * ``restic``, for ``snapshot`` and for calls whose source is restic
+        * ``restic`` if it is not empty, for ``snapshot`` and for calls whose source is restic
 
         Return the last result, merged with the changed flags, warnings and diffs of all results and the most recent
         ``snapshot``. After a download, ``fetched`` lists the paths on the controller and replaces ``copied``.
@@ -154,7 +154,7 @@ class ActionModule(TransferringAction):
 
 
 def last_change(variables: t.Mapping[str, t.Any]) -> float:
-    """Return the time of the instance's last recorded change in the plan's observation, or 0 if there is none."""
+    """Return the Unix time of the instance's last recorded change in the plan's observation, or 0 without a change."""
     files = variables.get(OBSERVED, {}).get("server", {}).get("files", {})
     changes = files.get("past_changes")
     return float(changes[-1]["time"]) if changes else 0.0
@@ -182,10 +182,12 @@ def step_timing(planned: t.Mapping[str, t.Any], active: t.Container[str], *, pha
     """Return the ``Timing`` of a step, which controls how it waits for servers that need each other to become healthy.
 
     If the turn needs a minimum number of servers (``enough``), any wait but the last returns after
-    ``_FIRST_WAIT_SECONDS``. By then it is known which servers have failed. The last wait does not return early. It
-    receives the turn's hosts that are not ``active`` as ``failed_peers``, but only if fewer than ``enough`` hosts
-    remain.
+    ``_FIRST_WAIT_SECONDS`` (5 seconds). By then it is known which servers have failed. The last wait does not return
+    early. It receives the turn's hosts that are not ``active`` as ``failed_peers``, but only if fewer than ``enough``
+    hosts remain.
 
+    :param planned: the host's step as plain data.
+    :param active: the inventory hosts that have not failed.
     :param last: whether this is the last wait.
     """
     failed = tuple(host for host in planned["hosts"] if host not in active)

@@ -160,8 +160,8 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callabl
     """Bring the users and authentication to the desired state, and return the module's result with its ``diff``.
 
     Each user has a role of the same name. Enabling authentication also creates root, with ``new_password`` or else
-    ``password``. In any other case, ``new_password`` changes the password of the user that logs in. Without ``state``,
-    authentication stays enabled or disabled.
+    ``password``. Users that are not listed are left unchanged. Unless authentication is being enabled, ``new_password``
+    changes the password of the user that logs in. Without ``state``, authentication stays enabled or disabled.
 
     :param check: called before any change if authentication is to be enabled. It raises an error if the module could
         not log in afterwards.

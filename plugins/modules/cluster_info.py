@@ -309,7 +309,8 @@ def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> 
 def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_timeout: float) -> dict[str, t.Any]:
     """Observe the cluster, and return the module's result.
 
-    If ``wait_for`` names a field of the result, poll for up to ``wait_timeout`` seconds until that field is true.
+    If ``wait_for`` names a field of the result, poll for up to ``wait_timeout`` seconds until that field is true. With
+    ``None``, observe only once.
 
     :raises QuorumError: the field did not become true in time. The error's details contain the last result.
     """

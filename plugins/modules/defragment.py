@@ -155,8 +155,9 @@ def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Defragment the member if needed, record the change in ``config_dir``, and return the module's result.
 
-    The member first passes the quorum gate. If NOSPACE is raised, the options ``compact`` and ``disarm`` also compact
-    the history and disarm the alarm.
+    Defragmentation is needed if NOSPACE is raised, or if the database reaches ``min_size`` and ``min_free``. The member
+    first passes the quorum gate. If NOSPACE is raised, the options ``compact`` and ``disarm`` also compact the history
+    and disarm the alarm. Check mode only predicts the actions.
     """
     params = module.params
     check_waits(params, "gate_timeout")

@@ -236,7 +236,11 @@ def converge(
 
 
 def _diff_side(observed: ObservedToken | None) -> Result:
-    """Return the token's name, size and registrations for the diff, or an empty dict if the token does not exist."""
+    """Return the token's name, size and registrations for the diff, or an empty dict if the token does not exist.
+
+    The registrations are member names, or IDs for members without a name, and are omitted if there are none. A token
+    without a name is shown as "a new one".
+    """
     if observed is None or not observed.exists:
         return {}
     side: Result = {"token": observed.token or "a new one", "size": observed.size}

@@ -254,7 +254,8 @@ class Host:
         servers. ``/etc/resolv.conf`` is updated if the option ``resolv_conf`` is set. With an existing dnsmasq, its
         suboption ``fallback`` is always on.
 
-        Return the changes, and the names of the existing dnsmasq services that received the records.
+        Return the changes, and the names of the existing dnsmasq services that received the records. There are no names
+        if the dedicated service is used. Check mode changes nothing.
         """
         params = self._params
         hosts: list[ContentChange] = []
@@ -310,7 +311,8 @@ class Host:
     def _write_hosts(self, lines: str) -> ContentChange:
         """Replace this service's block in the hosts file with ``lines``. An empty string removes the block.
 
-        A changed file also receives its default SELinux context. Return the content before and after.
+        A changed file also receives its default SELinux context. Return the content before and after. Check mode writes
+        nothing.
         """
         path = self._params["hosts_file"]
         before, after = write_block(path, self._params["service"], lines, check_mode=self._dry)

@@ -376,6 +376,7 @@ def build_filter(params: t.Mapping[str, t.Any], now: float) -> Wanted:
     The default range is the last hour. Without ``kinds``, the filter selects only changes of keys if ``keys`` is set,
     and otherwise everything except compactions.
 
+    :param now: the current time in seconds since the epoch, which is also the default of ``until``.
     :raises InvalidInput: a time cannot be parsed, ``since`` is not before ``until``, or ``limit`` is less than 1.
     """
     try:
@@ -424,7 +425,8 @@ def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     """Return the IDs that identify the cluster, or an empty tuple if no ID is known.
 
     If the option ``cluster_id`` is set, it is the only ID. Otherwise, the current ID and the IDs from before restores
-    are read from the data directory that ``etcd.env`` in ``config_dir`` names.
+    are read from the data directory that ``etcd.env`` in ``config_dir`` names. The ID that all unconfigured servers
+    share is never returned.
     """
     settings = read_variables(os.path.join(params["config_dir"], "etcd.env")) if params["config_dir"] else {}
     if params["cluster_id"] or not settings.get("ETCD_DATA_DIR"):
@@ -433,7 +435,10 @@ def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
 
 
 def open_repository(params: t.Mapping[str, t.Any], ids: tuple[str, ...]) -> OwnBackups | None:
-    """Return access to the cluster's backups in the restic repository, or ``None`` without the option ``restic``."""
+    """Return access to the cluster's backups in the restic repository, or ``None`` without the option ``restic``.
+
+    :param ids: the cluster's current and previous IDs, by which its backups are recognized.
+    """
     option = "-e etcd_history_cluster_id=ID"
     return OwnBackups(Identity(ids), params["cluster"], params["restic"], option=option) if params["restic"] else None
 
@@ -442,7 +447,9 @@ def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple
     """Return a warning if another cluster of the same name has backups in the repository that overlap one of ``gaps``.
 
     Such a cluster may be a lost predecessor of this cluster. The list is empty if there is no such cluster or no
-    repository.
+    repository, or if the repository cannot be read.
+
+    :param gaps: the uncovered time ranges as ``(since, until)``, in seconds since the epoch.
     """
     others: list[Candidate] = []
     with contextlib.suppress(SnapshotError):
@@ -466,6 +473,10 @@ def iter_backup_sets(
 
     The further sets are downloaded from the repository into ``directory``, only when the caller asks for them. All
     contain the same snapshot, taken before ``since`` if possible, and each adds the WAL archive of one more member.
+
+    :param ids: the cluster's current and previous IDs.
+    :param since: the start of the requested time range, in seconds since the epoch.
+    :raises SnapshotError: no snapshot can be downloaded from the repository.
     """
     yield find_cluster_backups(params["path"], params["cluster"], ids)
     if repository is not None:
@@ -489,8 +500,9 @@ def read_history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 
     Otherwise, if the local backups have gaps, further backups are downloaded from the restic repository into a
     temporary directory, and the set that misses the least time is read. A failed download is ignored if a part of the
-    range is already covered. The result has up to ``limit`` changes, whether there are more, the gaps that remain, and
-    a warning if another cluster of the same name has backups for a gap.
+    range is already covered. The backup directory is created if needed, and is locked during the read. The result has
+    up to ``limit`` changes, whether there are more, the gaps that remain, and a warning if another cluster of the same
+    name has backups for a gap.
 
     :raises SnapshotError: the archive cannot be read, or fetching backups has failed and no part of the range is
         covered.

@@ -235,7 +235,7 @@ def _write_if_unchanged(
 ) -> bool:
     """Write the key, or delete it if ``desired`` is ``None``, unless the key has changed since ``present`` was read.
 
-    Returns whether the transaction was applied.
+    If ``present`` is ``None``, the key must still not exist. Returns whether the transaction was applied.
     """
     revision = 0 if present is None else present.mod_revision
     return request_from_any(clients, lambda client: client.write_if([Write(key, desired, revision)])) is not None
@@ -318,7 +318,10 @@ def _format_value(params: t.Mapping[str, t.Any], value: bytes | None) -> str | N
 
 
 def _diff(params: t.Mapping[str, t.Any], before: bytes | None, after: bytes | None) -> Result:
-    """Build the diff of one key. Without ``show_values``, the diff contains only the sizes of the values."""
+    """Build the diff of one key. Without ``show_values``, the diff contains only the sizes of the values.
+
+    ``before`` and ``after`` are the key's values, or ``None`` if the key does not exist at that time.
+    """
 
     def side(value: bytes | None, note: str = "") -> Result:
         """Return ``{key: value}``, or the size and ``note`` instead of a hidden value. Return ``{}`` for ``None``."""

@@ -137,7 +137,8 @@ def transfer_leadership(
     may recover. With ``dry``, only predict the result, without retries.
 
     :param to: the name or ID of the desired leader. If it is empty, the healthy voter with the least lag is chosen.
-    :param away_from: the name or ID of a member that must not be the leader.
+    :param away_from: the name or ID of a member that must not be the leader, or an empty string. If it is set and
+        another member is the leader, nothing is transferred, even if ``to`` is set.
     :raises QuorumError: there is no suitable member, or the transfer timed out.
     """
     waiting = Waiting("another leader", time.monotonic(), timeout)

@@ -112,8 +112,11 @@ from ..module_utils._rollout.relay import PEER_PORT, blocked
 def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
     """Check that this host can reach the peer port of each member in ``peers``, which maps host names to URLs.
 
-    A refused connection counts as reachable, because the member's server may not be running yet.
+    A refused connection counts as reachable, because the member's server may not be running yet. A host name that does
+    not resolve is not reported either.
 
+    :param host: the name of this host, which is only used in the error message.
+    :param timeout: how long to wait for a connection, in seconds.
     :raises Refused: a port is blocked.
     :raises InvalidInput: a URL or the timeout is not valid.
     """

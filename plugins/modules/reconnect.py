@@ -132,7 +132,8 @@ def argument_spec() -> ArgumentSpec:
 def reconnect_members(module: AnsibleModule) -> list[str]:
     """Stop the server, update the peer URLs in the member list through a temporary server, and return the actions.
 
-    Does nothing and returns an empty list if the member is healthy, because the cluster has then regained its quorum.
+    The option ``peer_urls`` maps member IDs to their new URLs. Does nothing and returns an empty list if the member is
+    healthy, because the cluster has then regained its quorum.
 
     The server is not started again. Check mode only predicts the action.
     """
@@ -164,7 +165,10 @@ def reconnect_members(module: AnsibleModule) -> list[str]:
 
 
 def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
-    """Return whether the service's etcd process is running and passes its health check."""
+    """Return whether the service's etcd process is running and passes its health check.
+
+    The result is false if the server cannot be reached. ``connect`` returns a client for a URL.
+    """
     process = process_observer(service)(service.observed().main_pid)
     url = local_url(process.environment) if process is not None else ""
     if not url:

@@ -366,9 +366,11 @@ def provide_snapshot(module: AnsibleModule) -> Result:
     1. A snapshot that an earlier run kept is removed.
     2. If the source is the staged data of an interrupted restore, that data is moved into place.
     3. The snapshot is built in a temporary directory, and copied to ``copy_to`` if that is set.
-    4. With ``keep``, the snapshot and its cluster IDs are moved next to the data directory.
+    4. With ``keep``, the snapshot and its cluster IDs are moved next to the data directory, and the result has the path
+       in ``kept``.
 
-    Check mode builds the snapshot too, but returns early with a warning if step 2 applies or binaries are missing.
+    Check mode builds the snapshot too, but returns early with a warning if step 2 applies or binaries are missing. The
+    result never reports a change.
     """
     params = module.params
     if params["source"] == "file":
@@ -454,7 +456,7 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
 
 
 def _archived_until(params: t.Mapping[str, t.Any]) -> float:
-    """Return the latest end time of the cluster's WAL archives on this host, or 0 if there is no archive.
+    """Return the Unix time at which the cluster's latest WAL archive on this host ends, or 0 without an archive.
 
     Archives that end in the future are ignored.
     """
@@ -492,7 +494,11 @@ def _identity(params: t.Mapping[str, t.Any]) -> Identity:
 
 
 def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:
-    """Return access to the cluster's backups in the restic repository. ``limits`` are timeouts for restic."""
+    """Return access to the cluster's backups in the restic repository.
+
+    :param limits: timeouts in seconds: ``silence`` for a call without progress, and ``patience`` for the wait for a
+        lock.
+    """
     option = f"-e etcd_restore=restic@{'ID' if params.get('moment') is None else 'TIME@ID'}"
     return OwnBackups(_identity(params), params["cluster"], params["restic"], option=option, **limits)
 
@@ -500,7 +506,8 @@ def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:
 def _release_binaries(module: AnsibleModule) -> Binaries | None:
     """Return the binaries of the release to restore with, set up to run as the service user.
 
-    Returns ``None`` in check mode if etcd, or restic with ``source=restic``, is not installed yet.
+    If the module is not root, the binaries run as the current user. Returns ``None`` in check mode if etcd, or restic
+    with ``source=restic``, is not installed yet.
 
     :raises SnapshotError: outside check mode, the release is not found.
     """
@@ -540,6 +547,8 @@ def _read_previous_ids(path: str) -> list[str]:
 def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> None:
     """Check that ``furthest``, the most advanced archived state, is on the timeline that is being archived now.
 
+    :param archived_until: the time at which the latest WAL archive ends. Like ``now``, it is in seconds since the
+        epoch.
     :raises Refused: ``furthest`` is more than a minute old, although ``archived_until`` is within the last minute. A
         timeline that has ended then goes further, for example because the member's data was reset to an older copy.
     """
@@ -555,6 +564,8 @@ def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> No
 def verify_age(reached: float, now: float, service: str) -> None:
     """Check that the WAL archive, which ends at the time ``reached``, is at most a minute behind ``now``.
 
+    :param reached: a time in seconds since the epoch, like ``now``.
+    :param service: the name of the etcd service, which is only used in the remedy.
     :raises Refused: the archive ends earlier, so restoring it would lose writes.
     """
     if reached < now - _MAX_ARCHIVE_AGE_SECONDS:
@@ -574,8 +585,8 @@ def _with_connection(programs: Binaries, params: t.Mapping[str, t.Any]) -> Binar
 def _copy_for_fetch(source: str, directory: str) -> Result:
     """Copy a snapshot to ``restore.db`` in the connecting user's ``directory``, and return the module's result.
 
-    The ``.ids`` file with the snapshot's cluster IDs is copied too, if it exists. The result lists the copies, and
-    reports no change.
+    The ``.ids`` file with the snapshot's cluster IDs is copied too, if it exists. The result lists the file names of
+    the copies in ``copied``, and reports no change.
     """
     (name,) = restore.copy_for_fetch([source], directory)
     os.rename(os.path.join(directory, name), os.path.join(directory, SNAPSHOT_FILE_NAME))
@@ -670,10 +681,12 @@ def place_data(module: AnsibleModule) -> Result:
 def verify_restored_cluster(module: AnsibleModule) -> Result:
     """Check that the restored cluster accepts writes and that its members have the same data. Return the result.
 
-    Implements ``state=verified``. The alarms of members that no longer exist are disarmed. Large databases are not
-    compared, and check mode checks nothing.
+    Implements ``state=verified``. A test key is written and deleted. The alarms of members that no longer exist are
+    disarmed. Large databases are not compared, and check mode checks nothing.
 
     :raises Refused: the restored cluster rejects the login, because the users were restored too.
+    :raises ClientError: the cluster does not accept writes.
+    :raises DataError: the members have different data.
     """
     if module.check_mode:
         return {"changed": False, "actions": []}

@@ -223,11 +223,12 @@ def argument_spec() -> ArgumentSpec:
 def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[str]:
     """Yield the path of the snapshot from which the keys are read.
 
-    If the option ``snapshot`` is set, that file is yielded, and with ``discard`` it is removed on exit.
+    If the option ``snapshot`` is set, that file is yielded, and with ``discard`` it is removed on exit, even after an
+    error.
 
-    Otherwise, a temporary snapshot of the point in time ``moment`` is built from the WAL archive in ``path``, and that
-    directory stays locked until exit. If ``service`` is set, its archiver is first restarted to archive the latest
-    entries.
+    Otherwise, a temporary snapshot of the point in time ``moment``, in seconds since the epoch, is built from the WAL
+    archive in ``path``, and that directory stays locked until exit. If ``service`` is set, its archiver is first
+    restarted to archive the latest entries.
 
     :raises SnapshotError: the point in time cannot be restored.
     """
@@ -253,7 +254,10 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
     """Write the keys with the requested prefixes from the snapshot to the cluster, and return what was changed.
 
     Missing keys are created. The option ``overwrite`` also resets changed keys, and ``delete`` deletes keys that the
-    snapshot does not have. Check mode writes nothing.
+    snapshot does not have. Check mode writes no keys.
+
+    The snapshot is the option ``snapshot``, or is built from the WAL archive for ``moment``. With ``discard``, the file
+    ``snapshot`` is deleted afterwards, even in check mode.
     """
     prefixes = distinct_prefixes(params["prefixes"])
     with source_snapshot(params, run) as snapshot, open_database(snapshot) as database, connected(

@@ -617,7 +617,7 @@ def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: 
 
     The paths come from the environment of the server's process, which a compromised server can change.
 
-    Missing directories are skipped, and nothing is checked if the module is not root.
+    Missing directories are skipped, and nothing is checked if the module is not root. ``owner`` is the service user.
 
     :raises Refused: a directory belongs to another user.
     """
@@ -640,7 +640,7 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
 
     * ``started``: update the server, with the digests of its startup files in its environment. Then update its fencing,
       if ``fence_record`` is set and the update is not still waiting.
-    * ``stopped``: stop the server.
+    * ``stopped``: stop the server, but leave the restart policy of an unmanaged container unchanged.
     * ``unadopted``: return the server to its previous unit. Remove the backup schedule if that changed anything, or if
       the instance is already unmanaged.
     * ``away`` and ``back``: drain the server, or return it to service.

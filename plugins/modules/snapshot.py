@@ -235,7 +235,13 @@ from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, c
 
 
 def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: str, moment: float) -> Snapshot:
-    """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it."""
+    """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it.
+
+    :param directory: the backup directory, which also contains the WAL archive. It is locked during the call.
+    :param cluster: the name of the cluster.
+    :param moment: the point in time, in seconds since the epoch.
+    :raises SnapshotError: the point in time cannot be restored.
+    """
     name = f"{plain_name(cluster)}-{format_timestamp(moment)}-moment.db"
     service_user = service_user_name(programs.owner)
     with locked(directory, service_user), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:

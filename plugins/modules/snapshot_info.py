@@ -109,7 +109,8 @@ def list_snapshots(path: str, cluster: str) -> list[dict[str, t.Any]]:
 def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
     """Return the time ranges that point-in-time recovery can restore, for each cluster with this name.
 
-    The list is empty if ``cluster`` is empty or ``path`` is not a directory.
+    Each range has ``since`` and ``until`` in seconds since the epoch, and the ``cluster_id``. The list is empty if
+    ``cluster`` is empty or ``path`` is not a directory.
     """
     return [
         {"since": since, "until": until, "cluster_id": kept.ids[0]}

@@ -386,6 +386,7 @@ def build_result(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]
 def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
     """Poll the records for up to ``wait_timeout`` seconds until there are no problems, and return the last result.
 
+    :param observe_once: queries the records, and returns the module's result. Its ``ok`` ends the polling.
     :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
     """
     result = poll_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)

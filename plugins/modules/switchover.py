@@ -97,8 +97,8 @@ from ..module_utils._module_support.argspec import (
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Promote the members in ``coming``, remove the members in ``leaving``, and return the module's result.
 
-    The changes are made under the cluster lock. If the leader is leaving, it first transfers the leadership. Check mode
-    reports only the first change.
+    Both options are lists of member IDs. The changes are made under the cluster lock. If the leader is leaving, it
+    first transfers the leadership. Check mode reports only the first change.
     """
     params = module.params
     check_waits(params, "wait_timeout")

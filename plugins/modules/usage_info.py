@@ -223,6 +223,9 @@ def _build_result(summary: Summary, leases: int, size: int, free: int, *, withou
 
     The result has the usage in total and by prefix, the largest and the most written keys, the number of leases, the
     size and free space of the database, and a readable report of all this in ``msg``.
+
+    :param size: the size of the database in bytes.
+    :param free: how many of these bytes are unused.
     """
 
     def shown(usage: Usage) -> Result:

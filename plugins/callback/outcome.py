@@ -49,9 +49,9 @@ _FILE_MODE = 0o644
 
 
 def find_mixed_clusters(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
-    """Return the cluster names in a status result whose hosts belong to several etcd clusters.
+    """Map each cluster name in a status result whose hosts belong to several etcd clusters to those clusters.
 
-    Each name maps to a list with the ``id`` and the ``hosts`` of each of those clusters.
+    Each list item has the cluster ``id`` and the inventory ``hosts`` of one etcd cluster. Other names are left out.
     """
     return {
         cluster["name"]: [

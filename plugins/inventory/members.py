@@ -116,9 +116,12 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
             self._add(as_data(member))  # the cache does not preserve the mark that prevents templating
 
     def _path(self, option: str, value: str, inventory: str) -> str:
-        """Resolve the path in an option relative to the inventory file.
+        """Return the path ``value`` of the option named ``option``, resolved relative to the inventory file.
 
-        For compatibility with earlier versions, use the working directory if the file only exists there.
+        ``~`` and environment variables are expanded. For compatibility with earlier versions, a missing file is also
+        looked for with or without ``.etcd`` in its path, and then relative to the working directory.
+
+        :param inventory: the path of the inventory file.
         """
         named = os.path.expandvars(os.path.expanduser(str(value)))
         path = existing_path(os.path.join(os.path.dirname(os.path.abspath(inventory)), named))
@@ -156,7 +159,8 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
     def _add(self, member: t.Mapping[str, t.Any]) -> None:
         """Add a member as a host to the configured group and to the group of its role.
 
-        Sets ``ansible_host`` to the host in its first peer URL, and ``etcd_member_id``, ``etcd_member_client_urls`` and
+        The groups of the roles are ``etcd_leader``, ``etcd_followers`` and ``etcd_learners``. Sets ``ansible_host`` to
+        the host in its first peer URL, and ``etcd_member_id``, ``etcd_member_client_urls`` and
         ``etcd_member_peer_urls``.
         """
         inventory: t.Any = self.inventory

@@ -95,6 +95,9 @@ def _reason(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> st
 
     The message names the first cause that applies: an inventory path other than Ansible's default does not exist, there
     is no inventory, the inventory has no hosts at all, or only the group is empty.
+
+    :param sources: the inventory sources.
+    :param hosts: all hosts of the inventory.
     """
     missing = [source for source in sources if "," not in source and not os.path.exists(source)]
     if [source for source in missing if source != _DEFAULT_INVENTORY]:

@@ -39,7 +39,10 @@ options:
       - One of O(snapshot) and O(moment) is required.
     type: path
   discard:
-    description: Whether to remove the file in O(snapshot) afterwards.
+    description:
+      - Whether to remove the file in O(snapshot) after the keys were restored.
+      - The file is kept in check mode and after a failure, unless it is a temporary snapshot that
+        M(quorum.etcd.restore) has created.
     type: bool
     default: false
     version_added: 1.1.0
@@ -187,6 +190,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.module_binaries import module_binaries
 from ..module_utils._backup.point_in_time import snapshot_from_archive
+from ..module_utils._backup.restore import is_staged_snapshot
 from ..module_utils._backup.schedule import Schedule
 from ..module_utils._backup.snapshot.database import open_database
 from ..module_utils._backup.snapshot.directory import locked
@@ -220,11 +224,11 @@ def argument_spec() -> ArgumentSpec:
 
 
 @contextlib.contextmanager
-def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[str]:
+def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> t.Iterator[str]:
     """Yield the path of the snapshot from which the keys are read.
 
-    If the option ``snapshot`` is set, that file is yielded, and with ``discard`` it is removed on exit, even after an
-    error.
+    If the option ``snapshot`` is set, that file is yielded. With ``discard``, it is removed on exit. In check mode and
+    after an error, only a temporary snapshot of the module ``restore`` is removed.
 
     Otherwise, a temporary snapshot of the point in time ``moment``, in seconds since the epoch, is built from the WAL
     archive in ``path``, and that directory stays locked until exit. If ``service`` is set, its archiver is first
@@ -233,10 +237,12 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterato
     :raises SnapshotError: the point in time cannot be restored.
     """
     if params["snapshot"]:
+        is_restored = False
         try:
             yield params["snapshot"]
+            is_restored = not check_mode
         finally:
-            if params["discard"]:
+            if params["discard"] and (is_restored or is_staged_snapshot(params["snapshot"])):
                 os.unlink(params["snapshot"])
         return
     backups = params["path"]
@@ -257,10 +263,11 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
     snapshot does not have. Check mode writes no keys.
 
     The snapshot is the option ``snapshot``, or is built from the WAL archive for ``moment``. With ``discard``, the file
-    ``snapshot`` is deleted afterwards, even in check mode.
+    ``snapshot`` is deleted afterwards; see ``source_snapshot`` for the exceptions.
     """
     prefixes = distinct_prefixes(params["prefixes"])
-    with source_snapshot(params, run) as snapshot, open_database(snapshot) as database, connected(
+    source = source_snapshot(params, run, check_mode=check_mode)
+    with source as snapshot, open_database(snapshot) as database, connected(
         params["endpoints"], connection_from_params(params), params["transport"]
     ) as clients:
         restorer = Restorer(database, clients, overwrite=params["overwrite"], delete=params["delete"])

@@ -176,6 +176,12 @@ def staged_snapshot_path(data_dir: str) -> str:
     return f"{datadir.staging_path(data_dir)}.db"
 
 
+def is_staged_snapshot(path: str) -> bool:
+    """Return whether ``path`` is named like a result of ``staged_snapshot_path``."""
+    stem, suffix = os.path.splitext(path)
+    return suffix == ".db" and datadir.is_staging_path(stem)
+
+
 @contextlib.contextmanager
 def work_directory(data_dir: str) -> t.Iterator[str]:
     """Provide a private temporary directory on the disk of ``data_dir``, and remove it afterwards.

@@ -120,10 +120,9 @@ class Gate:
                 if not passes and request.allow_downtime:
                     hopeless = not tolerates_restart(view.members, view.member_id)
                     passes = hopeless or moment - waiting.since >= min(GRACE_SECONDS, request.gate_timeout)
-                    self.result.downtime = passes
                 if passes and (self.context.lock.held or self._lockless):
-                    self.result.downtime = self.result.downtime or verdict.downtime
-                    if self.result.downtime:
+                    if not verdict.passes or verdict.downtime:
+                        self.result.downtime = True
                         self.result.notes.append(f"writes stop during the restart: {reason}")
                     self._passed = True
                     break

@@ -179,6 +179,21 @@ def test_recovered_member_must_pass_the_gate(formed: Host) -> None:
         update(formed, request_for(formed, settings={"ETCD_X": "1"}))
 
 
+def test_no_downtime_is_reported_if_the_others_recover_while_the_lock_is_awaited(formed: Host) -> None:
+    formed.healthy_peers = {B}
+    lock = FakeLock(others=2)
+
+    def recover() -> None:
+        if any(entry.startswith("take") for entry in lock.log):
+            formed.healthy_peers = {B, C}
+
+    formed.on_sleep = recover
+    result = update_with_lock(formed, lock, allow_downtime=True)
+    assert formed.calls == ["restart"]
+    assert not result.downtime
+    assert not any("writes stop" in note for note in result.notes)
+
+
 def test_allow_downtime(formed: Host) -> None:
     formed.healthy_peers = {B}
     begun = formed.clock.now

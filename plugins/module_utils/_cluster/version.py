@@ -10,7 +10,6 @@ its data (etcd's ``server/etcdserver/version/monitor.go``).
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import typing as t
 
@@ -99,14 +98,13 @@ class VersionChange:
             elif lowered:
                 reason = f"data is still stored in a newer format at {', '.join(behind)}"
             if waiting.is_over(self.clock.monotonic()):
-                if done and healthy:
-                    with contextlib.suppress(ClientError):
-                        request_from_any(
-                            healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS)
-                        )
+                message = f"The cluster is not ready for the downgrade to {line}: {reason} (waited {self.limit:g} s)."
+                if done and _cancel_downgrade(healthy):
+                    message += " The downgrade was cancelled."
+                elif done:
+                    message += " The downgrade could not be cancelled, and may still be enabled."
                 raise Refused(
-                    f"The cluster is not ready for the downgrade to {line}: {reason} (waited {self.limit:g} s)."
-                    + (" The downgrade was cancelled." if done else ""),
+                    message,
                     remedy="Bring all members back, including learners, and run again.",
                 )
             self.clock.sleep(PAUSE_SECONDS)
@@ -164,6 +162,17 @@ class VersionChange:
         if not done:
             done.append(f"enable the downgrade to {line}")
         return "it was enabled just now"
+
+
+def _cancel_downgrade(healthy: t.Sequence[Client]) -> bool:
+    """Ask one of the healthy members to cancel the cluster's downgrade, and return whether a member has confirmed."""
+    if not healthy:
+        return False
+    try:
+        request_from_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS))
+    except ClientError:
+        return False
+    return True
 
 
 def _stores_newer(endpoint: ObservedEndpoint, target: Version) -> bool:

@@ -189,6 +189,15 @@ def test_downgrade_enabled_by_another_run_at_the_same_time() -> None:
     assert etcd.cluster == "3.6.0"
 
 
+def test_a_downgrade_that_could_not_be_cancelled_is_not_reported_as_cancelled() -> None:
+    etcd = Etcd("3.7.3", "3.7.3", "3.7.3")
+    etcd.down = {"b"}
+    etcd.on[5.0] = lambda: etcd.down.update("abc")
+    with pytest.raises(Refused, match="could not be cancelled, and may still be enabled"):
+        etcd.version_change().prepare_downgrade("3.6")
+    assert etcd.target == "3.6.0"
+
+
 def test_downgrade_is_cancelled_if_a_member_is_down() -> None:
     etcd = Etcd("3.7.3", "3.7.3", "3.7.3")
     etcd.down = {"b"}

@@ -74,11 +74,13 @@ def _anonymous_token(challenge: str, fetcher: UrlFetcher) -> str:
 
     :raises ReleaseError: the request fails.
     :raises KeyError: the header has no realm, or the answer has no token.
-    :raises ValueError: the answer is not JSON.
+    :raises ValueError: the answer is not a JSON object.
     """
     options = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
     query = urllib.parse.urlencode({key: options[key] for key in ("service", "scope") if key in options})
     answer = json.loads(fetcher.read(f"{options['realm']}?{query}", limit=_MAX_TOKEN_BYTES))
+    if not isinstance(answer, dict):
+        raise ValueError("the answer is not a JSON object")
     return str(answer.get("token") or answer["access_token"])
 
 

@@ -27,6 +27,8 @@ class Registry(BaseHTTPRequestHandler):
         address = f"http://{self.headers['Host']}"
         if self.kind == "without tokens" and self.path.startswith("/token"):
             self._answer(404)
+        elif self.kind == "malformed tokens" and self.path.startswith("/token"):
+            self._answer(200, body=b"[]")
         elif self.path == "/token?service=registry&scope=repository%3Aetcd%3Apull":
             self._answer(200, body=json.dumps({"token": "anonymous"}).encode())
         elif self.kind == "users":
@@ -51,7 +53,7 @@ class Registry(BaseHTTPRequestHandler):
         """Nothing is logged."""
 
 
-@pytest.fixture(params=["open", "public", "users", "without tokens"])
+@pytest.fixture(params=["open", "public", "users", "without tokens", "malformed tokens"])
 def registry(request: pytest.FixtureRequest) -> t.Iterator[tuple[str, str]]:
     handler = type("Handler", (Registry,), {"kind": request.param})
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:

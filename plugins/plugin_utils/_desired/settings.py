@@ -224,4 +224,4 @@ def _normalize_duration(text: str) -> str:
     """Rewrite a Go duration in seconds, such as ``90s`` for ``1m30s``, and return any other string unchanged."""
     if "".join(map("".join, _DURATION_PART.findall(text))) != text:
         return text
-    return f"{duration_seconds(text):g}s" if text else ""
+    return f"{duration_seconds(text):.15g}s" if text else ""

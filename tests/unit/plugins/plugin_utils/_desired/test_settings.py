@@ -17,7 +17,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_check
     RESERVED_SETTINGS,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import environment, merge, names, setting
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import (
+    effective_value,
+    environment,
+    merge,
+    names,
+    setting,
+)
 from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
 
 
@@ -97,3 +103,9 @@ class TestTable:
         assert count is not None
         assert [pre_vote.default_in(version) for version in (V34, V35, V37)] == ["false", "true", "true"]
         assert [count.default_in(version) for version in (V34, V35, V37)] == ["100000", "100000", "10000"]
+
+
+def test_large_retentions_that_differ_are_not_equivalent() -> None:
+    name = "auto-compaction-retention"
+    assert effective_value(name, "1000000", V36) != effective_value(name, "1000001", V36)
+    assert effective_value(name, "1", V36) == effective_value(name, "60m", V36)

@@ -49,6 +49,8 @@ class ActionModule(Action):
         If ``alertmanager`` is set, the notices are also sent there. The earlier notice of a cluster is resolved if the
         cluster is in the inventory, had a remedy due, and has no notice now. A failure to send is only a warning. With
         ``check``, the playbooks run in check mode, and no notice is resolved.
+
+        :raises QuorumError: ``alerts`` or ``received`` is malformed, or an attempt cannot be recorded.
         """
         inventory = Inventory(options["inventory"], self._loader)
         due = remedies(parse_alerts(options["alerts"]))
@@ -76,7 +78,7 @@ def parse_alerts(alerts: str) -> list[dict[str, t.Any]]:
 
 
 def parse_timestamp(text: str) -> float:
-    """Convert a timestamp from ansible-rulebook to seconds since the epoch.
+    """Convert a timestamp from ansible-rulebook to seconds since the epoch. Without a time zone, it is local time.
 
     :raises InvalidInput: the string is not a timestamp.
     """

@@ -13,5 +13,10 @@ class ActionModule(Action):
     """An action that passes the point in time to the module as seconds since the epoch."""
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Run the module ``restore_keys`` with ``moment`` converted to seconds since the epoch."""
+        """Run the module ``restore_keys`` with ``moment`` converted to seconds since the epoch.
+
+        A time without a zone is in the controller's time zone.
+
+        :raises InvalidInput: ``moment`` is not a valid time.
+        """
         return self.call("restore_keys", with_epoch(options), variables)

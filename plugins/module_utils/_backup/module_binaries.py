@@ -43,6 +43,7 @@ def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     Otherwise the connection options apply, with the first endpoint.
 
     :raises InvalidInput: neither option is set, and etcdctl is not in ``PATH``.
+    :raises SnapshotError: no instance is installed in ``config_dir``, even if ``programs`` is set.
     """
     connection = connection_from_params(params)
     if params["config_dir"]:

@@ -76,14 +76,16 @@ def snapshot_from_archive(
 ) -> Snapshot:
     """Write an ordinary snapshot of a point in time to ``file``, and return its description.
 
-    The snapshot is verified if the running members still have the history of its revision for a comparison.
+    The snapshot is verified if ``members`` is given and the running members still have the history of its revision for
+    a comparison.
 
     :param backups: a backup directory with snapshots and the WAL archive.
     :param moment: the point in time in seconds since the epoch; by default the latest state.
     :param members: a function that observes the running cluster, for the verification.
     :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
     :param cluster: the cluster's name.
-    :raises SnapshotError: the point in time cannot be restored, or a file is damaged.
+    :raises SnapshotError: the point in time cannot be restored, a file is damaged, or at least half of the compared
+        members have different data.
     :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
     """
     return _write_snapshot(programs, plan_replay(backups, cluster, moment, ids), cluster, file, members)
@@ -243,6 +245,7 @@ def _stored_replay(
     (for the latest state), such a chain must also contradict ``snapshot``, which then belongs to another timeline.
 
     :raises SnapshotError: restic failed, a piece is damaged, or no archiver was reading the WAL at that time.
+    :raises Refused: there is too little disk space for another snapshot.
     """
     replay = choose_intact_replay(chains, [snapshot], moment)
     state = read_state(snapshot)
@@ -328,9 +331,9 @@ def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], mo
     replay then ends at the snapshot's index. As its last choice, a chain that starts at the bootstrap needs no
     snapshot. The base is then a placeholder with an empty path.
 
-    The newest chain must come last, and the newest snapshot first, both by raft state. If ``moment`` is ``None``, the
-    latest state is chosen by that order, timestamps are ignored, and only chains with the cluster ID of the first
-    snapshot are tried.
+    The chain with the newest raft state must come last. With ``moment``, the snapshots are tried by timestamp, the
+    latest first. If ``moment`` is ``None``, the latest state is chosen: ``taken`` must begin with the newest raft
+    state, timestamps are ignored, and only chains with the cluster ID of the first snapshot are tried.
 
     :raises SnapshotError: a piece is damaged, or no archiver was reading the WAL at ``moment``.
     """

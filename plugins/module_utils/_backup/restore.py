@@ -324,7 +324,7 @@ def snapshot_of_data(programs: Binaries, data_dir: str, wal_dir: str, file: str)
 def pack_snapshot(data_dir: str, file: str) -> None:
     """Turn the database of a stopped server into the snapshot ``file`` by appending its SHA-256 checksum.
 
-    The database is moved, not copied, because there may be no space for two copies.
+    The database is moved out of ``data_dir``, because there may be no space for two copies. ``file`` gets mode 0600.
     """
     digest = hashlib.sha256()
     database = os.path.join(data_dir, "member", "snap", "db")

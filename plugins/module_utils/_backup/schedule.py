@@ -154,7 +154,10 @@ class Schedule:
         return diff_text({name: read_text(self._paths[name]) for name in _DIFF_FILES})
 
     def foreign_units(self) -> list[str]:
-        """Return the paths of unit files that have the schedule's names, but that another tool has written."""
+        """Return the paths of unit files that have the schedule's names, but that another tool has written.
+
+        An empty or unreadable file does not count.
+        """
         return [path for path in self._unit_paths if read_text(path) and not _is_managed_unit(path)]
 
     def digest(self) -> str:
@@ -290,10 +293,11 @@ class Schedule:
         return [*actions, f"schedule {self._unit}"]
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
-        """Stop the units, and remove the schedule's files and metrics. Return the actions. The backups are kept.
+        """Stop the timer and the WAL archiver, and remove the schedule's files and metrics. Return the actions.
 
-        Unit files that another tool has written are kept too. If none of the schedule's files in the configuration
-        directory exists, nothing happens, even if unit files exist. Check mode only returns the actions.
+        A backup in progress is not stopped. The backups are kept, as are unit files that another tool has written. If
+        none of the schedule's files in the configuration directory exists, nothing happens, even if unit files exist.
+        Check mode only returns the actions.
 
         :raises ServiceError: a ``systemctl`` command failed.
         """

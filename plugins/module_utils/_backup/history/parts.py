@@ -39,6 +39,8 @@ def choose_parts(
 
     Each part starts at the last snapshot before its time, so it also contains earlier entries. The gaps include
     uncovered time at both ends. Gaps of less than a second are ignored.
+
+    :raises SnapshotError: piece 0 of a chosen chain is damaged, even if the replay does not need that piece.
     """
     remaining, found, gaps, reached = list(chains), [], [], since
     while reached < until:
@@ -68,6 +70,8 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
     ``since`` is raised to the end of the chain's first piece if it is earlier. A chain that starts at the bootstrap
     needs no snapshot. The replay ends with the first piece that reaches ``until`` and whose end can be restored, or
     else at the end of the chain.
+
+    The result is also ``None`` if ``since`` cannot be restored because a piece is damaged or no archiver was running.
     """
     first = None
     with contextlib.suppress(SnapshotError):

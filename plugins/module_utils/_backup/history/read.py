@@ -199,7 +199,10 @@ class _Portion:
         return request is None or compaction_revision(request) <= self._revision
 
     def time_of(self, index: int) -> _Time:
-        """Return when the WAL first reached a raft index, or the last known time if the index is later."""
+        """Return when the WAL first reached a raft index, or the last known time if the index is later.
+
+        :raises IndexError: the portion has not recorded any time.
+        """
         place = bisect.bisect_left(self._times, (index,))
         return self._times[min(place, len(self._times) - 1)]
 

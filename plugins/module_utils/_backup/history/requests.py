@@ -68,7 +68,7 @@ class Request(t.NamedTuple):
 
     @property
     def ends_lease(self) -> bool:
-        """Whether this may be the expiry of a lease, which etcd writes as a revocation by the user root."""
+        """Whether this may be the expiry of a lease, which etcd writes as a revocation by root or without a user."""
         return self.field == REVOKE and self.user in ("", "root")
 
     @property

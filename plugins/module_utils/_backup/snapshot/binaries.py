@@ -332,6 +332,8 @@ def _publish(temporary: str, directory: str) -> None:
     """Move copied binaries to their directory, so that a power cut leaves either all of them or no directory.
 
     An existing directory with an empty binary is removed first.
+
+    :raises OSError: ``directory`` already has a complete copy.
     """
     for entry in os.scandir(temporary):
         if entry.is_file(follow_symlinks=False):
@@ -364,9 +366,10 @@ def _remove_unused(directory: str) -> None:
 
 
 def _run_engine(name: str, *words: str) -> tuple[int, str]:
-    """Run ``podman`` or ``docker``, and return the exit code and stdout.
+    """Run ``podman`` or ``docker``, and return the exit code and stdout without surrounding whitespace.
 
     :raises SnapshotError: the command made no progress for a minute, and was terminated.
+    :raises OSError: the command cannot be started.
     """
     try:
         done = run([name, *words], _ENGINE_STALL_SECONDS)

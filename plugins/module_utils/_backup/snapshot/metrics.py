@@ -48,7 +48,10 @@ def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -
 
 
 def write_certificate_metrics(config: Config, config_dir: str) -> None:
-    """Write the earliest expiry of an instance's server and peer certificates, or remove the metric without them."""
+    """Write the earliest expiry of an instance's server and peer certificates, or remove the metric without them.
+
+    Only ``tls/server.crt`` and ``tls/peer.crt`` in ``config_dir`` are read. An unreadable file counts as missing.
+    """
     ends = [certificate_expiry(os.path.join(config_dir, "tls", name)) for name in ("server.crt", "peer.crt")]
     if any(ends):
         write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})

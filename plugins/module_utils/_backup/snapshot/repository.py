@@ -191,7 +191,8 @@ def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None,
 def _read_repository_ids(programs: Binaries) -> dict[str, str] | None:
     """Return the repository IDs that are stored in the cluster, by etcd key, or ``None`` if the member does not answer.
 
-    Clients can write these keys, too. Entries that are not in the collection's format are ignored.
+    Clients can write these keys, too. Only the first ``_MAX_KEYS`` keys are read, and entries that are not in the
+    collection's format are ignored.
     """
     try:
         entries = programs.ask("get", "--prefix", KEYS, f"--limit={_MAX_KEYS}").get("kvs", ())

@@ -280,9 +280,11 @@ class Restic:
         return self._list_entries("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
 
     def forget_logs(self, entry_ids: t.Sequence[str]) -> None:
-        """Forget entries with WAL archives. Failures are ignored, and a locked repository is not waited for.
+        """Forget entries with WAL archives. restic's exit code is ignored, and a locked repository is not waited for.
 
         A large snapshot can hold a lock for hours, and the WAL archive must still be stored in that time.
+
+        :raises SnapshotError: restic cannot be started.
         """
         if entry_ids:
             self._run("forget", *entry_ids)

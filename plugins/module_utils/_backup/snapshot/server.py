@@ -138,6 +138,7 @@ class TemporaryServer:
 
         :raises SnapshotError: the server has exited or stalled.
         :raises ValueError: the response is not JSON, like etcd's error messages.
+        :raises OSError: the connection failed, for example because the server is not listening yet.
         """
         self.verify_running()
         with contextlib.closing(_UnixConnection(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
@@ -148,7 +149,10 @@ class TemporaryServer:
             return json.loads(connection.getresponse().read())
 
     def healthy(self) -> bool:
-        """Return whether the server passes its health check: it has a leader and has applied its WAL."""
+        """Return whether the server passes its health check: it has a leader and has applied its WAL.
+
+        Unlike ``answers``, this method returns false instead of raising an error if the server has exited.
+        """
         connection = _UnixConnection(os.path.join(self._place, _SOCKETS, _CLIENT), self._uid)
         with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(connection):
             connection.request("GET", "/health")

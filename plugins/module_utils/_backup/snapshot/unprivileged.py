@@ -109,8 +109,9 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
 def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
     """Give a directory to ``owner`` for a ``with`` block. If the block fails, the caller must remove the directory.
 
-    The change is recursive, and a successful block returns the directory to the current user. The yielded path leads
-    through a descriptor that a child process inherits. Without ``owner``, no owner is changed.
+    The change is recursive, and sets the modes to 0700 and 0600. A successful block returns the directory to the
+    current user. The yielded path leads through a descriptor that a child process inherits. Without ``owner``, no owner
+    or mode is changed.
 
     :raises SnapshotError: the owner cannot be changed, or the user has left a link or a special file there.
     """
@@ -200,7 +201,12 @@ def _can_lend(directory: str, owner: Ids) -> bool:
 
 
 def _succeeds(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
-    """Run a command as ``owner`` with access to ``shared``, and return whether it exits with 0."""
+    """Run a command as ``owner`` with access to ``shared``, and return whether it exits with 0.
+
+    The command's only environment variable is ``PATH=/usr/bin:/bin``, and its output is discarded.
+
+    :raises OSError: the command cannot be started.
+    """
     done = subprocess.run(
         command,
         env={"PATH": "/usr/bin:/bin"},

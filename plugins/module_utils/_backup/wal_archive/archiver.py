@@ -189,7 +189,8 @@ class Archive:
     def read_during(self, work: t.Callable[[], T]) -> T:
         """Run ``work`` in a thread with a lower priority, keep reading the WAL meanwhile, and return the work's result.
 
-        The work can take seconds on a busy machine, and the timestamps of new entries must stay exact.
+        The work can take seconds on a busy machine, and the timestamps of new entries must stay exact. A ``Gap`` or an
+        ``OSError`` from reading is ignored, because the next ``read`` raises it again.
         """
         with concurrent.futures.ThreadPoolExecutor(1, initializer=os.nice, initargs=(_NICE,)) as threads:
             working = threads.submit(work)
@@ -202,6 +203,7 @@ class Archive:
         """Read new WAL records into the buffer, until the WAL ends or the buffer is large enough for a piece.
 
         :raises Gap: the WAL does not continue. The records that were read before can still be written.
+        :raises OSError: the WAL cannot be read.
         """
         with self._lock:
             self._read()
@@ -320,11 +322,13 @@ def archive(config: Config, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set.
 
     First create the directories, and remove this member's partial files. In each period, write a piece and the metrics,
-    and start the subcommand ``keep`` in the background if it has work to do. A piece is also written when the buffer is
-    full, before stopping, and before a gap is reported.
+    and start the subcommand ``keep`` in the background if it has work to do and is not still running. A piece is also
+    written when the buffer is full, before stopping, and before a gap is reported.
 
     :raises Gap: the WAL does not continue or pieces are missing, so a new chain has to begin.
-    :raises SnapshotError: there is no WAL yet, or not enough disk space.
+    :raises SnapshotError: there is no WAL yet or not enough disk space, or another user can change the backup
+        directory.
+    :raises OSError: the WAL cannot be read, or a piece cannot be written.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     log, data = config.places
@@ -411,7 +415,10 @@ def next_period(now: float, every: float, offset: float) -> float:
 
 
 def _verify_space(directory: str) -> None:
-    """Create the backup directory if needed, and raise ``SnapshotError`` if less than ``_RESERVE_BYTES`` is free."""
+    """Create or verify the backup directory, and check its free space.
+
+    :raises SnapshotError: less than ``_RESERVE_BYTES`` is free, or the directory is unsafe or cannot be created.
+    """
     make_directory(directory)
     verify_free(directory, _RESERVE_BYTES, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
 
@@ -455,15 +462,16 @@ def report(config: Config, current: Archive) -> list[Chain]:
 def maintain_archive(config: Config, member_id: str) -> str:
     """Do the slow maintenance of the WAL archive, and return a message about what was done, which may be empty.
 
-    Outdated pieces are always removed. The other steps only run if the member has a chain, and if it is this member's
-    turn among the voters in the current period:
+    The backup directory is always created or verified, and outdated pieces are always removed. The other steps only run
+    if the member has a chain, and if it is this member's turn among the voters in the current period:
 
-    1. If the current chain has no base snapshot, take a snapshot, which also prunes old snapshots. With a restic
-       repository, the snapshot that a restore leaves behind does not count as a base.
+    1. If the current chain has no base snapshot, make a backup with ``back_up``, which also prunes, stores and reports
+       snapshots. With a restic repository, the snapshot that a restore leaves behind does not count as a base.
     2. With a restic repository, store the WAL archive there, and record the outcome and the time. Once in
        ``_FORGET_INTERVAL_PERIODS`` periods, also forget the replaced and expired entries of the repository.
 
-    :raises SnapshotError: the member has no quorum, or taking the snapshot or storing the archive failed.
+    :raises SnapshotError: another user can change the backup directory, the member has no quorum, or taking the
+        snapshot or storing the archive failed.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     make_directory(backups)

@@ -292,7 +292,11 @@ class OwnBackups(Restic):
         directory below ``directory``, because the pieces of two timelines have the same numbers. Archives that are
         tagged with cluster IDs, but with none of ``ids``, are skipped.
 
-        The chosen archives with the cluster's most recent ID, ``ids[0]``, are added to ``compared``.
+        The chosen archives with the cluster's most recent ID, ``ids[0]``, are added to ``compared`` if their entries
+        record where they end.
+
+        :raises SnapshotError: restic failed.
+        :raises Refused: there is too little disk space.
         """
         logs = [log for log in map(parse_log, self.list_logs()) if not log.ids or not set(log.ids).isdisjoint(ids)]
         chosen = logs_to_read(logs, moment, time.time())

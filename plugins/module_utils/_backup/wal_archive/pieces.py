@@ -257,7 +257,7 @@ def pieces_to_replay(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]
 
 
 def can_begin(pieces: t.Sequence[Piece]) -> bool:
-    """Return whether these pieces could be replayed on a snapshot that is taken now."""
+    """Return whether these pieces, which must not be empty, could be replayed on a snapshot that is taken now."""
     return bool(pieces_to_replay(pieces, pieces[-1].last))
 
 
@@ -367,7 +367,7 @@ def _first_kept(base: Snapshot, chain: Chain) -> int:
     """Return the number of the first piece that must be kept for a replay on the snapshot ``base``.
 
     That is the piece before the first replayed piece or, if it is earlier, the piece with the raft snapshot from which
-    the replay starts.
+    the replay starts. ``base`` must be a base of the chain (``is_base``).
     """
     # Keep one more piece, because its last index shows where the next piece begins.
     first = _needed_for_base(base, chain)[0].number - 1
@@ -432,9 +432,9 @@ def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> P
 
 
 def read_content(path: str) -> Content:
-    """Read the header of a piece, without its records.
+    """Read the header of a piece, without reading its records or verifying its checksum.
 
-    :raises SnapshotError: the piece is damaged.
+    :raises SnapshotError: the header cannot be read.
     """
     with _open_piece(path) as stream:
         return _parse_content(stream.readline())

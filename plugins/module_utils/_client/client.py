@@ -229,7 +229,7 @@ class Client:
     # --- the membership ---
 
     def members(self, *, linearizable: bool = True, timeout: float | None = None) -> tuple[Member, ...]:
-        """Return the member list from a linearizable read, or else from the server's local copy.
+        """Return the member list from a linearizable read, or the server's local copy if ``linearizable`` is false.
 
         etcd 3.4 always returns the local copy, which is up to date just after a successful call of ``healthy``.
         """

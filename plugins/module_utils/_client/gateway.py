@@ -519,7 +519,10 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
 
 
 def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
-    """Build the exception for a failed TLS connection. ``problem`` is ``untrusted``, ``rejected`` or ``failed``."""
+    """Build the exception for a failed TLS connection. ``problem`` is ``untrusted``, ``rejected`` or ``failed``.
+
+    The exception is ``Unreachable`` for ``failed``, and otherwise ``Unauthenticated``.
+    """
     kind, text, remedy = _TLS_ERRORS[problem]
     return kind(text.format(endpoint=endpoint, reason=reason), endpoint=endpoint, remedy=remedy)
 

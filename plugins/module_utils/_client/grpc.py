@@ -180,7 +180,7 @@ def is_installed(requirements: t.Sequence[str]) -> bool:
 
 
 def _add_venv_to_path() -> None:
-    """Add the packages of the role's virtual environment to ``sys.path``, if that environment exists."""
+    """Append the packages of the role's virtual environment to ``sys.path``, if they exist for this Python version."""
     packages = "{}/lib/python{}.{}/site-packages".format(_VENV, *sys.version_info)
     if os.path.isdir(packages) and packages not in sys.path:
         sys.path.append(packages)  # last, so that this Python's own packages take precedence

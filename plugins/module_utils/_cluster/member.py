@@ -72,7 +72,8 @@ def reconcile(
 ) -> MemberResult:
     """Add, promote, update or remove a member until it has the desired state, retrying temporary obstacles.
 
-    The call takes at most ``timeout`` seconds, plus the time for the last check and request.
+    Obstacles are retried for ``timeout`` seconds. The call can take longer: the current attempt is finished, and even
+    after the timeout, another attempt follows each of the first ``MAX_CHANGES`` changes that etcd accepts.
 
     :param call_timeout: the timeout of one change, in seconds.
     :param lock: is acquired before the first change and released at the end, because another run may be restarting a

@@ -69,9 +69,11 @@ DONE = MemberChange("done")
 def parse_desired_member(params: t.Mapping[str, t.Any]) -> DesiredMember:
     """Build the desired state from the options of the ``member`` module.
 
-    The ID is normalized. The peer URLs lose trailing slashes, duplicates and empty strings.
+    The ID is converted to lower case without leading zeros. The peer URLs lose trailing slashes, duplicates and empty
+    strings.
 
-    :raises InvalidInput: the ID or a URL is not valid, or both are missing.
+    :raises InvalidInput: the ID is not valid, a URL does not begin with ``http://`` or ``https://``, or neither an ID
+        nor a URL is set.
     """
     urls = tuple(
         dict.fromkeys(url.strip().rstrip("/") for url in params["peer_urls"] or () if url)
@@ -228,7 +230,7 @@ def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> Membe
 def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) -> MemberChange:
     """Return ``update`` to change the peer URLs, or ``wait`` until the cluster keeps its quorum without the member.
 
-    With ``allow_downtime``, there is no wait.
+    There is no wait with ``allow_downtime``, for a learner, for the only voter, or if no voter is healthy.
 
     :raises Refused: another member has one of the URLs, or a bug in etcd would promote the learner.
     """

@@ -55,6 +55,8 @@ def next_change(
     2. ``remove`` the first leaving member that is not the leader.
     3. If the leader is leaving, let the first coming member ``lead``. A later step then removes the previous leader,
        when the new voters have a majority.
+
+    :raises IndexError: step 3 applies, but no coming member is in ``members``.
     """
     listed = {member.id: member for member in members}
     staying, going = ([listed[one] for one in side if one in listed] for side in (coming, leaving))

@@ -47,10 +47,10 @@ def is_host(text: str) -> bool:
 
 
 def certificate_name(text: str) -> str:
-    """Normalize a host name or IP address for use in a certificate. Return an empty string if it is neither.
+    """Return a host name or IP address in the form for a certificate, or an empty string if it is neither.
 
-    Internationalized names are converted to ASCII (IDNA), and a trailing dot is removed. A name may start with the
-    wildcard ``*.``.
+    An IP address gets its canonical form. ASCII names keep their case, internationalized names are converted to ASCII
+    (IDNA), and a trailing dot is removed. A name may start with the wildcard ``*.``.
     """
     ip = parse_ip(text)
     if ip is not None:
@@ -75,7 +75,10 @@ def _to_ascii(name: str) -> str:
 
 
 def bracketed(host: str) -> str:
-    """Put an IPv6 address in brackets, so that a port can follow. Return any other host unchanged."""
+    """Put an IPv6 address in brackets, so that a port can follow. Return any other host unchanged.
+
+    Any string with a colon counts as an IPv6 address, so ``host`` must have neither brackets nor a port.
+    """
     return f"[{host}]" if ":" in host else host
 
 

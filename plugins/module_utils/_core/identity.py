@@ -35,7 +35,7 @@ class Identity:
 
     @property
     def label(self) -> str:
-        """The current cluster ID and the member names, for messages."""
+        """The current cluster ID, if known, and the member names as one comma-separated list, for messages."""
         return ", ".join([*self.ids[:1], *self.members])
 
     def is_same(self, other: Identity) -> bool | None:
@@ -92,6 +92,6 @@ def known_ids(ids: t.Iterable[str]) -> t.Tuple[str, ...]:
 
 
 def peer_addresses(urls: t.Iterable[str]) -> t.Tuple[str, ...]:
-    """Return the distinct ``HOST:PORT`` of the peer URLs, without loopback addresses."""
+    """Return the distinct ``HOST:PORT`` of the peer URLs in lower case, except URLs with a loopback host or no host."""
     parts = [urlsplit(url) for url in urls]
     return tuple(dict.fromkeys(part.netloc.lower() for part in parts if not is_loopback(part.hostname or "localhost")))

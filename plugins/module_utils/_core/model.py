@@ -132,7 +132,10 @@ class Space:
 
     @property
     def has_room(self) -> bool:
-        """Whether a request of the maximum size still fits into the quota. Free pages in the file count as used."""
+        """Whether a request of the maximum size still fits into the quota, or there is no limit.
+
+        Free pages in the file count as used.
+        """
         return self.quota < 0 or self.size + _MAX_REQUEST_BYTES < self.limit
 
     @property
@@ -376,7 +379,7 @@ class ObservedData:
 
     @property
     def ids(self) -> t.Tuple[str, ...]:
-        """All IDs that the cluster has had, with the current ID first."""
+        """All IDs that the cluster has had, with the current ID first, which is an empty string if unknown."""
         return (self.cluster_id, *self.former_ids)
 
     @property
@@ -683,7 +686,8 @@ def is_masked(text: str) -> bool:
 def fill(kind: t.Type[Instance], values: t.Mapping[str, t.Any], **others: t.Any) -> Instance:
     """Build an instance of the dataclass ``kind`` from the matching keys of ``values``.
 
-    Unknown keys and ``None`` values are ignored, and lists become tuples. ``others`` take precedence over ``values``.
+    Unknown keys and ``None`` values are ignored, and lists become tuples. ``others`` take precedence over ``values``,
+    and are passed on unchanged, even if they are ``None``.
     """
     known = {field.name: values.get(field.name) for field in dataclasses.fields(kind)}  # type: ignore[arg-type]
     plain = {name: tuple(value) if isinstance(value, list) else value for name, value in known.items()}

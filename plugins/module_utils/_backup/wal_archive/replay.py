@@ -67,7 +67,8 @@ def replay_archive(
     :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
     :param index: the raft index of the last entry to apply.
-    :raises SnapshotError: a file is damaged, or etcd does not start with the data.
+    :param data_dir: may exist, but must not contain ``member/snap``. It is not removed after a failure.
+    :raises SnapshotError: a file is damaged, disk space runs out, or etcd does not start or does not apply the WAL.
     """
     create_data_dir(base, raft, data_dir)
     while True:
@@ -85,6 +86,7 @@ def create_data_dir(base: str, raft: Piece, data_dir: str) -> None:
 
     :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
+    :param data_dir: may exist, but must not contain ``member/snap``.
     :raises SnapshotError: the piece is damaged or has an invalid raft snapshot name, or there is not enough disk space.
     """
     database = os.path.join(data_dir, "member", "snap")

@@ -307,7 +307,7 @@ class Restorer:
 
         Create the missing keys. With ``overwrite``, also reset keys with another value, and with ``delete``, delete
         keys that the snapshot lacks. Keys under ``/quorum.etcd/``, keys that change meanwhile and keys that are too
-        large are skipped. In check mode, write nothing.
+        large are skipped. In check mode, write nothing, and count even a key that is too large as restored.
 
         :param prefixes: sorted and not overlapping, as from ``distinct_prefixes``.
         :raises ClientError: the cluster does not accept writes. The restore can be repeated.
@@ -329,7 +329,9 @@ class Restorer:
 
         The write restores the key, or deletes it if only the cluster has it. Without ``delete``, keys that only the
         cluster has are skipped. Without ``overwrite``, keys that exist with another value are skipped. Skipped keys,
-        and keys that will lose their lease, are counted in ``restored``.
+        and keys that will lose their lease, are counted in ``restored``. Keys under ``/quorum.etcd/`` are ignored.
+
+        :param prefixes: sorted and not overlapping, as from ``distinct_prefixes``.
         """
         stored = latest_revisions(sort_by_key(revisions(self._database, tuple(prefixes))))
         read = reader_at_one_revision(self._clients)
@@ -341,8 +343,8 @@ class Restorer:
     def _should_skip(self, difference: Difference) -> bool:
         """Return whether a differing key must be skipped, and count the key in ``restored`` if it is a special case.
 
-        * A key that only the cluster has is skipped unless ``delete`` is set, and then counts as ``surplus``.
-        * A key that both have is skipped unless ``overwrite`` is set, and then counts as ``newer``.
+        * A key that only the cluster has is skipped and counts as ``surplus``, unless ``delete`` is set.
+        * A key that both have is skipped and counts as ``newer``, unless ``overwrite`` is set.
         * A key that only the snapshot has is never skipped.
 
         A key that is restored counts as ``unleased`` if it has a lease in the snapshot, but none in the cluster.

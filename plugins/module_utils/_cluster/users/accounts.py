@@ -231,7 +231,10 @@ def _removes_root_role(call: Call) -> bool:
 
 
 def login_name(connection: Connection) -> str:
-    """Return the connection's user, else the common name of its client certificate, else an empty string."""
+    """Return the connection's user, else the common name of its client certificate, else an empty string.
+
+    A certificate that cannot be read also gives an empty string.
+    """
     if connection.user or not connection.client_cert:
         return connection.user or ""
     with contextlib.suppress(InvalidInput):  # without TLS the file is unused, so it may be invalid

@@ -20,7 +20,8 @@ _PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # values that need no quotes for a shell
 def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
     """Format rows as the lines of a table with left-aligned columns. Two spaces precede each column.
 
-    Unprintable characters are escaped, and widths are measured in terminal columns.
+    Unprintable characters are escaped, and widths are measured in terminal columns. Every row is cut to the number of
+    cells in the shortest row.
     """
     cells = [[printable(cell) for cell in line] for line in lines]
     widths = [max(map(_width, column)) for column in zip(*cells)]

@@ -66,6 +66,7 @@ def identity(wal: str) -> tuple[str, str]:
     """Return the hexadecimal member ID and cluster ID from the first WAL file in the directory ``wal``.
 
     :raises DataError: a WAL file is empty, or the first file has no metadata record with a valid checksum.
+    :raises IndexError: the directory is missing or has no WAL file.
     """
     log_segments = segments(wal)
     for segment in log_segments:
@@ -122,10 +123,11 @@ def commit_all_entries(wal: str) -> int:
     Without its peers, a member cannot know whether its last entries were committed. Acknowledged entries must be
     applied, and etcd's guarantees allow unacknowledged entries to be applied too.
 
-    The last file in the directory ``wal`` is changed in place. The new records overwrite any incomplete or damaged
-    records at its end.
+    The last file in the directory ``wal`` is changed in place, and is not synced. The new records overwrite any
+    incomplete or damaged records at its end.
 
     :raises DataError: the WAL has no readable entries.
+    :raises IndexError: the directory is missing or has no WAL file.
     """
     path = segments(wal)[-1]
     end, checksum, state = _find_valid_end(path)

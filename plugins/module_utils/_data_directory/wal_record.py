@@ -94,7 +94,10 @@ def parts(data: bytes) -> t.Iterator[tuple[int, int | bytes]]:
 
 
 def _decode_varint(data: bytes, at: int) -> tuple[int, int]:
-    """Decode the varint at the offset ``at``. Return its value and the offset after it."""
+    """Decode the varint at the offset ``at``. Return its value and the offset after it.
+
+    A truncated varint is no error: the bytes that exist are decoded.
+    """
     value = shift = 0
     for byte in data[at : at + 10]:
         at += 1

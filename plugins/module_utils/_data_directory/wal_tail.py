@@ -87,7 +87,10 @@ class _Frame(t.NamedTuple):
 
 
 def segment_names(log: str) -> list[str]:
-    """Return the names of the WAL files in the directory ``log``, in order."""
+    """Return the names of the WAL files in the directory ``log``, in order.
+
+    :raises OSError: the directory is missing or unreadable.
+    """
     return sorted(name for name in os.listdir(log) if _SEGMENT.match(name))
 
 
@@ -95,6 +98,8 @@ def newest_raft_snapshot(directory: str) -> tuple[str, int]:
     """Return the file name and index of the newest raft snapshot in a directory, or ``("", 0)`` if there is none.
 
     Only the indexes in the file names are compared, so the file may be incomplete.
+
+    :raises OSError: the directory is missing or unreadable.
     """
     matches = filter(None, map(_RAFT_SNAPSHOT_NAME.match, os.listdir(directory)))
     return max(

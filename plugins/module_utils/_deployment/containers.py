@@ -89,7 +89,10 @@ class Engine:
         return [container for container in found if LABEL not in container_labels(container)]
 
     def described(self, *containers: str) -> list[dict[str, t.Any]]:
-        """Return the ``inspect`` output of containers (names or IDs), running or not, omitting missing containers."""
+        """Return the ``inspect`` output of containers (names or IDs), running or not, omitting missing containers.
+
+        The result is empty if the engine is not installed or not reachable.
+        """
         _code, out, _problem = self.call("inspect", "--type=container", *containers)
         return list(json.loads(out.strip() or "[]"))
 
@@ -126,7 +129,10 @@ class Engine:
             raise ServiceError(f"`{self.name} {verb} {words[-1]}` failed: {problem.strip() or out.strip()}.")
 
     def images(self) -> tuple[Image, ...]:
-        """Return all local images that have a name, each with its names as ``NAME:TAG`` and ``NAME:TAG@DIGEST``."""
+        """Return all local images that have a name, each with its names as ``NAME:TAG`` and ``NAME:TAG@DIGEST``.
+
+        The result is empty if the engine cannot list its images.
+        """
         row = "{{.ID}}\t{{.Repository}}\t{{.Tag}}\t{{.Digest}}"
         code, out, _problem = self.call("image", "ls", "--no-trunc", "--digests", f"--format={row}")
         names: dict[str, list[str]] = {}
@@ -177,7 +183,10 @@ class Engine:
         return self._inspect(image)[1]
 
     def _inspect(self, image: str) -> tuple[str, tuple[str, ...]]:
-        """Return the ID and the repository digests of a local image. Both are empty if the image is missing."""
+        """Return the ID and the repository digests (``sha256:...``) of a local image.
+
+        Both are empty if the image is missing or ``inspect`` fails.
+        """
         row = "{{.Id}}{{range .RepoDigests}}\t{{.}}{{end}}"
         code, out, _problem = self.call("image", "inspect", f"--format={row}", image)
         identifier, *digests = out.strip().split("\t")

@@ -523,7 +523,10 @@ class Files:
         return previous
 
     def drop_previous(self) -> bool:
-        """Remove ``previous/``, also under its legacy name ``former/``, and return whether it existed."""
+        """Remove ``previous/``, also under its legacy name ``former/``, and return whether it existed.
+
+        An untrusted directory is removed too, but counts as missing with ``dry``.
+        """
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         with reporting_os_errors(previous, "removed", DataError):
             if self.dry:
@@ -719,14 +722,15 @@ def release_file(release: str) -> str:
 def _current_or_legacy_path(directory: str, name: str) -> str:
     """Return the path of ``name`` in a directory, or the path with its legacy name if only that path exists.
 
-    For example, earlier releases used the name ``former`` for ``previous``.
+    ``name`` must be a key of ``_LEGACY_NAMES``. For example, earlier releases used the name ``former`` for
+    ``previous``.
     """
     path, former = os.path.join(directory, name), os.path.join(directory, _LEGACY_NAMES[name])
     return former if os.path.exists(former) and not os.path.exists(path) else path
 
 
 def _read(path: str) -> str | None:
-    """Return the content of a file, or ``None`` if it does not exist. Unsafe links are not followed."""
+    """Return the content of a file, or ``None`` if it does not exist. An unsafe link raises ``OSError``."""
     try:
         with open(path, encoding="utf-8", opener=open_pinned) as file:
             return file.read()

@@ -77,7 +77,10 @@ class ProcfileService(Service):
         )
 
     def unit(self) -> str | None:
-        """Return the entry's line, including ``ENTRY:`` but not the newline, or ``None`` if there is no entry."""
+        """Return the entry's line, including ``ENTRY:`` but not the newline.
+
+        Return ``None`` if there is no entry, or if the Procfile cannot be read.
+        """
         return next(filter(self._is_own_line, read_text(self.path).splitlines()), None)
 
     def write_unit(self, unit: str | None) -> bool:

@@ -384,8 +384,8 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
 def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Make ``target`` contain exactly the ``_regular_files`` of ``source``, each as a hard link or a verified copy.
 
-    Other files in ``target`` are removed, and files that already match are kept. ``keep`` is called for each copied
-    block.
+    Other files in ``target`` are removed, except for ``lost+found`` and data that was moved aside. Files that already
+    match are kept. ``keep`` is called for each copied block.
     """
     with pinned_directory(source) as pinned_source, pinned_directory(target) as pinned_target:
         _mirror_pinned(pinned_source, pinned_target, keep)
@@ -395,8 +395,9 @@ def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
 def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Make ``target`` contain exactly the ``_regular_files`` of ``source``. No other user can redirect these paths.
 
-    Other files in ``target`` are removed, and files that already match are kept. Each remaining file is hard-linked or,
-    if that fails, copied and verified. ``keep`` is called for each copied block.
+    Other files in ``target`` are removed, except for ``lost+found`` and data that was moved aside. Files that already
+    match are kept. Each remaining file is hard-linked or, if that fails, copied and verified. ``keep`` is called for
+    each copied block.
     """
     wanted, present = _regular_files(source), _regular_files(target)
     for name in _entry_names(target):

@@ -62,7 +62,11 @@ def containing_volume(path: str) -> str:
 
 
 def is_deleted_with_container(path: str, container: t.Mapping[str, t.Any]) -> bool:
-    """Return whether ``path`` is in an anonymous volume that is deleted when the container stops (``--rm``)."""
+    """Return whether the host path ``path`` is in an anonymous volume, and the container runs with ``--rm``.
+
+    Such a container deletes its anonymous volumes when it stops. The volume is recognized by its path alone, and the
+    container's mounts are not checked.
+    """
     match = _VOLUME.match(path)
     is_anonymous = match is not None and _ANONYMOUS.match(match.group(1)) is not None
     return is_anonymous and bool(container.get("HostConfig", {}).get("AutoRemove"))
@@ -97,7 +101,7 @@ def translate_to_host(environment: t.Mapping[str, str], published: Published) ->
     The same machines can reach the translated server: it listens on the published addresses, and on loopback for ports
     that are not published.
 
-    etcd's default client and peer listen URLs apply if they are not set.
+    etcd's default client and peer listen URLs apply if their variables are missing. An empty variable stays empty.
     """
     settings = {**{name: url for name, url in _DEFAULTS.items() if not environment.get(name)}, **environment}
     return {

@@ -132,8 +132,8 @@ def _without_env(words: list[str]) -> list[str]:
 def container_directives(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
     """Return the CPU, memory and OOM limits of an inspected container as systemd directives.
 
-    The directives are ``AllowedCPUs``, ``CPUQuota`` (percent), ``MemoryMax`` (bytes) and ``OOMScoreAdjust``. A limit
-    that is unset or 0 is omitted.
+    The directives are ``AllowedCPUs``, ``CPUQuota`` (percent, from ``--cpus`` but not ``--cpu-quota``), ``MemoryMax``
+    (bytes) and ``OOMScoreAdjust``. A limit that is unset or 0 is omitted.
     """
     host = container.get("HostConfig", {})
     limits = {

@@ -44,6 +44,8 @@ def stale_directories(dest: str) -> list[str]:
 
     They are only certain to be left over from interrupted runs while the caller holds the lock, because a running
     installation also has such a directory.
+
+    :raises OSError: the parent of ``dest`` is missing or unreadable.
     """
     name = re.compile(rf"\.{re.escape(os.path.basename(dest))}\.[a-z0-9_]{{8}}\.tmp\Z")
     with os.scandir(os.path.dirname(dest)) as entries:
@@ -127,7 +129,8 @@ _UNPACK_ERRORS = (tarfile.TarError, EOFError, zlib.error, OSError, ValueError)
 def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[str, str]:
     """Extract the files ``TOP/NAME`` of a ``.tar.gz`` into the new directory ``into``, and return their paths by name.
 
-    All other entries are ignored, and so are the owners and modes in the archive.
+    All other entries are ignored, and so are the owners and modes in the archive. The extracted files are not
+    executable.
 
     :raises ReleaseError: the archive is corrupt, or a file is missing, duplicate, not regular, empty or too large.
     """

@@ -222,7 +222,7 @@ def _is_desired(release: Release | None, desired: DesiredRelease) -> bool:
 def _refuse_other_files(dest: str) -> None:
     """Verify that ``dest`` is missing, or is a directory that contains only the files of a release.
 
-    :raises Refused: ``dest`` is not a directory, cannot be read, or contains other files.
+    :raises Refused: ``dest`` is a symbolic link, is not a directory, cannot be read, or contains other files.
     """
     try:
         status = os.lstat(dest)

@@ -185,8 +185,8 @@ def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool 
 
     :raises Refused: a member has already registered with the token, it is not a discovery token, or a new token is not
         usable.
-    :raises InvalidInput: the token or the size is not valid, or a named token of a public service would have to be
-        created or resized (also in check mode).
+    :raises InvalidInput: the token is not valid, ``size`` is below 1, or a named token of a public service would have
+        to be created or resized (also in check mode).
     :raises ClientError: the discovery service is not available or rejects the request, or the token keeps changing.
     """
     if size < 1:

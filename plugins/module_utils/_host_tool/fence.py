@@ -117,7 +117,10 @@ def _check(options: t.Mapping[str, str], *, is_running: bool, seconds: float) ->
 
 
 def _identify_tool() -> int:
-    """Return the inode number of the host tool, which changes when a run installs another version."""
+    """Return the inode number of the host tool, which changes when a run installs another version.
+
+    :raises OSError: the file has been removed.
+    """
     return os.stat(sys.argv[0]).st_ino
 
 

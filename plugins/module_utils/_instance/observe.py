@@ -461,7 +461,7 @@ def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tup
 def _with_proxy(files: ObservedFiles, instance: Instance, run: RunCommand) -> ObservedFiles:
     """Return ``files`` with whether the unit ``SERVICE-proxy`` is the collection's proxy or an unmanaged unit.
 
-    Both flags are false if there is no such unit. For a Procfile, return ``files`` unchanged.
+    Both flags are false if ``/etc/systemd/system`` has no such unit. For a Procfile, return ``files`` unchanged.
     """
     if instance.deployment == "procfile":
         return files
@@ -711,9 +711,9 @@ def _untrusted_peers(
 ) -> dict[str, str]:
     """Return why TLS connections to peers would fail after a restart with the peer TLS ``files``, by member name.
 
-    ``files`` has paths by setting name. The result is empty, and no peer is contacted, unless ``files`` has other paths
-    than the process uses, or the process's files have changed since it started. It is also empty if ``local`` has no
-    member list or no status.
+    ``files`` has paths by setting name, and only the ``peer-*`` settings count. The result is empty, and no peer is
+    contacted, unless ``files`` has other paths than the process uses, or a CA file or token key has changed since the
+    process started. It is also empty if ``local`` has no member list or no status.
     """
     environment = {**process.environment, **_tls_variables(files, "peer-")}
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)

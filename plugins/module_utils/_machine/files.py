@@ -102,7 +102,10 @@ def list_directory_strict(directory: str) -> list[str]:
 
 
 def nearest_existing_directory(path: str) -> str:
-    """Return ``path`` if it is a directory, or else its nearest ancestor that is a directory."""
+    """Return ``path`` if it is a directory, or else its nearest ancestor that is a directory.
+
+    The result is an empty string for a relative path whose first component is not a directory.
+    """
     while not os.path.isdir(path) and path != os.path.dirname(path):
         path = os.path.dirname(path)
     return path
@@ -177,7 +180,10 @@ def remove_path(path: str) -> None:
 
 
 def move_atomically(path: str, target: str) -> None:
-    """Rename a complete file to ``target``, and sync the file and the target's directory to survive a crash."""
+    """Rename a complete file to ``target``, and sync the file and the target's directory to survive a crash.
+
+    ``target`` must include a directory. A bare file name raises ``FileNotFoundError`` after the rename.
+    """
     sync(path)
     os.replace(path, target)
     sync(os.path.dirname(target))
@@ -199,7 +205,7 @@ def write_mounted(path: str, text: str, mode: int, *, errors: str = "strict") ->
 
 
 def overwrite_in_place(path: str, data: bytes) -> None:
-    """Overwrite an existing file in place, without emptying it first.
+    """Overwrite an existing file in place, without emptying it first. The file is not synced to disk.
 
     The data is padded with newlines to the old size, and the file is then truncated. A killed run therefore leaves at
     most some trailing blank lines.

@@ -34,16 +34,18 @@ class Dedicated:
 
         Return the previous configuration, and the outcome for the service.
 
-        Check mode only reports the outcome. After a successful start, the saved copy of the previous configuration and
-        an obsolete file of upstream nameservers are removed.
+        Check mode only reports the outcome, and does not need dnsmasq. After a successful start, the saved copy of the
+        previous configuration and an obsolete file of upstream nameservers are removed.
 
         :param hosts: the entries in the hosts file. They are not written, but a change causes a restart.
         :param timeout: the seconds for dnsmasq to listen on ``port``.
         :param accepted: is called before the service starts, once dnsmasq has accepted the configuration.
-        :raises InvalidInput: dnsmasq is not installed.
-        :raises Refused: members that may be running would lose their records, or the service is unmanaged.
-        :raises ServiceError: dnsmasq rejects the configuration. Nothing was changed.
-        :raises ServerFailed: the service does not start. Its previous configuration was restored.
+        :raises InvalidInput: dnsmasq is not installed, or ``unit`` is not valid.
+        :raises Refused: members that may be running would lose their records, or the service is unmanaged. The service
+            and ``unit`` are checked only after the configuration has been written.
+        :raises ServiceError: dnsmasq rejects the configuration, in which case nothing was changed, or systemd fails.
+        :raises ServerFailed: the service does not start. Its previous configuration was restored, unless the start is
+            still queued.
         """
         previous = read_text(self._path)
         refuse_lost_members(previous, f"{config}{hosts}", self._path)

@@ -53,7 +53,11 @@ class DnsService(SystemdService):
         self._addresses = addresses
 
     def restart(self) -> None:
-        """Restart the service, and hold the UDP queries that arrive meanwhile until it can answer them."""
+        """Queue a restart of the service, and hold the UDP queries that arrive meanwhile until it can answer them.
+
+        This waits for the held queries, but not for the restart. Once the restart is queued, no further queries are
+        held after the first pause of ``_PAUSE_SECONDS`` between queries.
+        """
         with hold_queries(self._addresses(), self._port):
             super().restart()
 
@@ -426,6 +430,7 @@ class Dnsmasq:
 
         :raises Refused: a server rejects the file or does not start. The previous content was restored, and the servers
             that had been restarted were restarted again.
+        :raises ServiceError: a server does not start with the previous content either. The hidden file stays.
         """
         kept = _previous(path)
         previous = read_text(kept if _is_pending(path) else path)
@@ -581,7 +586,7 @@ def refuse_lost_members(before: str, after: str, path: str) -> None:
 
 
 def _service_without_tls(service: str) -> str:
-    """Return an SRV service name without ``-ssl``, which identifies its cluster with or without TLS."""
+    """Return a server SRV service name without ``-ssl``, to identify its cluster. Other names are unchanged."""
     return service.replace("_etcd-server-ssl", "_etcd-server", 1)
 
 
@@ -632,6 +637,8 @@ def _is_pending(path: str) -> bool:
 
 def write_or_remove(path: str, text: str) -> None:
     """Write a file atomically with mode 0644, or remove it if ``text`` is empty. Do nothing if it already matches.
+
+    A file that is empty or unreadable matches an empty ``text``, and so is not removed.
 
     :raises Refused: the file cannot be written or removed.
     """

@@ -35,8 +35,9 @@ def with_block(text: str, name: str, lines: str) -> str:
 def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -> tuple[str, str]:
     """Update the block ``name`` in a file, and keep every other byte. Return the content before and after.
 
-    Empty ``lines`` remove the block. A missing file is created with mode 0644 if necessary. Check mode writes nothing.
-    In the result, invalid UTF-8 is replaced for display.
+    Empty ``lines`` remove the block. A missing file is created with mode 0644 if necessary, and a symbolic link is
+    replaced by a file if the content changes. Check mode writes nothing. In the result, invalid UTF-8 is replaced for
+    display.
 
     :raises Refused: the file cannot be read or written.
     """

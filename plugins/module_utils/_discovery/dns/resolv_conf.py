@@ -513,7 +513,10 @@ class ResolvConf:
         return tuple(dict.fromkeys(filter(_is_remote_address, addresses)))
 
     def _locked(self, check_mode: bool) -> t.ContextManager[None]:
-        """Return a lock for changes, or a no-op in check mode. Several inventory hosts may be the same machine."""
+        """Return a lock for changes, which waits without a timeout, or a no-op in check mode.
+
+        Several inventory hosts may be the same machine.
+        """
         return contextlib.nullcontext() if check_mode else directory_lock(os.path.dirname(self._path))
 
     def _at(self, path: str) -> str:

@@ -229,7 +229,8 @@ def observe(
 ) -> ObservedDomain:
     """Query all resolvers in parallel for etcd's SRV and address records in a domain.
 
-    Return the records of the first resolver that answered every query, and how the other resolvers differ.
+    Return the records of the first resolver that answered every query, and how the other resolvers that answered every
+    query differ.
 
     If no resolver answered every query, the records come from the first resolver that answered at all. Failed queries
     are reported for each resolver, and raise no error.
@@ -324,7 +325,7 @@ class _View:
         return answer
 
     def facts(self) -> set[str]:
-        """Return a short description of each SRV and address record, for comparing resolvers."""
+        """Describe each SRV and address record for comparing resolvers, without its priority, weight or TTL."""
         facts = {f"{record.target}:{record.port} in _{record.service}" for record in self.records}
         return facts | {f"{host.name} is {address}" for host in self.hosts for address in host.dns}
 

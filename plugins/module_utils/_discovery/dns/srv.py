@@ -53,7 +53,7 @@ def first(addresses: t.Sequence[str]) -> str:
 
 
 def split_url(url: str) -> tuple[str, str, int]:
-    """Return the scheme, host and port of a peer URL.
+    """Return the scheme, host and port of a peer URL. The host is in lower case, and has no brackets.
 
     :raises InvalidInput: the URL is not a valid http or https URL with a port.
     """

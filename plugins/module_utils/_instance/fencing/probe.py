@@ -107,6 +107,7 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
 
     :raises ValueError: the status is not 200, or the response has no cluster ID.
     :raises OSError: the connection fails.
+    :raises http.client.HTTPException: the response is not valid HTTP.
     """
     parts = urllib.parse.urlsplit(url)
     connection = http.client.HTTPConnection(parts.netloc, timeout=seconds)

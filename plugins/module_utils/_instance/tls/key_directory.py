@@ -60,6 +60,8 @@ class KeyDirectory:
     def reclaim(self, service_user: str) -> list[str]:
         """Make this directory and its parent, the instance's directory, writable by root only.
 
+        The caller must be root.
+
         Return the paths that another user was able to change before. Check mode returns the same paths, but changes
         nothing. Afterwards, ``correct_access`` no longer suspects that another user has moved a file here.
 
@@ -206,7 +208,10 @@ class KeyDirectory:
         return changed
 
     def remove(self, names: t.Iterable[str]) -> list[str]:
-        """Remove these files, except in check mode, and return the names of the files that existed."""
+        """Remove these files, except in check mode, and return the names of the files that existed.
+
+        :raises Refused: a file cannot be removed.
+        """
         present = [name for name in names if os.path.lexists(self._file(name))]
         for name in present:
             with self._entry(name, "removed") as path:
@@ -333,6 +338,7 @@ class KeyDirectory:
         """Return the public key of the private key at ``path`` in PEM format, from openssl or else ssh-keygen.
 
         :raises ServiceError: the command fails.
+        :raises Refused: neither command is installed.
         """
         if self._openssl:
             return self._call([self._openssl, "pkey", "-in", path, "-pubout"])

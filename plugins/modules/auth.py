@@ -256,6 +256,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Connect to etcd, enable or disable authentication, manage the listed users, and return the module's result.
 
     If a password is given without a user, the module logs in as root.
+
+    :raises Refused: authentication is to be enabled, but an endpoint would then reject the client certificate.
     """
     params = {**module.params}
     if params["password"]:

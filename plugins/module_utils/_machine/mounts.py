@@ -129,7 +129,12 @@ def _fstab_mount_points(path: str) -> set[str]:
 
 
 def _unit_mount_points(root: str) -> set[str]:
-    """Return the mount points of all mount units. systemd requires the name of such a unit to be its escaped path."""
+    """Return the mount points of the ``*.mount`` files in ``_UNIT_DIRECTORIES``, whether or not they are enabled.
+
+    systemd requires the name of such a unit to be its escaped path.
+
+    :raises OSError: a unit directory exists but cannot be read.
+    """
     names = {name for directory in _UNIT_DIRECTORIES for name in list_directory_strict(os.path.join(root, directory))}
     return {
         _unescape_unit_name(name[: -len(_MOUNT_UNIT_SUFFIX)]) for name in names if name.endswith(_MOUNT_UNIT_SUFFIX)

@@ -144,9 +144,10 @@ def change_tree_owner(directory: int, owner: tuple[int, int], *, top_first: bool
 
 
 def require_plain_tree(path: str) -> None:
-    """Verify that a tree contains only regular files and directories.
+    """Verify that the directory ``path`` contains only regular files and directories, at any depth.
 
-    The caller must ensure that no other user can change the tree.
+    ``path`` itself is not checked, and a missing or unreadable directory passes. The caller must ensure that no other
+    user can change the tree.
 
     :raises UnsafePathError: the tree contains a symbolic link or a special file.
     """

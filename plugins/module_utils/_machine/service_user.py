@@ -184,7 +184,7 @@ def refuse_non_root_link(path: str) -> None:
     """Verify that a data or WAL directory is not a symbolic link that a user other than root owns.
 
     Such a link could lead to the data of another instance with the same user. The check only applies when running as
-    root.
+    root. ``path`` must not end with a slash, which would hide the link.
 
     :raises DataError: the path is such a link.
     """

@@ -99,7 +99,8 @@ def _default_address(addresses: t.Sequence[str]) -> str:
 def _source_address(family: socket.AddressFamily, destination: str) -> str:
     """Return the source address that the kernel would choose for packets to ``destination``. Nothing is sent.
 
-    Return an empty string if there is no route, or if the address is a loopback or link-local address.
+    For IPv6, a stable address is preferred to a temporary address. Return an empty string if there is no route, or if
+    the address is a loopback or link-local address.
     """
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as probe:

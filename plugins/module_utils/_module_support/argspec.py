@@ -170,9 +170,9 @@ def check_timeout(seconds: float) -> None:
 
 
 def check_waits(params: t.Mapping[str, t.Any], *names: str) -> None:
-    """Validate the options with these ``names`` as numbers of seconds.
+    """Validate the options with these ``names`` as numbers of seconds. No value may be ``None``.
 
-    :raises InvalidInput: a value is negative, infinite or not a number.
+    :raises InvalidInput: a value is negative, infinite or NaN.
     """
     for name in names:
         if not 0 <= params[name] < math.inf:
@@ -182,7 +182,8 @@ def check_waits(params: t.Mapping[str, t.Any], *names: str) -> None:
 def instance_spec() -> ArgumentSpec:
     """Return the options that identify an instance: its service name, deployment, directories and owner.
 
-    ``procfile_dir`` is required for the Procfile deployment. The fragment ``_instance`` documents the options.
+    The options also include ``procfile_runner`` and ``parsed_config_files``. ``procfile_dir`` is required for the
+    Procfile deployment. The fragment ``_instance`` documents the options.
     """
     own = {
         "service": {"type": "str", "default": "etcd"},
@@ -225,9 +226,9 @@ def _user_fallback() -> str:
 
 
 def _password_fallback() -> str:
-    """Return ``ETCDCTL_PASSWORD``, or else the password in ``ETCDCTL_USER``.
+    """Return ``ETCDCTL_PASSWORD`` if it is set, even if empty, or else the password in ``ETCDCTL_USER``.
 
-    :raises AnsibleFallbackNotFound: neither variable has a password.
+    :raises AnsibleFallbackNotFound: ``ETCDCTL_PASSWORD`` is unset, and ``ETCDCTL_USER`` has no colon.
     """
     password = os.environ.get("ETCDCTL_PASSWORD")
     if password is not None:

@@ -62,9 +62,9 @@ class Drain:
         The call can be repeated. It does nothing on a host that has neither a running server nor data.
 
         The gate requires all other voters to be healthy unless the request allows downtime, and transfers the
-        leadership. If the gate or the stop fails, the drain marker is removed. If the unit is already stopping, the
-        stop is left to systemd and the cluster lock is left to expire. Check mode skips the gate, and only reports the
-        stop.
+        leadership. If the gate or the stop fails, the drain marker is removed. The cluster lock is released before the
+        call ends. If the unit is already stopping, however, the stop is left to systemd and the lock is left to expire.
+        Check mode skips the gate, and only reports the stop.
 
         :raises Refused: another member is unhealthy or being changed, or a supervisor would start the server again.
         """

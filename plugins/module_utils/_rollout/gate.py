@@ -149,7 +149,7 @@ class Gate:
     def confirm(self) -> None:
         """Renew and check the cluster lock right before the restart, in case it expired while files were written.
 
-        Do nothing if the gate was passed without the lock.
+        Do nothing if the gate has not been passed, or was passed without the lock.
 
         :raises Refused: the lock has expired, so another run may hold it.
         """
@@ -229,7 +229,8 @@ class Gate:
         connections. If this member returns no member list, the list comes from ``peers``.
 
         The result also has this member's health, any error, whether it is the leader, and its ID: the ID that the
-        server reports, or else ``member_id``, or else the ID in the request.
+        server reports, or else ``member_id``, or else the ID in the request. ``self_healthy`` is also true if a
+        certificate problem prevents the health check.
         """
         local = self.servers.observe(local_url(environment))
         member_id = (local.status.member_id if local.status else "") or member_id or self.request.member_id

@@ -111,7 +111,10 @@ def _is_adoption(context: Context) -> bool:
 
 
 def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Convert all values to strings for etcd: lists are joined with commas, and booleans become lowercase."""
+    """Convert all values to strings for etcd.
+
+    Lists are joined with commas, booleans become lowercase, and ``None`` becomes an empty string.
+    """
     return {key: setting_text(value) for key, value in environment.items()}
 
 

@@ -116,7 +116,7 @@ def _update_peer_urls(
 ) -> None:
     """Set the peer URLs of the member with the ID ``identifier``, and retry until the temporary server lists them.
 
-    Nothing is sent if the URLs are already listed.
+    The request is sent through any of the ``clients``. Nothing is sent if the URLs are already listed.
 
     :raises Unavailable: the change was not applied in time.
     """

@@ -26,7 +26,8 @@ PEER_PORT = 2380
 def reachable(urls: t.Iterable[str], timeout: float) -> frozenset[str]:
     """Return the URLs that accept a TCP connection within ``timeout`` seconds. All URLs are tried in parallel.
 
-    A host name that this machine cannot resolve counts as reachable, because members in containers may resolve it.
+    A host name that this machine cannot resolve counts as reachable, because members in containers may resolve it. An
+    invalid URL counts as reachable too.
     """
     return frozenset(url for url, error in _attempts(urls, timeout).items() if error is None)
 

@@ -226,7 +226,10 @@ class Rollback:
     def _error(
         self, failure: NotHealthy, log: tuple[str, ...], outcome: str, *, remedy: str, rolled_back: bool = False
     ) -> ServerFailed:
-        """Build the error for a failed update, with the failure, the ``outcome``, the log and the actions so far."""
+        """Build the error for a failed update, with the failure, the ``outcome``, the log and the actions so far.
+
+        The error also has the pending changes, and always has ``changed=True``.
+        """
         return ServerFailed(
             f"{failure.described(self.context.service.name, log)} {outcome}".rstrip(),
             remedy=remedy,

@@ -218,6 +218,8 @@ class Unadoption:
 
         Nothing is started if an interrupted run has already replaced the collection's unit. The error has the outcome
         and the server's log.
+
+        :raises QuorumError: the data cannot be moved back, or the collection's unit cannot be restored or started.
         """
         log = logged_since(self._context, failure.since)
         remedy = "Correct the previous unit or its files. Certificates or addresses may have changed since."
@@ -238,6 +240,8 @@ class Unadoption:
         ``present`` is the text of the collection's unit, which is written and enabled. Wait until the server is
         healthy, and then clean up the move and complete the update. Return a sentence that says whether the server is
         healthy.
+
+        :raises QuorumError: a step other than the health check has failed.
         """
         service = self._context.service
         service.stop()

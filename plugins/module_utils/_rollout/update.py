@@ -135,7 +135,8 @@ class ServerUpdate:
     def _observe_when_startable(self) -> _HostState:
         """Observe the host. If systemd would queue the server's start, or has done so, wait for its jobs first.
 
-        After a wait, the host is observed again. Check mode and the phase ``wait`` do not wait.
+        After a wait, the result's diff is cleared and the host is observed again. Check mode and the phase ``wait`` do
+        not wait.
 
         :raises Refused: systemd is still busy after ``start_timeout``.
         """
@@ -596,7 +597,10 @@ class ServerUpdate:
             self._record(f"remove {files.path(_instance.BOOTSTRAP)}, as there is data to start from")
 
     def _write_user(self) -> None:
-        """Create the server's system user and group if either is missing. Check mode only records the action."""
+        """Create the server's system user and group if either is missing and this process is root.
+
+        The action is recorded in the result, which is all that check mode does.
+        """
         owner = self._context.owner
         if not owner.missing():
             return

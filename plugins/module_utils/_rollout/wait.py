@@ -150,7 +150,7 @@ class Wait:
 
         :param old: the PID of the previous process, which must exit first, or 0.
         :raises NotHealthy: the server has failed or timed out, or cannot become healthy because of ``failed_peers``.
-        :raises StillWaiting: ``return_after`` seconds have passed, unless that is 0.
+        :raises StillWaiting: the new process is running and ``return_after`` seconds have passed, unless that is 0.
         """
         clock = self.context.clock
         began = last_noop = clock.monotonic()

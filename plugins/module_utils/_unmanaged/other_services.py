@@ -63,7 +63,10 @@ def find_embedding_process() -> Supervisor | None:
 
 
 def _binary_name(pid: int) -> str:
-    """Return the file name of a process's binary."""
+    """Return the file name of a process's binary, or an empty string if it cannot be read.
+
+    The name ends with `` (deleted)`` if the binary has been removed or replaced.
+    """
     return os.path.basename(_process.executable(pid))
 
 

@@ -35,6 +35,9 @@ _PATH = re.compile(r"(?:(?<=^)|(?<=[,=]))/[^,]*")
 def with_host_paths(process: ObservedProcess, keeper: Supervisor) -> ObservedProcess:
     """Return a containerized process with the paths and listen URLs in its settings converted to the host's view.
 
+    A path that exists only in the container is unchanged, and so are the listen URLs if ``keeper.ports`` is ``None``.
+    ``ETCD_DATA_DIR`` is always set, to an empty string if it is unknown.
+
     The result also has ``keeper`` as its supervisor. Its executable has the prefix ``container:``, and never counts as
     replaced.
     """

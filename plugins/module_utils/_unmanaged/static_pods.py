@@ -112,7 +112,10 @@ def remove_manifest(manifest: str) -> None:
 
 
 def restore(manifest: str) -> None:
-    """Move a manifest back so that the kubelet runs its pod again, unless a manifest is already in its place."""
+    """Move a manifest back so that the kubelet runs its pod again.
+
+    Do nothing if the moved manifest is missing, or if a manifest is already in its place.
+    """
     if os.path.exists(moved_manifest_path(manifest)) and not os.path.exists(manifest):
         _move(moved_manifest_path(manifest), manifest)
 

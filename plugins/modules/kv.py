@@ -177,9 +177,9 @@ def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, chec
     """Write or delete the key, or delete all keys with a prefix. Return the module's result with its ``diff``.
 
     With ``prefix`` or ``all_keys``, only delete the matching keys. Otherwise the key is written only if its value
-    differs, ignoring the formatting of JSON, or deleted with ``state=absent``. If another client has changed the key
-    since it was read, the change is retried. Check mode changes nothing. The result contains values only with
-    ``show_values``.
+    differs, or deleted with ``state=absent``. A ``value`` that is not a string is compared as JSON, ignoring the
+    formatting. If another client has changed the key since it was read, the change is retried. Check mode changes
+    nothing. The result contains values only with ``show_values``.
 
     :raises QuorumError: the options are invalid, the value cannot be stored, no server is available, or other clients
         kept changing the key.
@@ -223,9 +223,9 @@ def _new_value(params: t.Mapping[str, t.Any]) -> bytes | None:
 
 
 def _is_as_desired(params: t.Mapping[str, t.Any], stored: bytes) -> bool:
-    """Return whether the stored bytes match the option ``value``, ignoring the formatting of JSON.
+    """Return whether the stored bytes match the option ``value``. Always false with ``base64`` or ``state=absent``.
 
-    Always false with ``base64`` or ``state=absent``.
+    A string must match exactly, even if it contains JSON. Other values are compared as JSON, ignoring the formatting.
     """
     return params["state"] == "present" and not params["base64"] and is_stored_as(stored, params["value"])
 

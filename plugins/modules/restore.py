@@ -538,7 +538,7 @@ def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
 
 
 def _read_previous_ids(path: str) -> list[str]:
-    """Read the previous cluster IDs that are stored next to a snapshot. Return an empty list without that file."""
+    """Read the previous cluster IDs from the ``.ids`` file at ``path``. Return an empty list without that file."""
     if not os.path.lexists(path):
         return []
     return t.cast("t.List[str]", json.loads(read_file(path) or b"[]"))
@@ -585,8 +585,8 @@ def _with_connection(programs: Binaries, params: t.Mapping[str, t.Any]) -> Binar
 def _copy_for_fetch(source: str, directory: str) -> Result:
     """Copy a snapshot to ``restore.db`` in the connecting user's ``directory``, and return the module's result.
 
-    The ``.ids`` file with the snapshot's cluster IDs is copied too, if it exists. The result lists the file names of
-    the copies in ``copied``, and reports no change.
+    The ``.ids`` file with the snapshot's cluster IDs is copied too if it exists, but keeps its name. The result lists
+    the file names of the copies in ``copied``, and reports no change.
     """
     (name,) = restore.copy_for_fetch([source], directory)
     os.rename(os.path.join(directory, name), os.path.join(directory, SNAPSHOT_FILE_NAME))
@@ -611,10 +611,11 @@ def prepare_data(module: AnsibleModule) -> Result:
     the free space is then checked, and nothing is restored. Check mode also restores nothing if the binaries or the
     kept snapshot are missing.
 
-    With ``keep``, the snapshot is the file that ``state=provided`` has kept, and otherwise the option ``snapshot``. A
-    kept file is removed in both cases. The previous cluster IDs are ``former_ids`` plus the IDs in the file that
-    accompanies the snapshot. With ``rehearse``, etcd is first started with the snapshot as a test. Outside check mode,
-    a base snapshot for point-in-time recovery is staged too.
+    With ``keep``, the snapshot is the file that ``state=provided`` has kept, which is removed after the attempt to
+    restore it. Otherwise, the snapshot is the option ``snapshot``, and a kept file is removed first. The previous
+    cluster IDs are ``former_ids`` plus the IDs in the kept ``.ids`` file, or without ``keep`` in ``former_ids_file``.
+    With ``rehearse``, etcd is first started with the snapshot as a test. Outside check mode, a base snapshot for
+    point-in-time recovery is staged too.
 
     In check mode or after a failure, the staging directory is removed again.
 

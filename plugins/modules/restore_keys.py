@@ -296,7 +296,10 @@ def build_diff(restored: Restored) -> dict[str, str]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Restore the keys from a snapshot or a point in time, and return the changes, a diff and a summary in ``msg``."""
+    """Restore the keys from a snapshot or a point in time, and return the changes, a diff and a summary in ``msg``.
+
+    With ``discard``, the snapshot file is deleted afterwards. See ``source_snapshot`` for the exceptions.
+    """
     restored = restore(module.params, module.run_command, check_mode=module.check_mode)
     text = format_restored(restored, check_mode=module.check_mode)
     return {"changed": restored.changed, "msg": text, "diff": build_diff(restored), **dataclasses.asdict(restored)}

@@ -85,10 +85,10 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def list_snapshots(path: str, cluster: str) -> list[dict[str, t.Any]]:
-    """Return the metadata of the snapshots in the directory ``path``, or of the single snapshot file ``path``.
+    """Return the metadata of the snapshots in the directory ``path``, newest first, or of the snapshot file ``path``.
 
-    In a directory, a non-empty ``cluster`` selects the snapshots of that cluster. For a single file without metadata,
-    only the path, size and modification time are returned.
+    In a directory, files without valid metadata are ignored, and a non-empty ``cluster`` selects the snapshots of that
+    cluster. For a single file without metadata, only the path, size and modification time are returned.
 
     :raises InvalidInput: the path does not exist or cannot be read.
     """

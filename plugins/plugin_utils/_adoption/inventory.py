@@ -105,7 +105,8 @@ def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expres
 def _with_expressions(text: str, host: str, order: t.Sequence[tuple[str, t.Mapping[str, str]]]) -> str:
     """Replace each whole word that equals a variable's value on this host with ``{{ variable }}``.
 
-    Longer values are matched first. If several variables have the same value, the first in ``order`` is used.
+    Any character other than an ASCII letter or digit ends a word, including ``_``. Longer values are matched first. If
+    several variables have the same value, the first in ``order`` is used.
 
     :param order: pairs of a variable's name and its value on each host.
     """
@@ -439,9 +440,9 @@ def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
 def _render_entry(key: str, value: object, indent: str, *, in_one_line: bool = False) -> list[str]:
     """Render a key and its value as YAML lines. A dictionary is written in block style, recursively.
 
+    :param key: the key as YAML text. Neither this key nor the keys of a dictionary are quoted.
     :param in_one_line: whether to write a flat dictionary in flow style if it fits on the line, and an empty dictionary
-        as a bare key instead of ``{}``.
-    :param key: the key as YAML text, which is written without further quoting.
+        as a bare key instead of ``{}``. This does not apply to nested dictionaries.
     """
     if not isinstance(value, dict):
         return [f"{indent}{key}: {_render_scalar(value)}"]

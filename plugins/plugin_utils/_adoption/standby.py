@@ -58,7 +58,7 @@ def environment_after_switchover(
 
 
 def _listen_host(observed: ObservedHost) -> str:
-    """Return the host part of the first URL on which a server listens for peers."""
+    """Return the host of the first URL in a server's ``ETCD_LISTEN_PEER_URLS``, or an empty string if that is unset."""
     return url_host(observed.running.get("ETCD_LISTEN_PEER_URLS", "").partition(",")[0])
 
 
@@ -70,7 +70,8 @@ def _client_port(observed: ObservedHost) -> int | None:
 def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | None, int | None]) -> str:
     """Replace the host and the port of an http or https URL according to these mappings, if they are listed there.
 
-    The result has only the scheme, host and port. A URL with another scheme or without a host is returned unchanged.
+    The URL must have a port. The result has only the scheme, host and port. A URL with another scheme or without a host
+    is returned unchanged.
     """
     parts = urllib.parse.urlsplit(url)
     if parts.scheme not in ("http", "https") or not parts.hostname:

@@ -128,7 +128,7 @@ def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str,
     """Return the address and the port at which peers reach a member, from its first peer URL.
 
     If that URL has an unusable address such as ``0.0.0.0``, return the host's default address instead, or ``127.0.0.1``
-    if the server listens for peers on loopback. The port defaults to 2380.
+    if the server listens for peers on loopback. A loopback address in the URL is kept. The port defaults to 2380.
     """
     address, port = _first_host_and_port(member.peer_urls[0], PEER_PORT)
     if not unreachable_reason(address, alone=True):
@@ -203,6 +203,9 @@ def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
 
 def role_defaults(observed: ObservedHost, variables: Variables, host: str) -> Variables:
     """Return the role's default for each variable that ``server_variables`` describes, for this host.
+
+    The observed version counts as the default of ``etcd_version``. The default directories are named after the observed
+    service.
 
     :param variables: the result of ``server_variables``. Only its ``etcd_user`` is used, as the default of
         ``etcd_group``.

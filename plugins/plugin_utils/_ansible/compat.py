@@ -116,8 +116,8 @@ def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
 def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
     """Return the variables that the inventory source sets for a host and its groups. Host variables take precedence.
 
-    The values are not templated, and ``group_vars`` and ``host_vars`` files are not included. ``hostvars`` mixes these
-    variables with all others.
+    Ansible's precedence among groups is not applied. The values are not templated, and ``group_vars`` and ``host_vars``
+    files are not included. ``hostvars`` mixes these variables with all others.
     """
     inventory_host = hostvars._inventory.get_host(host)
     of_groups = {name: value for group in inventory_host.get_groups() for name, value in group.vars.items()}

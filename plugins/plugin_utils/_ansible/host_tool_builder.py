@@ -66,7 +66,8 @@ def build_archive(entries: t.Mapping[str, bytes] | None = None) -> str:
 def _find_imports(name: str, source: str) -> t.Iterator[str]:
     """Yield the files that the relative imports of a source file may refer to. Not all of the files exist.
 
-    For ``from .a import b``, these are ``a.py`` and ``a/b.py``, because ``b`` may be a module too.
+    For ``from .a import b``, these are ``a.py`` and ``a/b.py``, because ``b`` may be a module too. Only the first line
+    of each import statement is read.
 
     :param name: the path of the source file below ``module_utils``. The yielded paths are relative to the same
         directory.

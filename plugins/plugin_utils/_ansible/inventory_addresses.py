@@ -20,11 +20,13 @@ _LOOKUP_THREADS = 8
 
 
 def name_addresses(variables: t.Mapping[str, t.Any], addresses: t.Collection[str]) -> dict[str, str]:
-    """Map each of the ``addresses`` to the first inventory host that has it, and omit the addresses of no host.
+    """Map each of the IP ``addresses`` to the first inventory host that has it, and omit the addresses of no host.
 
     A host has the address in its ``ansible_host``, or else its name, and the addresses in its facts. Only if that
     leaves an address unmatched, the hosts' names are also resolved on the controller, for at most two seconds in total.
     Templates are not evaluated, because they may run lookups.
+
+    :param addresses: IP addresses in canonical form. Host names and other spellings never match.
     """
     hosts_by_address: dict[str, str] = {}
     hosts_by_name: dict[str, str] = {}

@@ -154,7 +154,8 @@ def _move(former: str, path: str) -> bool:
 
     A lock ensures that only one of several concurrent runs moves the directory. Its parent is removed if that is empty.
 
-    :raises OSError: the directory cannot be moved, or is a symbolic link whose target others may use too.
+    :raises OSError: the directory cannot be moved, or the directory or its parent is a symbolic link, whose target
+        others may use too.
     """
     parent = os.path.dirname(former)
     with contextlib.ExitStack() as stack:
@@ -185,5 +186,5 @@ def _counterpart_path(path: str) -> str:
 
 
 def _inventory_directory(path: str) -> str:
-    """Return the part of a path before ``/.etcd/``, or an empty string if the path has no such component."""
+    """Return the part of a path before its last ``/.etcd/``, or an empty string if the path has no such component."""
     return path.rpartition(f"/{HIDDEN}/")[0]

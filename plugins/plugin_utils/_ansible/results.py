@@ -104,7 +104,10 @@ def _filter_keys(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact:
 
 
 def escape_control_characters(value: t.Any) -> t.Any:
-    """Return a value with terminal control characters escaped in its strings, including in lists and dictionaries."""
+    """Return a value with terminal control characters escaped in its strings, including in lists and dictionaries.
+
+    The keys of dictionaries are not escaped.
+    """
     if isinstance(value, str):
         return without_control_characters(value)
     if isinstance(value, dict):

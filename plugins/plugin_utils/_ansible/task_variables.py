@@ -109,6 +109,9 @@ class TaskVariables(t.Mapping[str, t.Any]):
 
         A condition that fails to evaluate, or that uses undefined variables, ``ansible_*`` variables or the role's
         private variables, does not count as false.
+
+        :raises TemplateSyntaxError: the condition is not a Jinja expression, for example because it is enclosed in
+            braces.
         """
         needed = _variables_in_template(f"{{{{ 1 if {condition} else '' }}}}")
         if needed <= self.raw.keys() and not any(name.startswith(("ansible_", "__etcd")) for name in needed):
@@ -219,7 +222,11 @@ def _remove_omitted(omitted: t.Any, value: t.Any) -> t.Any:
 
 @functools.lru_cache(maxsize=None)
 def _variables_in_template(template: str) -> frozenset[str]:
-    """Parse a template, and return the names of the variables that it reads directly."""
+    """Parse a template with plain Jinja, and return the names of the variables that it reads directly.
+
+    :raises TemplateSyntaxError: the template is invalid, or uses one of Ansible's filters or tests outside a
+        conditional.
+    """
     return frozenset(meta.find_undeclared_variables(Environment(autoescape=True).parse(template)))
 
 

@@ -139,7 +139,8 @@ class TransferringAction(_RemoteDirectoryAction):
         are removed. The files of a snapshot are skipped if its ``.db.json`` file already exists, which marks a complete
         copy. Each file appears atomically, with mode 0600.
 
-        :param names: the names of the files in ``remote_directory``.
+        :param names: the names of the files in ``remote_directory``. They are downloaded in this order, so a
+            ``.db.json`` file must follow the other files of its snapshot.
         :raises Refused: a name is not a plain ``.db``, ``.db.json`` or ``.db.ids`` file name. Nothing is copied then.
         """
         for name in names:

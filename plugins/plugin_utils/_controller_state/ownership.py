@@ -124,10 +124,11 @@ def free_directory(path: str) -> str:
 
 
 def is_original(directory: str) -> bool | None:
-    """Return whether a directory is still at the path where runs have used it, or ``None`` if that is unknown.
+    """Return whether a CA directory is still at the path where runs have used it, or ``None`` if that is unknown.
 
-    The result is ``False`` for a copy whose original still exists. The original path comes from ``etcdctl.env`` next to
-    the CAs, which clones of a repository do not have.
+    For a backup directory, the CA directory of the same name decides. The result is ``False`` for a copy whose original
+    still exists. The original path comes from ``etcdctl.env`` next to the CAs, which clones of a repository do not
+    have.
     """
     parent, name = os.path.split(directory)
     own = existing_path(os.path.join(os.path.dirname(parent), "pki", name))

@@ -105,7 +105,8 @@ def renew_ca(authority: SigningCA, now: dt.datetime) -> SigningCA:
 def cross_sign(authority: SigningCA, successor: SigningCA, now: dt.datetime) -> x509.Certificate:
     """Return a CA certificate for ``successor`` that is signed by ``authority`` and expires with ``authority``.
 
-    With this certificate in the chain, clients that trust only the old CA accept certificates from the new CA.
+    With this certificate in the chain, clients that trust only the old CA accept certificates from the new CA. The path
+    length, name constraints and extended key usage of ``successor`` are not copied.
     """
     old = authority.certificate
     return _build_ca_certificate(
@@ -125,7 +126,7 @@ def can_cross_sign(chain: t.Sequence[x509.Certificate]) -> bool:
 
 
 def intermediates(chain: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate, ...]:
-    """Return the first CA of ``chain`` and its issuers, without the self-signed root.
+    """Return ``chain[0]`` and its issuers, without the self-signed root. ``chain`` must not be empty.
 
     A client that trusts only the root needs these certificates.
     """
@@ -374,7 +375,10 @@ def is_pair(text: str | None, private_key: str | None) -> bool:
 
 
 def common_name(certificate: x509.Certificate) -> str:
-    """Return the common name in a certificate's subject, or an empty string if there is no common name."""
+    """Return the common name in a certificate's subject, or an empty string if there is no common name.
+
+    Several common names are concatenated without a separator.
+    """
     return "".join(
         str(attribute.value) for attribute in certificate.subject.get_attributes_for_oid(NameOID.COMMON_NAME)
     )
@@ -411,7 +415,7 @@ def issuer_name(text: str) -> str:
 
 
 def has_issued(authority: x509.Certificate, text: str) -> bool:
-    """Return whether the signature of the first certificate in a PEM string verifies against the CA.
+    """Return whether the first certificate in a PEM string has the CA's subject as its issuer, and the CA's signature.
 
     The result is false if the string cannot be parsed. Validity periods are not checked.
     """

@@ -105,8 +105,9 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
 def calendar_expression(every: int, offset: int = 0) -> str:
     """Return a systemd ``OnCalendar=`` expression that fires every ``every`` seconds, delayed by ``offset`` seconds.
 
-    The interval must be a positive number of whole minutes. The expression uses UTC, so all hosts fire at the same
-    time. Return an empty string unless the interval divides an hour, or is a number of hours that divides a day.
+    The interval must be a positive number of whole minutes, and the offset must be less than both the interval and an
+    hour. The expression uses UTC, so all hosts fire at the same time. Return an empty string unless the interval
+    divides an hour, or is a number of hours that divides a day.
     """
     minutes, seconds = divmod(offset, 60)
     if every < _HOUR_SECONDS and _HOUR_SECONDS % every == 0:
@@ -214,7 +215,10 @@ def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, s
 
 
 def _quote(path: str) -> str:
-    """Quote and escape a path as one word of a systemd directive."""
+    """Double-quote and escape a path as one word of a systemd directive.
+
+    ``$`` is not escaped, so the caller must double it for a command line such as ``ExecStart=``.
+    """
     for special, escaped in (("\\", "\\\\"), ('"', '\\"'), ("%", "%%"), ("\n", "\\n")):
         path = path.replace(special, escaped)
     return f'"{path}"'

@@ -132,9 +132,12 @@ def _read_server_entry(host: str, variables: Variables) -> tuple[list[Validation
     """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records.
 
     The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``, but omits an invalid port. The name is
-    ``etcd_address``, or else the member's name in the domain. The addresses are ``etcd_dns_addresses``, or else the
-    address that Ansible connects to, if that is an IP address other than loopback or link-local. The ports default to
-    2380 and 2379. The ports, ``etcd_tls`` and the type of ``etcd_settings`` are validated too.
+    ``etcd_address``, or else the member's name in the domain. The name and the domain are returned in lower case
+    without a trailing dot. The addresses are ``etcd_dns_addresses``, or else the address that Ansible connects to, if
+    that is an IP address other than loopback or link-local. The ports default to 2380 and 2379. The ports, ``etcd_tls``
+    and the type of ``etcd_settings`` are validated too.
+
+    :raises ValueError: ``etcd_dns_addresses`` is a string that starts like a YAML list but is not a valid list.
     """
     # Empty variables count as unset, as in the role.
     domain = normalize_host_name(str(variables.get("etcd_dns_domain") or ""))

@@ -180,7 +180,12 @@ def desired_member(spec: MemberSpec) -> Desired:
 
 
 def desired_release(spec: MemberSpec) -> str:
-    """Return the directory of the member's release, or the normalized name of its image."""
+    """Return the directory of the member's release or, for a container, the full name of its image.
+
+    A short image name gets Docker's default registry and the tag ``latest`` if it lacks them.
+
+    :raises ValueError: the image name is invalid.
+    """
     return str(ImageName.parse(spec.release)) if spec.contained else spec.release
 
 

@@ -74,7 +74,8 @@ def _setting_errors(variables: t.Mapping[str, t.Any], settings: t.Mapping[t.Any,
     """Yield messages for an invalid version, service name or flag name, and for values with control characters.
 
     A version that is set must be an exact release of 3.4 to 3.7. A flag in ``settings``, the value of
-    ``proxy_settings``, is also rejected if another variable of the role sets that flag.
+    ``proxy_settings``, is also rejected if another variable of the role sets that flag. Control characters are searched
+    for in the values of ``settings`` and of the variables in ``_STRING_VARIABLES``.
     """
     version, service = str(variables["proxy_version"] or ""), str(variables["proxy_service"])
     if version and not re.fullmatch(r"3\.[4-7]\.[0-9]+", version):

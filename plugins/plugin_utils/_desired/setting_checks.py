@@ -319,7 +319,7 @@ def _check_gates(_name: str, text: str, version: Version) -> _Problem:
 
 
 def _check_retention(_name: str, text: str, _version: Version) -> _Problem:
-    """Return a problem and its remedy unless the compaction retention is a non-negative number or duration."""
+    """Return a problem and its remedy unless the compaction retention is a non-negative integer or Go duration."""
     if text.startswith("-"):
         return f"{text} is below zero.", "Use 0 to disable compaction."
     if INTEGER.match(text) or _DURATION.match(text):

@@ -140,7 +140,7 @@ class _MergedSettings(t.NamedTuple):
 
     @property
     def gates(self) -> list[str]:
-        """The ``name=value`` items of ``feature-gates``, in lower case."""
+        """The ``name=value`` items of ``feature-gates``, in lower case without spaces, or ``[""]`` if it is unset."""
         return self.values.get("feature-gates", "").replace(" ", "").lower().split(",")
 
 

@@ -221,7 +221,10 @@ def duration_seconds(duration: str) -> float:
 
 
 def _normalize_duration(text: str) -> str:
-    """Rewrite a Go duration in seconds, such as ``90s`` for ``1m30s``, and return any other string unchanged."""
+    """Rewrite a Go duration in seconds, such as ``90s`` for ``1m30s``.
+
+    Any other string is returned unchanged, and so is a duration with a sign or without a unit, such as ``0``.
+    """
     if "".join(map("".join, _DURATION_PART.findall(text))) != text:
         return text
     return f"{duration_seconds(text):.15g}s" if text else ""

@@ -316,7 +316,10 @@ def _expand_mount(mount: str) -> str:
 
 
 def _split_option(option: str) -> list[str]:
-    """Split ``--option value`` into two words, and return any other option, such as ``--option=value``, as one word."""
+    """Split an option such as ``--option value`` or ``-o value`` into two words at its first whitespace.
+
+    An option without whitespace before its first ``=``, such as ``--option=a b``, stays one word.
+    """
     return option.split(None, 1) if re.match(r"[^=]*\s", option) else [option]
 
 

@@ -28,7 +28,8 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
 
     A password field becomes ``***``, or an empty string if it is unset. The masking covers the password fields,
     passwords in ``release_sources`` URLs, and the passwords and unknown options in ``users``. A ``users`` value that is
-    not a dictionary is masked entirely. Other fields are returned unchanged.
+    not a dictionary is masked entirely, but a ``release_sources`` value that cannot be converted to a list is not
+    masked. Other fields are returned unchanged.
     """
     if field.endswith("password"):
         return _MASK if value else ""

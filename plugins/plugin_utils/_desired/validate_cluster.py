@@ -176,7 +176,7 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
 
 
 def _check_common_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Yield an error for each cluster-wide variable whose value differs between members."""
+    """Yield an error for each variable in ``_CLUSTER_WIDE_FIELDS`` whose value differs between members."""
     variables = variables_of_fields({})
     for attribute in _CLUSTER_WIDE_FIELDS:
         values: dict[t.Any, list[str]] = {}

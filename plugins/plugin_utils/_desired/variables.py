@@ -240,7 +240,8 @@ def listen_address(spec: MemberSpec) -> str:
     """Return the IP address on which the server listens, or on which its container's ports are published.
 
     That is ``etcd_listen_address``, or else ``etcd_address`` if it is an IP address, or else a wildcard address. The
-    wildcard is ``::`` if the bootstrap method is ``dns`` and the host has an IPv6 address, and otherwise ``0.0.0.0``.
+    wildcard is ``::`` if the bootstrap method is ``dns`` and the addresses for the host's DNS records
+    (``own_addresses``) include an IPv6 address, and otherwise ``0.0.0.0``.
     """
     named = "::" if spec.bootstrap == "dns" and any(":" in address for address in spec.own_addresses) else "0.0.0.0"
     return spec.listen_address or (spec.address if parse_ip(spec.address) else named)
@@ -253,8 +254,8 @@ def role_settings(spec: MemberSpec) -> dict[str, object]:
     connect on loopback. In a bridge network, the server listens on all addresses of its container.
 
     The TLS settings are added if the member has certificates from the collection, and
-    ``next-cluster-version-compatible`` if ``spec.newer_data`` is set. ``max-learners`` is added if the cluster has, or
-    previously had, two data centers.
+    ``next-cluster-version-compatible`` if ``spec.newer_data`` is set. ``max-learners`` is added if the member has a
+    data center, or previously had the learner limit for data centers (``spec.had_learners``).
     """
     listen = listen_address(spec)
     if spec.contained and spec.container_network == "bridge":
@@ -340,7 +341,7 @@ def peer_url(spec: MemberSpec) -> str:
     """Return the member's advertised peer URL, with the scheme of its listener on the peer port.
 
     The URL has ``etcd_address`` and ``etcd_peer_port``. Among several listeners, the listener at ``etcd_address`` wins,
-    or else a listener that is not on loopback. The scheme is http if there is no such listener.
+    and listeners on loopback come last. The scheme is http if no listener uses the peer port.
     """
     best = min(
         peer_listeners(spec),
@@ -370,7 +371,10 @@ def served_addresses(addresses: t.Sequence[str], reached_at: str) -> tuple[str, 
 
 
 def str_list(value: object) -> list[str]:
-    """Convert a setting's value, which is a list, a comma-separated string or ``None``, to a list of strings."""
+    """Convert a setting's value, which is a list, a comma-separated string or ``None``, to a list of strings.
+
+    Whitespace and empty items are kept, so an empty string gives ``[""]``. ``None`` gives an empty list.
+    """
     if value is None:
         return []
     return [str(item) for item in value] if isinstance(value, (list, tuple)) else str(value).split(",")

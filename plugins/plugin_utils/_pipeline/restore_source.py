@@ -67,8 +67,8 @@ def is_snapshot_path(setting: str) -> bool:
 def point_in_time_to_restore(setting: str) -> float | None:
     """Return the point in time that a value of ``etcd_restore`` selects, in seconds since the epoch.
 
-    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future. Any other value that is
-    not a valid time gives ``None``.
+    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future, and the suffix ``@ID`` is
+    ignored. Any other value that is not a valid time, including ``restic@TIME``, gives ``None``.
     """
     setting = _split_cluster_id(setting)[0]
     with contextlib.suppress(ValueError):  # the plan reports an invalid time
@@ -86,7 +86,9 @@ def _split_cluster_id(setting: str) -> tuple[str, str]:
 
 
 def _parse_point_in_time(setting: str) -> float | None:
-    """Parse a point in time into seconds since the epoch. Return ``None`` if the string does not look like a time.
+    """Parse a date and time into seconds since the epoch. Return ``None`` if the string has another format.
+
+    A time without a time zone is the controller's local time. A date alone gives ``None``.
 
     :raises InvalidInput: the time does not exist or is ambiguous.
     """
@@ -196,7 +198,7 @@ def list_host_backups(observed: ObservedHosts) -> t.Iterator[HostBackup]:
 
 
 def _list_newest_copies(copied: t.Iterable[ClusterBackups]) -> t.Iterator[HostBackup]:
-    """Yield the newest snapshot copy on the controller for each cluster with this name, paired with an empty host."""
+    """Yield the newest snapshot of each cluster in ``copied`` that has a snapshot, paired with an empty host name."""
     for kept in copied:
         for newest in kept.snapshots[:1]:
             yield "", ObservedBackup(newest.path, newest.member, **_snapshot_fields(newest), identity=kept.identity)
@@ -361,8 +363,8 @@ def _is_archive_newer(log: ObservedBackup, snapshot: ObservedBackup, until: floa
     """Return whether a WAL archive that ends at ``until`` has a newer state than a snapshot.
 
     With the same cluster ID, a live archive is always newer, because the host writes what it has read before the
-    archive is used; otherwise the higher revision wins. If the cluster IDs differ, or the revisions are equal or
-    unknown, the times are compared.
+    archive is used. For any other archive with that ID, the lower of ``log.revisions`` is compared with the snapshot's
+    revision. If the cluster IDs differ, or the revisions are equal or unknown, the times are compared.
 
     :param log: the backup with the WAL archive.
     :param until: a time in seconds since the epoch.

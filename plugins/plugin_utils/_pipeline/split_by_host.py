@@ -235,7 +235,7 @@ def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
 def new_releases(
     desired: Desired, cluster_plan: Plan, cluster: Cluster, *, replaces: bool
 ) -> t.Iterator[dict[str, t.Any]]:
-    """Yield the version, path and sources of each release or image that the host must install.
+    """Yield ``version``, ``release`` (a path or an image) and ``sources`` for each release that the host must install.
 
     These are the release for this plan if a step starts the host's server, and the releases for later steps of an
     upgrade. Releases that are installed and trusted are left out. A proxy needs no release.

@@ -587,7 +587,8 @@ class Directory:
     def _accepted(self) -> t.Iterator[x509.Certificate]:
         """Yield the certificates of the additional client CAs in ``accepted/``.
 
-        For CAs in memory, the entry ``accepted`` has the certificates.
+        Files whose names do not end in one of ``_CERTIFICATE_SUFFIXES`` are ignored. For CAs in memory, the entry
+        ``accepted`` has the certificates.
 
         :raises InvalidInput: a file cannot be read or parsed.
         """
@@ -611,7 +612,10 @@ class Directory:
 
 
 def _mount_point(path: str) -> str:
-    """Return the mount point of the file system that contains a path. The path does not need to exist."""
+    """Return the nearest mount point at or above a path, without resolving symbolic links.
+
+    The path does not need to exist.
+    """
     path = os.path.abspath(path)
     return path if os.path.ismount(path) else _mount_point(os.path.dirname(path))
 
@@ -623,6 +627,8 @@ def open_ca_directory(loader: DataLoader, templar: t.Any, variables: t.Mapping[s
     read here and never appears in a result.
 
     The directory is marked as chosen if ``etcd_tls_dir`` is an extra variable.
+
+    :raises ValueError: ``etcd_tls_authorities`` cannot be converted to a dictionary.
     """
     name = "etcd_tls_authorities"
     texts = templar.template({name: variables.get(name) or {}})[name]

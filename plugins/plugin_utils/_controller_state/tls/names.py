@@ -163,7 +163,10 @@ def _member_names(
 
 
 def _claimed_names(text: str) -> frozenset[str]:
-    """Return the normalized names in a PEM certificate without verifying it, or an empty set if it is malformed."""
+    """Return the subject alternative names of the first certificate in a PEM string, without verifying it.
+
+    The names pass through ``_normalize_names``. The set is empty if the string cannot be parsed.
+    """
     try:
         return _normalize_names(certificates.subject_alt_names(certificates.read_certificates(text)[0]))
     except ValueError:
@@ -171,5 +174,9 @@ def _claimed_names(text: str) -> frozenset[str]:
 
 
 def _normalize_names(names: t.Iterable[str]) -> frozenset[str]:
-    """Normalize host names and addresses to their form in certificates, and drop the invalid names."""
+    """Convert host names and IP addresses with ``certificate_name``, and drop the invalid names.
+
+    IP addresses get their canonical form. Host names become ASCII without a trailing dot, and ASCII names keep their
+    case.
+    """
     return frozenset(filter(None, map(certificate_name, names)))

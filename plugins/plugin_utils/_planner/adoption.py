@@ -74,7 +74,10 @@ def _becomes_reachable(variable: str, before: str | None, after: str | None) -> 
 
 
 def listens_on_loopback_only(settings: t.Mapping[str, str]) -> bool:
-    """Return whether all client listen URLs in these settings are loopback addresses, or no such URL is set."""
+    """Return whether these settings have only loopback addresses for clients, or no listen URL for clients.
+
+    Both ``ETCD_LISTEN_CLIENT_URLS`` and ``ETCD_LISTEN_CLIENT_HTTP_URLS`` count.
+    """
     urls = {name: value for name, value in settings.items() if name.startswith("ETCD_LISTEN_CLIENT") and value}
     return all(is_loopback(host) for host, _port in listen_addresses("", urls))
 
@@ -161,7 +164,7 @@ def find_adoption_obstacles(
     * a server that is down, if the cluster's version is known and differs from the desired minor version
     * an etcd_deployment other than systemd, if the server runs or has a supervisor
     * a learner that is not meant to be a standby
-    * a name, peer URLs or client URLs that differ from the variables
+    * a name that differs from the variables, or a listed peer or client URL that is not desired (see ``_compare_urls``)
     * a running server whose data does not belong to etcd_user
     """
     keeper = observed.process.keeper if observed.process is not None else observed.service.keeper

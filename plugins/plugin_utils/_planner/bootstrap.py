@@ -250,7 +250,10 @@ def _find_token_in_progress(view: ClusterView) -> str:
 
 
 def _find_common_token(view: ClusterView, with_data: t.Sequence[Desired]) -> str | None:
-    """Return the token that, with the desired peer URLs, yields the IDs in the data of all hosts, or ``None``."""
+    """Return the token that, with the desired peer URLs, yields the IDs in the data of all hosts, or ``None``.
+
+    Only the tokens from ``_list_tokens`` are tried.
+    """
     data = {desired.host: view.observed[desired.host].data for desired in with_data}
     for token in _list_tokens(view):
         ids = {desired.host: member_id(desired.peer_urls, token) for desired in view.desired}

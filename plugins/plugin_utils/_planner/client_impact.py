@@ -156,8 +156,9 @@ def is_served(address: str, port: int, desired: Desired) -> bool:
     """Return whether the desired server may accept clients at an IP address and port.
 
     The server must listen on that port at a matching address or a wildcard address. Without listen settings, etcd's
-    default URL applies. The result is true in case of doubt: if the address is empty, or if the server listens on that
-    port at a host name.
+    default URL applies. If the unit publishes container ports, all published addresses count instead of the settings.
+
+    The result is true in case of doubt: if the address is empty, or if the server listens on that port at a host name.
     """
     settings = {name: urls for name, urls in desired.environment.items() if name.startswith("ETCD_LISTEN_CLIENT")}
     return not address or any(
@@ -167,7 +168,7 @@ def is_served(address: str, port: int, desired: Desired) -> bool:
 
 
 def _is_name(host: str) -> bool:
-    """Return whether a host is a DNS name other than a loopback name, and not an IP address."""
+    """Return whether a host is neither an IP address nor a loopback name, and so counts as a DNS name."""
     return parse_ip(host) is None and not is_loopback(host)
 
 

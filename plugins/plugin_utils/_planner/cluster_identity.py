@@ -170,7 +170,10 @@ def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[De
 
 
 def _collect_member_lists(view: ClusterView) -> dict[str, tuple[Member, ...]]:
-    """Return the linearizable member list of each cluster that has a quorum, by cluster ID."""
+    """Return the linearizable member list of each cluster that has a quorum, by cluster ID.
+
+    Each list comes from the first desired host of that cluster whose server has returned a list.
+    """
     member_lists: dict[str, tuple[Member, ...]] = {}
     for desired in view.desired:
         local = view.observed[desired.host].local

@@ -147,7 +147,9 @@ def _start_together(
 
 
 def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
-    """Return the turns that start the voters if too few of them are still at their listed addresses to form a quorum.
+    """Return two turns that start the voters at their new addresses and update the member list.
+
+    The caller must have found that too few voters are still at their listed addresses to form a quorum.
 
     The first turn starts all voters but one, without waiting for a quorum. The member with the newest WAL starts in the
     second turn and updates the member list: it can become the leader, and it reaches all other members.

@@ -55,7 +55,7 @@ def describe_missing_data(data: ObservedData) -> str:
 
 
 def describe_missing_mounts(data: ObservedData) -> str:
-    """Return a phrase that names the configured mount points of the data at which nothing is mounted."""
+    """Return a phrase that says that nothing is mounted at ``data.missing_mounts``, which must not be empty."""
     return f"no file system is mounted at {', '.join(data.missing_mounts or ())}"
 
 

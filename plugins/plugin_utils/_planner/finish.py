@@ -76,8 +76,8 @@ def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, Versio
     1. A step that decommissions a member's server gets the member ID that the data must have: the ID in the observed
        data, or else the ID of the member that the step removes.
     2. The reason of a new member's first start gets the member's address.
-    3. A step that starts a server on a host with an unused server first decommissions the unused server. Nothing else
-       is added to such a step.
+    3. A step that starts a server on a host with an unused server first decommissions the unused server. Its reason
+       says only that, unless the step also removes a member. Nothing else is added to such a step.
     4. The reason of a ``start`` or ``restart`` step gets the moves of the data. If the host's entry in
        ``version_paths`` asks for it, the step also takes a raft snapshot first, or enables a downgrade.
     """

@@ -24,7 +24,10 @@ def log_end(data: ObservedData) -> tuple[int, int]:
 
 
 def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
-    """Return the last known member list of the running server with the highest applied index, or ``None``."""
+    """Return the last known member list of the running server with the highest applied index, or ``None``.
+
+    Only servers on desired hosts that report both a status and such a list count.
+    """
     lists = [
         (local.status.raft_applied_index, local.last_known)
         for local in (view.observed[desired.host].local for desired in view.desired)

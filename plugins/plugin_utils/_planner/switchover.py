@@ -29,7 +29,7 @@ def draft_switchover(view: ClusterView) -> Draft:
     """Draft a rolling restart of the standbys that need new settings, and then one step that moves all votes.
 
     That step runs on the leader's host if it is known. If the checks pass and the data center's members are already the
-    only voters, the draft has no turns. Refusals of the restarts are in the draft's messages.
+    only voters, the draft has no turns. The draft's messages have the restarts' refusals, but not their warnings.
 
     :raises PlanRefused: the cluster has no quorum, the standby data center is not ready, or a member runs a release
         that may not start again after a member removal.

@@ -120,9 +120,10 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
 
 
 def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
-    """Warn if a member runs a release that may fail to restart after a member removal, and a removal is possible.
+    """Warn if a member runs a release that may fail to restart after a member removal, and a removal is expected.
 
-    A removal is possible if the run removes or replaces members, or if the cluster has data centers for a switchover.
+    A removal is expected if etcd_remove_members or etcd_replace_members is set, or if the cluster has data centers for
+    a switchover. Automatic replacements, such as by etcd_replace_lost, do not count.
     """
     hosts = hosts_that_fail_after_removal(view.observed)
     if hosts and (view.options.datacenter or view.options.remove or view.options.replace):

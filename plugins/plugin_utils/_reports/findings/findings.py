@@ -153,7 +153,7 @@ class Server(t.NamedTuple):
 
     @property
     def age(self) -> float:
-        """The seconds since the etcd process started."""
+        """The seconds since the etcd process started, or since the epoch if the metrics lack the start time."""
         return self.performance.after.time - self.value("process_start_time_seconds")
 
     @property
@@ -183,7 +183,7 @@ class Server(t.NamedTuple):
 
 
 def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
-    """Run all checks on a cluster's measured servers, and return the findings, the most urgent first.
+    """Run all checks on a cluster's measured servers, and return the findings in the order of the checks.
 
     Each server is checked for data in a container volume, open files, memory, CPU waits, package scripts and disk
     latency. The cluster is checked for network latency, leader changes, lag, clocks, compaction, versions and settings.

@@ -59,9 +59,9 @@ class Inventory:
     def run(self, command: t.Sequence[str]) -> dict[str, t.Any]:
         """Run an ``ansible-playbook`` command while showing its output, and return the content of its outcome file.
 
-        The command runs in the inventory's directory, without ansible-runner's environment changes, and with
-        ``ANSIBLE_CALLBACKS_ENABLED`` set to only the callback ``outcome``. Its exit status is ignored. Return an empty
-        dictionary if the run wrote no outcome, for example because it was killed.
+        The command runs in the inventory's directory, without standard input, without ansible-runner's environment
+        changes, and with ``ANSIBLE_CALLBACKS_ENABLED`` set to only the callback ``outcome``. Its exit status is
+        ignored. Return an empty dictionary if the run wrote no outcome, for example because it was killed.
         """
         with tempfile.TemporaryDirectory() as directory:
             outcome = os.path.join(directory, "outcome.json")
@@ -128,7 +128,10 @@ class Inventory:
 
 
 def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:
-    """Load an inventory, and return the hosts of its group ``etcd`` by cluster name."""
+    """Load an inventory, and return the hosts of its group ``etcd`` by cluster name.
+
+    :raises InvalidInput: the name of a host's cluster is unknown.
+    """
     members, hostvars = load_inventory(path, loader, "etcd")
     clusters: dict[str, list[str]] = {}
     for host in known_hosts(members, {"hostvars": hostvars}):

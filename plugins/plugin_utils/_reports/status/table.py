@@ -234,7 +234,7 @@ def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
 
 
 def _cells(row: Row) -> tuple[str, ...]:
-    """Return the table cells of a member's row, with ``-`` for missing values.
+    """Return the table cells of a member's row, with ``-`` for missing values and for the health of an unhealthy row.
 
     The cells are the name, ID, role, health, version, database size, size in use, raft index, lag, alarms and start
     time in UTC.

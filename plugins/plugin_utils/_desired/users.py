@@ -12,13 +12,15 @@ from ...module_utils._cluster.users.changes import ACCESS, ROOT, parse_permissio
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.url_passwords import without_password
-from .parse import TYPES, to_dict, to_list
+from .parse import to_dict, to_list
 from .variables import MemberSpec
 
 MAX_COMMON_NAME_BYTES = 64
 """The X.509 limit for a common name. The common name of a client certificate is the name of the etcd user."""
 
 _MASK = "***"
+# Not valid YAML, so that the error is still reported. ``_MASK`` alone would be parsed as a list with one item.
+_INVALID_LIST_MASK = f"[{_MASK}]"
 _STATES = ("present", "absent")
 _USER_OPTIONS = ("password", "certificate", *ACCESS, "state")
 
@@ -27,23 +29,30 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
     """Return the value of a ``MemberSpec`` field with its passwords masked, so that it can appear in task results.
 
     A password field becomes ``***``, or an empty string if it is unset. The masking covers the password fields,
-    passwords in ``release_sources`` URLs, and the passwords and unknown options in ``users``. A ``users`` value that is
-    not a dictionary is masked entirely, but a ``release_sources`` value that cannot be converted to a list is not
-    masked. Other fields are returned unchanged.
+    passwords in ``release_sources`` URLs, and the passwords and unknown options in ``users``. A value of the wrong type
+    for these two fields is masked entirely, and remains invalid. Other fields are returned unchanged.
     """
     if field.endswith("password"):
         return _MASK if value else ""
     if field == "release_sources":
-        try:
-            return [without_password(url) if isinstance(url, str) else url for url in TYPES["list"](value)]
-        except ValueError:
-            return value
+        return _mask_release_sources(value)
     if field != "users":
         return value
     try:
         return {str(name): _mask_user_options(options) for name, options in to_dict(value).items()}
     except ValueError:
         return _MASK
+
+
+def _mask_release_sources(value: t.Any) -> t.Any:
+    """Mask the password in each URL of a list, or mask the whole value if it is not a flat list."""
+    try:
+        urls = to_list(value)
+    except ValueError:
+        return _INVALID_LIST_MASK
+    if any(isinstance(url, (dict, list, tuple)) for url in urls):
+        return _INVALID_LIST_MASK
+    return [without_password(url) if isinstance(url, str) else url for url in urls]
 
 
 def _mask_user_options(user: t.Any) -> t.Any:

@@ -8,6 +8,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import convert_field, read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.users import list_users, without_secrets
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check, warnings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
@@ -37,6 +38,22 @@ def test_results_have_no_secrets(value: t.Any) -> None:
     assert "secret" not in str(shown)
     assert without_secrets("auth_password", "secret") == "***"
     assert without_secrets("name", "etcd1") == "etcd1"
+
+
+@pytest.mark.parametrize(
+    "value",
+    [
+        "[https://ann:secret@a.test",
+        {"mirror": "https://ann:secret@a.test"},
+        [{"url": "https://ann:secret@a.test"}],
+        [["https://ann:secret@a.test"], "go"],
+    ],
+)
+def test_invalid_release_sources_are_reported_without_their_passwords(value: t.Any) -> None:
+    masked = convert_field("release_sources", without_secrets("release_sources", value))
+    _spec, errors = read("etcd1", "machine", {"release_sources": masked})
+    assert "secret" not in str((masked, errors))
+    assert "etcd1: etcd_release_sources" in [error.subject for error in errors]
 
 
 def test_that_a_password_is_missing_is_no_secret() -> None:

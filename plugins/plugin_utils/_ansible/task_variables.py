@@ -13,7 +13,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.template import Templar
-from jinja2 import Environment, meta
+from jinja2 import Environment, TemplateSyntaxError, meta
 
 from ...module_utils._core.errors import Refused
 from .._desired.errors import fatal
@@ -108,14 +108,12 @@ class TaskVariables(t.Mapping[str, t.Any]):
         """Return whether a ``when`` condition is certainly false.
 
         A condition that fails to evaluate, or that uses undefined variables, ``ansible_*`` variables or the role's
-        private variables, does not count as false.
-
-        :raises TemplateSyntaxError: the condition is not a Jinja expression, for example because it is enclosed in
-            braces.
+        private variables, does not count as false. Neither does a condition that is not a plain Jinja expression, for
+        example because it is enclosed in braces.
         """
-        needed = _variables_in_template(f"{{{{ 1 if {condition} else '' }}}}")
-        if needed <= self.raw.keys() and not any(name.startswith(("ansible_", "__etcd")) for name in needed):
-            with contextlib.suppress(AnsibleError):
+        with contextlib.suppress(AnsibleError, TemplateSyntaxError):
+            needed = _variables_in_template(f"{{{{ 1 if {condition} else '' }}}}")
+            if needed <= self.raw.keys() and not any(name.startswith(("ansible_", "__etcd")) for name in needed):
                 return not evaluate_condition(self._templar, condition)
         return False
 

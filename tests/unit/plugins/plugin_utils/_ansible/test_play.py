@@ -116,6 +116,7 @@ def test_a_host_that_was_not_observed_has_the_variables_of_the_play() -> None:
         ("'web1' in groups.all", False),
         ("ansible_facts.os_family | default('') == 'Debian'", False),
         ("registered | default(false)", False),
+        ("{{ member }}", False),
         ("groups.nowhere[0] == 'web1'", False),
     ],
 )

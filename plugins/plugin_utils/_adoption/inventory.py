@@ -229,14 +229,22 @@ def _names_of_clusters(
     """Yield a group name for each cluster: the first existing group that matches the cluster, or else ``etcd_NUMBER``.
 
     A group matches if it has all hosts of this cluster and no host of another cluster. Hosts outside the clusters do
-    not matter. Reserved group names and groups that are named like a member's host are not used. Numbers start at 1.
+    not matter. Reserved group names and groups that are named like a member's host are not used.
+
+    The number is the cluster's position, starting at 1. If another cluster's group already has that name, the next free
+    number above the count of clusters is used.
     """
     hosts = {server.host for cluster in clusters for server in cluster}
     unusable = {*_OTHER_GROUPS, *hosts}
-    for number, cluster in enumerate(clusters, start=1):
+    matched = []
+    for cluster in clusters:
         members = {server.host for server in cluster}
         same = [name for name in groups if name not in unusable and {*groups[name]} & hosts == members]
-        yield same[0] if same else f"etcd_{number}"
+        matched.append(same[0] if same else "")
+    spare_names = (f"etcd_{number}" for number in itertools.count(len(clusters) + 1))
+    for number, group in enumerate(matched, start=1):
+        candidates = itertools.chain([f"etcd_{number}"], spare_names)
+        yield group or next(name for name in candidates if name not in matched)
 
 
 def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:

@@ -89,6 +89,21 @@ def test_two_clusters_are_two_groups() -> None:
     ]
 
 
+@pytest.mark.parametrize(
+    ("groups", "expected"),
+    [
+        ({"etcd_2": ["a"]}, {"etcd_2": ["a"], "etcd_4": ["b"], "etcd_3": ["c"]}),
+        ({"etcd_1": ["b"], "etcd_4": ["c"]}, {"etcd_5": ["a"], "etcd_1": ["b"], "etcd_4": ["c"]}),
+    ],
+)
+def test_a_numbered_group_does_not_take_the_name_of_another_cluster(
+    groups: dict[str, list[str]], expected: dict[str, list[str]]
+) -> None:
+    servers = [*cluster(PLAIN, "a"), *cluster(PLAIN, "b", number=2), *cluster(PLAIN, "c", number=3)]
+    children = content(servers, groups)["children"]
+    assert {name: list(group["hosts"]) for name, group in children.items()} == expected
+
+
 def test_hosts_that_only_have_addresses_get_the_names_of_their_members() -> None:
     addresses = ["10.0.0.1", "10.0.0.2"]
     servers = cluster(PLAIN, *addresses, names=["etcd1", "etcd2"], addresses=addresses)

@@ -136,16 +136,19 @@ def _read_server_entry(host: str, variables: Variables) -> tuple[list[Validation
     without a trailing dot. The addresses are ``etcd_dns_addresses``, or else the address that Ansible connects to, if
     that is an IP address other than loopback or link-local. The ports default to 2380 and 2379. The ports, ``etcd_tls``
     and the type of ``etcd_settings`` are validated too.
-
-    :raises ValueError: ``etcd_dns_addresses`` is a string that starts like a YAML list but is not a valid list.
     """
     # Empty variables count as unset, as in the role.
     domain = normalize_host_name(str(variables.get("etcd_dns_domain") or ""))
     service_name = str(variables.get("etcd_dns_service_name") or "")
     name = str(variables.get("etcd_address") or f"{variables.get('etcd_name') or host}.{domain}")
     listed = variables.get("etcd_dns_addresses") or ()
-    addresses = [str(address) for address in to_list(listed if isinstance(listed, (list, tuple)) else str(listed))]
-    errors = list(check_dns_variables(domain=domain, service_name=service_name, address=name, addresses=addresses))
+    errors: list[ValidationError] = []
+    try:
+        addresses = [str(address) for address in to_list(listed if isinstance(listed, (list, tuple)) else str(listed))]
+    except ValueError:
+        addresses = []
+        errors.append(ValidationError("etcd_dns_addresses", f"{listed!r} is not a list of IP addresses."))
+    errors += check_dns_variables(domain=domain, service_name=service_name, address=name, addresses=addresses)
     ports = {}
     for kind, default in (("peer_port", 2380), ("client_port", 2379)):
         text = str(variables.get(f"etcd_{kind}") or default)

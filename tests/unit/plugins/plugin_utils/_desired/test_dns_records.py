@@ -140,6 +140,7 @@ def test_all_errors_are_reported_at_once() -> None:
         ("etcd4", {**DNS, "etcd_address": "http://etcd4.example.com", "etcd_client_port": 70000}),
         ("etcd5", {**DNS, "etcd_name": "a b", "etcd_dns_addresses": 5}),
         ("etcd6", {**DNS, "etcd_tls": "maybe", "etcd_settings": "none"}),
+        ("etcd7", {**DNS, "etcd_dns_addresses": "[10.0.0.1"}),
     ]
     with pytest.raises(InvalidInput) as caught:
         domains(hosts)
@@ -155,6 +156,7 @@ def test_all_errors_are_reported_at_once() -> None:
         ("etcd5", "etcd_dns_addresses"),
         ("etcd6", "etcd_tls"),
         ("etcd6", "etcd_settings"),
+        ("etcd7", "etcd_dns_addresses"),
     ]
 
 

@@ -122,11 +122,13 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
 def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
     """Warn if a member runs a release that may fail to restart after a member removal, and a removal is expected.
 
-    A removal is expected if etcd_remove_members or etcd_replace_members is set, or if the cluster has data centers for
-    a switchover. Automatic replacements, such as by etcd_replace_lost, do not count.
+    A removal is expected if etcd_remove_members, etcd_replace_members or etcd_replace_lost is set, or if the cluster
+    has data centers for a switchover. With etcd_replace_lost, the warning appears before any member has lost its data,
+    so that there is time to upgrade.
     """
     hosts = hosts_that_fail_after_removal(view.observed)
-    if hosts and (view.options.datacenter or view.options.remove or view.options.replace):
+    options = view.options
+    if hosts and (options.datacenter or options.remove or options.replace or options.replace_lost):
         yield PlanWarning(
             f"{', '.join(hosts)}: etcd before {MIN_VERSION_FOR_REMOVAL} may not start again after a member was "
             f"removed, which a switchover does, too. Upgrade to {MIN_VERSION_FOR_REMOVAL} or newer first"

@@ -90,6 +90,7 @@ def test_a_release_that_fails_after_a_removal_causes_a_warning() -> None:
     scene = at_version(Scene(), 2, "3.6.3")
     assert "before 3.6.4" not in warned(scene.plan())
     assert "etcd2: etcd before 3.6.4" in warned(scene.plan(remove=("etcd3",)))
+    assert "etcd2: etcd before 3.6.4" in warned(scene.plan(replace_lost=True))
 
 
 def test_a_restore_follows_its_own_cluster_and_not_the_greatest_id() -> None:

@@ -302,14 +302,17 @@ class Directory:
         :raises InvalidInput: no vault identity is chosen for the encryption.
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
-        if not self.encrypts or self._given:
+        if not self.encrypts or self._given or not self._read_plaintext_keys():
             return False
-        names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._data(name) or b"")]
-        plain = {name: text for name in names for text in [self.read(name)] if text}
-        if plain:
-            with self._locked():
-                self._write({name: self._encrypt(text) for name, text in plain.items()})
+        with self._locked():
+            plain = self._read_plaintext_keys()  # another run may have rotated the CAs before the lock was taken
+            self._write({name: self._encrypt(text) for name, text in plain.items()})
         return bool(plain)
+
+    def _read_plaintext_keys(self) -> dict[str, str]:
+        """Return the CA keys that are not encrypted, by file name."""
+        names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._data(name) or b"")]
+        return {name: text for name in names for text in [self.read(name)] if text}
 
     def copy_to(self, path: str, owner: str) -> None:
         """Atomically copy the CAs to a new directory for another cluster, unless ``path`` already exists.
@@ -353,9 +356,19 @@ class Directory:
         :raises InvalidInput: the file is missing, or has no certificate that can be parsed.
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
+        if not self._convert_to_pem(name):
+            return
+        with self._locked():
+            text = self._convert_to_pem(name)  # another run may have rotated the CAs before the lock was taken
+            if text:
+                write_atomically(os.path.join(self.path, name), text, 0o644)
+
+    def _convert_to_pem(self, name: str) -> str:
+        """Return a certificate file as plain PEM, or an empty string if the file is already PEM or is encrypted."""
         text = (self._data(name) or b"").decode("utf-8", errors="replace")
-        if not is_pem(text) and not is_vault_data(text):
-            self.write(name, "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or ""))))
+        if is_pem(text) or is_vault_data(text):
+            return ""
+        return "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or "")))
 
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
         """Return the new content of each file that an update changes, with ``None`` for a file to remove.

@@ -8,9 +8,11 @@ import concurrent.futures
 import contextlib
 import datetime as dt
 import os
+import ssl
 import stat
 import subprocess
 import threading
+import typing as t
 from pathlib import Path
 
 import pytest
@@ -244,6 +246,27 @@ def test_keys_of_runs_without_a_vault_password_are_encrypted_by_the_first_one_wi
     assert all(Path(plain.path, f"{kind}.key").read_text().startswith("$ANSIBLE_VAULT") for kind in KINDS)
     assert [directory.read(f"{kind}.key") for kind in KINDS] == keys
     assert not directory.encrypt_keys()
+
+
+@pytest.mark.parametrize("rewrite", [Directory.encrypt_keys, lambda directory: directory.write_plainly("ca.crt")])
+def test_rewriting_a_file_does_not_undo_a_concurrent_rotation(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, rewrite: t.Callable[[Directory], object]
+) -> None:
+    another = created(tmp_path)
+    certificate = Path(another.path, "ca.crt")
+    certificate.write_bytes(ssl.PEM_cert_to_DER_cert(certificate.read_text()))
+    directory = Directory(another.path, VaultLib([("default", VaultSecret(b"secret"))]))
+    lock = directory._locked
+
+    def rotate_and_lock() -> t.ContextManager[None]:
+        assert another.apply(Update("etcd", replace=True), NOW)
+        return lock()
+
+    monkeypatch.setattr(directory, "_locked", rotate_and_lock)
+    rewrite(directory)
+    assert directory.read("previous-ca.crt")
+    for kind in KINDS:
+        assert is_pair(directory.read(f"{kind}.crt"), directory.read(f"{kind}.key"))
 
 
 def test_the_controller_gets_addresses_in_place_of_names_that_only_members_resolve() -> None:

@@ -12,7 +12,7 @@ import os
 import shlex
 import typing as t
 
-from ....module_utils._core.address import bracketed, url_host
+from ....module_utils._core.address import bracketed, http_parts
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import Desired
 from ..._desired.variables import MemberSpec
@@ -76,7 +76,16 @@ def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[De
     served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
     for member in desired:
         address = next(iter(served.get(member.host, ())), "")
-        yield from (url.replace(url_host(url), bracketed(address)) if address else url for url in member.client_urls)
+        yield from (_replace_host(url, address) if address else url for url in member.client_urls)
+
+
+def _replace_host(url: str, address: str) -> str:
+    """Return an http or https URL with an IP address instead of its host. Any other URL is returned unchanged."""
+    parts = http_parts(url)
+    if parts is None:
+        return url
+    port = f":{parts.port}" if parts.port else ""
+    return parts._replace(netloc=f"{bracketed(address)}{port}").geturl()
 
 
 def with_etcdctl_environment(directory: Directory, command: str) -> str:

@@ -277,6 +277,13 @@ def test_the_controller_gets_addresses_in_place_of_names_that_only_members_resol
         assert list(controller_client_urls([by_dns], [desired_member(by_dns)])) == [expected]
 
 
+@pytest.mark.parametrize("name", ["Etcd1.Example.com", "t"])
+def test_only_the_host_of_a_client_url_is_replaced_in_any_letter_case(name: str) -> None:
+    settings = {"advertise-client-urls": f"https://{name}:2379"}
+    by_dns = spec(**BY_DNS, dns_hosts=("ns1",), dns_addresses=("192.0.2.1",), settings=settings)
+    assert list(controller_client_urls([by_dns], [desired_member(by_dns)])) == ["https://192.0.2.1:2379"]
+
+
 @pytest.mark.parametrize("key", [None, "of another clone"])
 def test_a_clone_of_the_directory_has_an_operator_of_its_own(tmp_path: Path, key: str | None) -> None:
     vault = VaultLib([("default", VaultSecret(b"secret"))])

@@ -641,9 +641,13 @@ def open_ca_directory(loader: DataLoader, templar: t.Any, variables: t.Mapping[s
 
     The directory is marked as chosen if ``etcd_tls_dir`` is an extra variable.
 
-    :raises ValueError: ``etcd_tls_authorities`` cannot be converted to a dictionary.
+    :raises InvalidInput: ``etcd_tls_authorities`` cannot be converted to a dictionary.
     """
     name = "etcd_tls_authorities"
-    texts = templar.template({name: variables.get(name) or {}})[name]
+    value = templar.template({name: variables.get(name) or {}})[name]
+    try:
+        texts = to_dict(value)
+    except ValueError:
+        raise InvalidInput(f"{name} is not a dictionary.") from None  # a YAML error would quote the private keys
     is_chosen = is_extra_variable(loader, "etcd_tls_dir")
-    return Directory(path, run_vault(loader), to_dict(texts), is_chosen=is_chosen)
+    return Directory(path, run_vault(loader), texts, is_chosen=is_chosen)

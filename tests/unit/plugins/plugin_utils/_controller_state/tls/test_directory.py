@@ -12,11 +12,14 @@ import ssl
 import stat
 import subprocess
 import threading
+import traceback
 import typing as t
 from pathlib import Path
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
@@ -26,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     PEERS,
     Directory,
     Update,
+    open_ca_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import (
     controller_client_urls,
@@ -311,6 +315,13 @@ def test_authorities_from_variables_are_never_changed(tmp_path: Path, monkeypatc
     given.authority("ca", NOW)
     with pytest.raises(Refused, match="etcd_tls_authorities"):
         given.apply(Update("etcd", replace=True), NOW)
+
+
+@pytest.mark.parametrize("value", ["hidden", ["hidden"], "{ca.key: hidden"])
+def test_authorities_that_are_not_a_dictionary_are_reported_without_their_content(value: object) -> None:
+    with pytest.raises(InvalidInput, match="etcd_tls_authorities is not a dictionary") as caught:
+        open_ca_directory(DataLoader(), Templar(DataLoader()), {"etcd_tls_authorities": value}, "pki")
+    assert "hidden" not in "".join(traceback.format_exception(caught.type, caught.value, caught.tb))
 
 
 def test_jobs_of_awx_create_authorities_only_where_they_are_kept(

@@ -40,6 +40,7 @@ from ..plugin_utils._ansible.compat import (
 )
 from ..plugin_utils._ansible.hosts import OBSERVED
 from ..plugin_utils._ansible.output import show
+from ..plugin_utils._ansible.task_variables import variables_behind
 from ..plugin_utils._desired.parse import to_text
 from ..plugin_utils._desired.variables import CONNECT_OPTIONS
 from ..plugin_utils._planner.refusals import Refusals
@@ -172,20 +173,28 @@ def _connection_variables(hostvars: t.Any, host: str) -> tuple[dict[str, object]
     The variables are the host's ``ansible_*`` inventory variables, and the equivalents of command-line options such as
     ``--become`` that differ from Ansible's configuration. An inventory variable overrides an option. An inventory
     variable is secret if its name contains ``pass``, ``secret`` or ``token`` or ends in ``private_key``, or if its
-    value is encrypted with Ansible Vault. The returned values are templated.
+    effective value is encrypted with Ansible Vault or uses an encrypted variable. The returned values are templated.
     """
-    set_variables = inventory_variables(hostvars, host)
+    raw = raw_variables(hostvars, host)
     connection: dict[str, object] = {}
     for option, (name, setting) in _OPTIONS.items():
         value, configured = command_line_option(option), ansible_setting(setting)
         is_file = name.endswith("_file")
         if value and value != (os.path.realpath(configured) if is_file and configured else configured):
             connection[name] = value
-    names = [name for name in set_variables if name.startswith("ansible_")]
-    secrets = [name for name in names if _SECRET_NAME_PATTERN.search(name) or is_vaulted(set_variables[name])]
+    names = [name for name in inventory_variables(hostvars, host) if name.startswith("ansible_")]
+    secrets = [name for name in names if _SECRET_NAME_PATTERN.search(name) or _uses_vault(name, raw)]
     values = {name: hostvars[host][name] for name in names if name not in secrets}
     connection.update(json.loads(json.dumps(values, default=str)))  # removes ansible-core's data tags
     return connection, tuple(secrets)
+
+
+def _uses_vault(name: str, raw: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a variable, or a variable that its templates may use, is a vault-encrypted string.
+
+    :param raw: all variables of the host before templating.
+    """
+    return any(is_vaulted(raw[used]) for used in variables_behind([name], raw))
 
 
 def _connect_file_variables(hostvars: t.Any, host: str) -> dict[str, str]:

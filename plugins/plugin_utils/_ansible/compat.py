@@ -18,6 +18,7 @@ import shlex
 import typing as t
 
 from ansible import constants, context, errors
+from ansible.inventory.helpers import get_group_vars
 from ansible.inventory.manager import IGNORED, InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, is_encrypted
@@ -116,12 +117,11 @@ def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
 def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
     """Return the variables that the inventory source sets for a host and its groups. Host variables take precedence.
 
-    Ansible's precedence among groups is not applied. The values are not templated, and ``group_vars`` and ``host_vars``
-    files are not included. ``hostvars`` mixes these variables with all others.
+    Groups are merged in Ansible's order. The values are not templated, and ``group_vars`` and ``host_vars`` files are
+    not included. ``hostvars`` mixes these variables with all others.
     """
     inventory_host = hostvars._inventory.get_host(host)
-    of_groups = {name: value for group in inventory_host.get_groups() for name, value in group.vars.items()}
-    return {**of_groups, **inventory_host.vars}
+    return {**get_group_vars(inventory_host.get_groups()), **inventory_host.vars}
 
 
 def is_extra_variable(loader: DataLoader, name: str) -> bool:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import typing as t
 from pathlib import Path
 from unittest import mock
@@ -14,7 +15,9 @@ import pytest
 import yaml
 from ansible import context
 from ansible.inventory.manager import InventoryManager
+from ansible.parsing import vault
 from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.playbook.task import Task
 from ansible.template import Templar
 from ansible.utils.context_objects import CLIArgs
@@ -28,6 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.compat import OMIT
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import plain
 
+VAULT_SECRETS = [("default", VaultSecret(b"the vault password"))]
 ADDRESSES = ["192.0.2.11", "192.0.2.12", "192.0.2.13"]
 HOSTS = {f"etcd{number}": {"ansible_host": address} for number, address in enumerate(ADDRESSES, start=1)}
 WRITTEN = {"etcd": {"hosts": HOSTS}}
@@ -46,6 +50,7 @@ def adopt(
     """Run the action with an inventory, of whose hosts those with the addresses run a cluster."""
     monkeypatch.setattr(context, "CLIARGS", CLIArgs(options))
     loader = DataLoader()
+    loader.set_vault_secrets(VAULT_SECRETS)
     inventory = InventoryManager(loader, sources=[source])
     manager = VariableManager(loader, inventory)
     hostvars = HostVars(inventory, manager, loader)
@@ -93,6 +98,32 @@ def test_the_file_is_written_beside_the_inventory(
     assert yaml.safe_load((directory / path).read_text()) == WRITTEN
     for again in (source, path):
         assert not adopt(monkeypatch, again)["changed"]
+
+
+@pytest.mark.parametrize(
+    ("of_all", "of_servers", "of_file"),
+    [
+        ("ansible_user: plain", "ansible_user: VAULTED", ""),
+        ("ansible_user: plain", "", "ansible_user: VAULTED"),
+        ("ansible_user: '{{ login }}'", "login: VAULTED", ""),
+    ],
+)
+def test_an_encrypted_connection_variable_is_not_copied(
+    of_all: str, of_servers: str, of_file: str, directory: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    vaulted = f"!vault {json.dumps(VaultLib(VAULT_SECRETS).encrypt('hidden').decode())}"
+    files = {
+        "hosts.yml": f"servers:\n  hosts: {HOSTS}\n  vars: {{{of_servers}}}\nall:\n  vars: {{{of_all}}}\n",
+        "group_vars/servers.yml": of_file,
+    }
+    (directory / "prod/group_vars").mkdir(parents=True)
+    for name, text in files.items():
+        (directory / "prod" / name).write_text(text.replace("VAULTED", vaulted))
+    if hasattr(vault, "VaultSecretsContext"):  # since ansible-core 2.19, values are decrypted without the loader
+        monkeypatch.setattr(vault.VaultSecretsContext, "_current", vault.VaultSecretsContext(VAULT_SECRETS))
+    inventory = adopt(monkeypatch, str(directory / "prod/hosts.yml"))["inventory"]
+    assert "hidden" not in inventory
+    assert "Not copied: ansible_user." in inventory
 
 
 def test_another_file_is_never_overwritten(

@@ -102,7 +102,7 @@ class Restic:
     OTHER_KEY = re.compile("config or key ([0-9a-f]+) is damaged")  # until the key of another host is removed
     _INIT_WAIT_SECONDS = 5.0  # on idle machines, concurrent runs of restic init have ended after this time
     _SECRET = re.compile("(PASSWORD|SECRET|KEY|TOKEN|SAS)$")
-    _IN_URL = re.compile("(//[^/@]*:)[^/@]+@")
+    _IN_URL = re.compile("(//[^/:]*:)[^/]+@")  # a user name may contain "@", and a password "@" and ":"
 
     def __init__(
         self,
@@ -133,7 +133,10 @@ class Restic:
 
     @property
     def place(self) -> str:
-        """The location from ``RESTIC_REPOSITORY``, or else ``RESTIC_REPOSITORY_FILE``, without credentials in a URL.
+        """The location from ``RESTIC_REPOSITORY``, or else ``RESTIC_REPOSITORY_FILE``, as the cluster identifies it.
+
+        Credentials in a URL are only removed up to the first ``@``. This must not change, because the result's hash is
+        part of the etcd key that holds the repository's ID. Use ``masked_place`` in messages.
 
         :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
         """
@@ -145,6 +148,14 @@ class Restic:
             except OSError as error:
                 raise SnapshotError(f"RESTIC_REPOSITORY_FILE: {file} cannot be read: {error.strerror}.") from None
         return re.sub("//[^/@]*@", "//", location)
+
+    @property
+    def masked_place(self) -> str:
+        """The location for messages: ``place`` without the rest of a user name or password that contains ``@``.
+
+        :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
+        """
+        return re.sub("//[^/]*@", "//", self.place)
 
     def identify(self) -> str:
         """Return the ID of the repository, which is read from its configuration without a lock.
@@ -447,7 +458,7 @@ class Restic:
             raise SnapshotError(f"{self._program} cannot be run: {error.strerror}. Install restic.") from None
         except subprocess.TimeoutExpired as error:
             reasons = self._RETRIED.findall((error.stderr or b"").decode(errors="replace"))
-            what = ": ".join([f"{self.place} has not answered for {self._silence:.0f} s", *reasons[-1:]])
+            what = ": ".join([f"{self.masked_place} has not answered for {self._silence:.0f} s", *reasons[-1:]])
             return 1, "", f"Fatal: {what}"
         return done.returncode, done.stdout, done.stderr
 

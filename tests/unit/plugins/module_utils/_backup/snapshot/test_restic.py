@@ -227,3 +227,23 @@ def test_a_proxy_in_the_variables_replaces_that_of_the_login(tmp_path: Path, mon
         OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
     with pytest.raises(SnapshotError, match="login: , variables: http://own:2"):
         OwnBackups(OWN, "etcd", {"HTTPS_PROXY": "http://own:2"}, str(program)).fetch(str(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("user", "password"), [("u", "open@sesame"), ("u", "open:sesame"), ("u@example.org", "sesame")]
+)
+def test_a_password_in_a_url_is_masked_completely(tmp_path: Path, user: str, password: str) -> None:
+    program = tmp_path / "restic"
+    program.write_text('#!/bin/sh\necho "Fatal: cannot open $RESTIC_REPOSITORY" >&2\nexit 1\n')
+    program.chmod(0o755)
+    environment = {"RESTIC_REPOSITORY": f"rest:https://{user}:{password}@host:8000/a@b"}
+    with pytest.raises(SnapshotError) as failure:
+        Restic("etcd", environment, str(program)).identify()
+    assert f"cannot open rest:https://{user}:***@host:8000/a@b" in str(failure.value)
+    program.write_text("#!/bin/sh\nexec sleep 60\n")
+    with pytest.raises(SnapshotError, match=": rest:https://host:8000/a@b has not answered"):
+        Restic("etcd", environment, str(program), silence=0.1).identify()
+
+
+def test_the_place_that_is_hashed_for_the_etcd_key_is_the_same_as_in_earlier_releases() -> None:
+    assert Restic("etcd", {"RESTIC_REPOSITORY": "rest:https://u:p@ss@host/"}).place == "rest:https://ss@host/"

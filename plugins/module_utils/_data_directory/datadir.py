@@ -270,7 +270,7 @@ def move_aside(path: str, *, now: float) -> str | None:
 
     The timestamp is ``now``, in seconds since the epoch, and a number is appended if the name is taken. If ``path`` is
     a mount point or a symbolic link, its content moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, so that the data
-    stays on the same disk. ``observe`` ignores that directory.
+    stays on the same disk. ``observe`` ignores that directory. The move is synced to disk.
 
     :raises DataError: the directory cannot be moved, or root was given a link that another user owns. Nothing is ever
         deleted.
@@ -287,6 +287,7 @@ def move_aside(path: str, *, now: float) -> str | None:
             try:
                 with pinned_directory(parent_path) as parent:
                     os.rename(os.path.join(parent, name), os.path.join(parent, os.path.basename(target)))
+                    sync(parent)
             except OSError as error:
                 if error.errno not in {errno.EBUSY, errno.EXDEV}:
                     raise
@@ -301,10 +302,12 @@ def move_aside(path: str, *, now: float) -> str | None:
 
 
 def _move_entries(names: t.Iterable[str], source_path: str, target_path: str) -> None:
-    """Move the named files and directories from one directory to another."""
+    """Move the named files and directories from one directory to another, and sync both directories to disk."""
     with pinned_directory(source_path) as source, pinned_directory(target_path) as target:
         for name in names:
             os.rename(os.path.join(source, name), os.path.join(target, name))
+        sync(target)
+        sync(source)
 
 
 def staging_path(path: str) -> str:
@@ -327,6 +330,8 @@ def is_staging_path(path: str) -> bool:
 def move_in(path: str) -> None:
     """Move the data in the staging directory of ``path`` to ``path``, which must be missing or empty.
 
+    The move is synced to disk.
+
     :raises DataError: the data cannot be moved.
     """
     prepared = staging_path(path)
@@ -334,11 +339,12 @@ def move_in(path: str) -> None:
     with reporting_os_errors(prepared, f"moved to {path}", DataError), pinned_directory(parent_path) as parent:
         if os.path.dirname(prepared) != path.rstrip("/"):
             os.rename(os.path.join(parent, os.path.basename(prepared)), os.path.join(parent, name))
+            sync(parent)
         else:
             _move_entries(list_directory_strict(prepared), prepared, path)
             with pinned_directory(path) as directory:
                 os.rmdir(os.path.join(directory, os.path.basename(prepared)))
-        sync(parent)
+                sync(directory)
 
 
 def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None:

@@ -425,6 +425,30 @@ def test_move_aside_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
     assert _datadir.observe(path).member_id == "1f"
 
 
+@pytest.mark.parametrize("is_link", [False, True])
+def test_renames_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_link: bool) -> None:
+    path = tmp_path / "etcd"
+    write(tmp_path / "disk" if is_link else path, begin())
+    if is_link:
+        path.symlink_to("disk")
+    write(Path(_datadir.staging_path(str(path))), begin(cluster=0xB))
+    synced: dict[Path, list[str]] = {}
+
+    def fsync(descriptor: int) -> None:
+        synced[Path(f"/proc/self/fd/{descriptor}").resolve()] = sorted(os.listdir(descriptor))
+
+    monkeypatch.setattr(os, "fsync", fsync)
+    changed = path.resolve() if is_link else tmp_path
+    aside = _datadir.move_aside(str(path), now=_NOW)
+    assert aside is not None
+    assert synced.get(changed) == sorted(os.listdir(changed))
+    if is_link:
+        assert synced.get(Path(aside).resolve()) == ["member"]
+    _datadir.move_in(str(path))
+    assert synced.get(changed) == sorted(os.listdir(changed))
+    assert _datadir.observe(str(path)).cluster_id == "b"
+
+
 def test_restored_data_knows_what_its_cluster_was_before(tmp_path: Path) -> None:
     """Released versions have only noted the time. What they have moved aside then shows the ID."""
     path = tmp_path / "etcd"

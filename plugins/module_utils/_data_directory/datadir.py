@@ -378,7 +378,7 @@ def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] 
         for former in [os.path.join(directory, name) for name in stamped if name[len(beginning) :] >= since]:
             if former in visited:
                 return ()  # the data that this restore has moved aside is gone
-            with contextlib.suppress(DataError, OSError):
+            with contextlib.suppress(DataError, IndexError, OSError):  # IndexError: there is no WAL file
                 at, ids, *_rest = read_restore_note(former)
                 cluster_id = identity(os.path.join(former, "member", "wal"))[1]
                 return (cluster_id, *(ids or _previous_cluster_ids(path, at, (*visited, former))))

@@ -467,6 +467,16 @@ def test_restored_data_knows_what_its_cluster_was_before(tmp_path: Path) -> None
     assert found.restored > 0
 
 
+def test_data_that_was_moved_aside_without_a_wal_is_skipped(tmp_path: Path) -> None:
+    path = write(tmp_path / "etcd", begin(cluster=0xB))
+    (tmp_path / "etcd" / "restored").write_text(f"{_NOW:.0f}\n")
+    (tmp_path / "etcd.aside-20251124T060000Z" / "member" / "snap").mkdir(parents=True)
+    observed = _datadir.observe(path)
+    assert (observed.cluster_id, observed.former_ids, observed.problem) == ("b", (), "")
+    write(tmp_path / "etcd.aside-20251124T060001Z", begin(cluster=0xA))
+    assert _datadir.observe(path).former_ids == ("a",)
+
+
 def test_is_held(tmp_path: Path) -> None:
     assert not _datadir.is_database_locked(str(tmp_path))
     database = tmp_path / "member" / "snap" / "db"

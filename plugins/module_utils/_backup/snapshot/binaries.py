@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
+import errno
 import json
 import os
 import re
@@ -331,16 +332,21 @@ def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
 def _publish(temporary: str, directory: str) -> None:
     """Move copied binaries to their directory, so that a power cut leaves either all of them or no directory.
 
-    An existing directory with an empty binary is removed first.
+    An existing directory with an empty binary is removed first. If another process has published a complete copy in the
+    meantime, that copy stays, and ``temporary`` is not moved.
 
-    :raises OSError: ``directory`` already has a complete copy.
+    :raises OSError: the binaries cannot be synced or moved.
     """
     for entry in os.scandir(temporary):
         if entry.is_file(follow_symlinks=False):
             sync(entry.path)
     if _has_empty_file(directory):
-        shutil.rmtree(directory)
-    move_atomically(temporary, directory)
+        shutil.rmtree(directory, ignore_errors=True)  # another process may be removing it, too
+    try:
+        move_atomically(temporary, directory)
+    except OSError as error:
+        if error.errno not in {errno.ENOTEMPTY, errno.EEXIST} or _has_empty_file(directory):
+            raise
 
 
 def _has_empty_file(directory: str) -> bool:

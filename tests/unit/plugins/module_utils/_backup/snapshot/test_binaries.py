@@ -153,3 +153,17 @@ def test_copied_binaries_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest
     assert synced[0].parent != directory, "the directory gets its name afterwards"
     (directory / "etcdutl").write_text("")
     assert Path(binaries.copy_image_binaries("image", str(tmp_path)), "etcdutl").read_text() == "binary\n"
+
+
+def test_the_copy_of_a_faster_process_is_used(instance: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    directory = instance / "programs" / "sha256-new"
+
+    def finish_other_copy(_path: str) -> None:
+        directory.mkdir(exist_ok=True)
+        for name in ("etcd", "etcdctl"):
+            (directory / name).write_text("faster")
+
+    monkeypatch.setattr(binaries, "sync", finish_other_copy)
+    assert instance_binaries(str(instance)).directory == str(directory)
+    assert (directory / "etcd").read_text() == "faster"
+    assert os.listdir(directory.parent) == [directory.name]

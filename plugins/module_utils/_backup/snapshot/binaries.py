@@ -277,7 +277,8 @@ def copy_image_binaries(image: str, config_dir: str) -> str:
     with Podman or else Docker. The image is never pulled. In the sandbox of the backup units, a transient systemd unit
     makes the copy.
 
-    :raises SnapshotError: no container engine has the image, or the image lacks etcd or etcdctl.
+    :raises SnapshotError: no container engine has the image, the container cannot be created, or the image lacks etcd
+        or etcdctl.
     """
     directory = os.path.join(config_dir, "programs", re.sub(r"[^A-Za-z0-9.]+", "-", image)[:80])
     if os.path.isdir(directory) and not _has_empty_file(directory):
@@ -288,14 +289,18 @@ def copy_image_binaries(image: str, config_dir: str) -> str:
     if os.environ.get(_SANDBOXED):
         return _copy_outside_sandbox(directory, config_dir)
     os.makedirs(os.path.dirname(directory), mode=0o755, exist_ok=True)
+    create_failure = ""
     for engine in filter(shutil.which, ("podman", "docker")):
-        code, out = _run_engine(engine, "image", "inspect", "--format={{json .Config.Env}}", image)
+        code, out, _problem = _run_engine(engine, "image", "inspect", "--format={{json .Config.Env}}", image)
         if code:
             continue
         paths = [variable[len("PATH=") :] for variable in json.loads(out) or () if variable.startswith("PATH=")] or [
             os.defpath
         ]
-        _code, container = _run_engine(engine, "create", "--entrypoint=etcd", image)
+        code, container, problem = _run_engine(engine, "create", "--entrypoint=etcd", image)
+        if code:
+            create_failure = f"{engine} create failed: {failure_reason(problem, code)}"
+            continue
         temporary = tempfile.mkdtemp(prefix=PARTIAL, dir=os.path.dirname(directory))
         try:
             for name in ("etcd", "etcdctl", "etcdutl"):
@@ -310,6 +315,8 @@ def copy_image_binaries(image: str, config_dir: str) -> str:
         finally:
             shutil.rmtree(temporary, ignore_errors=True)
             _run_engine(engine, "rm", container)
+    if create_failure:
+        raise SnapshotError(f"The binaries of etcd cannot be copied from its image: {create_failure}")
     raise SnapshotError(f"The image {image} with etcd and etcdctl is not on this host.")
 
 
@@ -371,8 +378,8 @@ def _remove_unused(directory: str) -> None:
             shutil.rmtree(copy.path, ignore_errors=True)
 
 
-def _run_engine(name: str, *words: str) -> tuple[int, str]:
-    """Run ``podman`` or ``docker``, and return the exit code and stdout without surrounding whitespace.
+def _run_engine(name: str, *words: str) -> tuple[int, str, str]:
+    """Run ``podman`` or ``docker``, and return the exit code, stdout without surrounding whitespace, and stderr.
 
     :raises SnapshotError: the command made no progress for a minute, and was terminated.
     :raises OSError: the command cannot be started.
@@ -385,7 +392,7 @@ def _run_engine(name: str, *words: str) -> tuple[int, str]:
             f"Check {name} on this host."
         )
         raise SnapshotError(text) from None
-    return done.returncode, done.stdout.strip()
+    return done.returncode, done.stdout.strip(), done.stderr
 
 
 def read_variables(path: str) -> dict[str, str]:

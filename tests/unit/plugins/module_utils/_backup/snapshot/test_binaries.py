@@ -167,3 +167,18 @@ def test_the_copy_of_a_faster_process_is_used(instance: Path, monkeypatch: pytes
     assert instance_binaries(str(instance)).directory == str(directory)
     assert (directory / "etcd").read_text() == "faster"
     assert os.listdir(directory.parent) == [directory.name]
+
+
+def test_a_container_that_cannot_be_created_is_not_a_missing_image(
+    instance: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("PATH", str(instance))
+    working = (instance / "podman").read_text()
+    (instance / "podman").write_text(
+        "#!/bin/sh\ncase $1 in image) echo null;; *) echo Error: no space left on device >&2; exit 125;; esac\n"
+    )
+    with pytest.raises(SnapshotError, match="podman create failed: no space left on device"):
+        instance_binaries(str(instance))
+    (instance / "docker").write_text(working)
+    (instance / "docker").chmod(0o755)
+    assert Path(instance_binaries(str(instance)).path("etcd")).is_file(), "the other engine is still tried"

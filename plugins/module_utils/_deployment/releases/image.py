@@ -288,6 +288,8 @@ def _call_engine(desired: DesiredImage, engine: Engine, *words: str) -> tuple[in
 def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
     """Load an archive in the format of ``docker save`` into the engine, and return the ID of its only image.
 
+    The image may have several tags, which the engine reports on separate lines or as a comma-separated list.
+
     :raises _SourceFailed: the archive is missing, cannot be loaded, or does not contain exactly one image.
     """
     if not os.path.isfile(path):
@@ -296,7 +298,7 @@ def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
     if code:
         raise _SourceFailed(f"cannot be loaded ({_extract_reason(problem or out)})")
     loaded = re.findall(r"^Loaded image(?:\(s\)| ID)?: *(\S+)\s*$", out, re.MULTILINE)
-    images = [engine.image_id(name.rstrip(",")) for name in loaded]
+    images = list({engine.image_id(name) for names in loaded for name in names.split(",") if name})
     if len(images) != 1 or not images[0]:
         raise _SourceFailed(f"contains {len(images)} images instead of one")
     return images[0]

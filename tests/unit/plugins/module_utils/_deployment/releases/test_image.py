@@ -204,6 +204,28 @@ def test_load_an_archive(tmp_path: Path) -> None:
         reconcile(engine, f"file://{archive}")
 
 
+@pytest.mark.parametrize(
+    "output",
+    ["Loaded image: etcd:a\nLoaded image: etcd:b\n", "Loaded image(s): etcd:a,etcd:b\n"],
+    ids=["lines", "list"],
+)
+def test_an_archive_may_have_several_tags_of_one_image(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, output: str
+) -> None:
+    archive = tmp_path / "etcd.tar"
+    archive.write_bytes(b"")
+    engine = Fake()
+    call = engine.call
+    monkeypatch.setattr(
+        engine, "call", lambda *words, **_options: (0, output, "") if words[0] == "load" else call(*words)
+    )
+    engine.names = {"etcd:a": RIGHT, "etcd:b": RIGHT}
+    assert reconcile(engine, f"file://{archive}").after == RIGHT
+    engine.names = {"etcd:a": RIGHT, "etcd:b": OLD}
+    with pytest.raises(ReleaseError, match="contains 2 images instead of one"):
+        reconcile(engine, f"file://{archive}")
+
+
 def test_timeout_applies_to_each_source(tmp_path: Path) -> None:
     archive = tmp_path / "etcd.tar"
     archive.write_bytes(b"")

@@ -217,9 +217,7 @@ class Unadoption:
         ``present`` is the text of that unit. Return the error to raise.
 
         Nothing is started if an interrupted run has already replaced the collection's unit. The error has the outcome
-        and the server's log.
-
-        :raises QuorumError: the data cannot be moved back, or the collection's unit cannot be restored or started.
+        and the server's log. If the rollback to the collection's unit fails too, the error describes both failures.
         """
         log = logged_since(self._context, failure.since)
         remedy = "Correct the previous unit or its files. Certificates or addresses may have changed since."
@@ -227,7 +225,10 @@ class Unadoption:
             outcome = "An interrupted run had already removed the unit of the collection."
             remedy = f"To run it as before, run the playbook quorum.etcd.site. {remedy}"
         else:
-            outcome = self._start_again(present)
+            try:
+                outcome = self._start_again(present)
+            except QuorumError as error:
+                outcome = f"The rollback failed: {error}"
         return ServerFailed(
             f"With its previous unit, {failure.described(self._context.service.name, log)} {outcome}",
             remedy=remedy,

@@ -208,6 +208,21 @@ def test_a_former_unit_that_fails(adopted: Host, monkeypatch: pytest.MonkeyPatch
     )
 
 
+def test_a_failed_rollback_does_not_hide_why_the_former_unit_failed(
+    adopted: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setitem(THEIRS, "ETCD_BEHAVE", "sick")
+    adopted.log_lines = ("open /etc/ssl/etcd.key: permission denied",)
+
+    def stop() -> None:
+        raise ServiceError("systemctl stop failed.")
+
+    adopted.on_sleep = lambda: monkeypatch.setattr(adopted, "stop", stop)  # after the former unit has started
+    with pytest.raises(ServerFailed, match=r"(?s)With its previous unit, .*rollback failed: systemctl stop") as failure:
+        return_it(adopted)
+    assert failure.value.details["log"] == list(adopted.log_lines)
+
+
 def test_a_server_of_the_collection_has_no_former_unit(formed: Host) -> None:
     with pytest.raises(Refused, match="was not adopted"):
         return_it(formed)

@@ -20,11 +20,14 @@ _MODE = 0o644
 def with_block(text: str, name: str, lines: str) -> str:
     """Return ``text`` with the block ``name`` replaced by ``lines``, or appended. Empty ``lines`` remove the block.
 
-    The block is enclosed by ``# BEGIN NAME of quorum.etcd`` and ``# END NAME of quorum.etcd``.
+    The block is enclosed by ``# BEGIN NAME of quorum.etcd`` and ``# END NAME of quorum.etcd``. A BEGIN marker
+    without its own END marker is kept with the lines that follow it, because those lines may belong to the user.
     """
     begin, end = (f"# {word} {name} of quorum.etcd" for word in ("BEGIN", "END"))
     block = f"{begin}\n{lines}\n{end}\n" if lines else ""
-    after, count = re.subn(rf"(?ms)^{re.escape(begin)}\r?$.*?^{re.escape(end)}\r?(\n|\Z)", lambda _found: block, text)
+    begin_line = rf"^{re.escape(begin)}\r?$"
+    pattern = rf"(?ms){begin_line}(?:(?!{begin_line}).)*?^{re.escape(end)}\r?(\n|\Z)"
+    after, count = re.subn(pattern, lambda _found: block, text)
     if count or not block:
         return after
     if text and not text.endswith("\n"):

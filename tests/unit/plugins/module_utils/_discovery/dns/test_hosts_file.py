@@ -37,6 +37,14 @@ def test_only_the_block_changes(before: str, lines: str, after: str) -> None:
     assert with_block(after, "dns", lines) == after
 
 
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+def test_the_lines_after_a_block_without_an_end_marker_stay(newline: str) -> None:
+    damaged = f"# BEGIN dns of quorum.etcd\n192.0.2.1 etcd1\n{OWN}".replace("\n", newline)
+    assert with_block(damaged, "dns", "192.0.2.1 etcd1") == damaged + BLOCK
+    assert with_block(damaged + BLOCK, "dns", "192.0.2.1 etcd1") == damaged + BLOCK
+    assert with_block(damaged + BLOCK, "dns", "") == damaged
+
+
 def test_the_file_keeps_its_mode(tmp_path: Path) -> None:
     path = tmp_path / "hosts"
     path.write_text(OWN)

@@ -184,10 +184,12 @@ def refuse_non_root_link(path: str) -> None:
     """Verify that a data or WAL directory is not a symbolic link that a user other than root owns.
 
     Such a link could lead to the data of another instance with the same user. The check only applies when running as
-    root. ``path`` must not end with a slash, which would hide the link.
+    root.
 
     :raises DataError: the path is such a link.
     """
+    while path != "/" and path.endswith(("/", "/.")):  # either ending makes lstat follow the link
+        path = path[:-1]
     if os.geteuid() == 0 and os.path.islink(path) and os.lstat(path).st_uid != 0:
         raise DataError(
             f"{path} is a link that root does not own.", remedy="Replace it with a directory or a link owned by root."

@@ -83,9 +83,10 @@ def test_created_parent_directories_get_the_same_owner(tmp_path: Path, monkeypat
     assert calls == [str(tmp_path / "srv" / "wal" / "other")]
 
 
+@pytest.mark.parametrize("suffix", ["", "/", "//", "/."])
 @pytest.mark.parametrize(("uid", "allowed"), [(0, True), (4711, False)])
 def test_only_links_of_root_are_followed(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, uid: int, allowed: bool
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, uid: int, allowed: bool, suffix: str
 ) -> None:
     (tmp_path / "there").mkdir(mode=0o755)
     (tmp_path / "link").symlink_to("there")
@@ -101,10 +102,10 @@ def test_only_links_of_root_are_followed(
     monkeypatch.setattr(os, "chown", lambda *_args: None)
     monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
     if allowed:
-        make_directory(str(tmp_path / "link"), Owner("u", "g"))
+        make_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
     else:
         with pytest.raises(DataError, match="is a link that root does not own"):
-            make_directory(str(tmp_path / "link"), Owner("u", "g"))
+            make_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
     assert mode_of(tmp_path / "there") == (0o700 if allowed else 0o755)
 
     def replace() -> None:

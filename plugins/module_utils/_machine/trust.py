@@ -66,17 +66,22 @@ def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
     """Yield each component of ``path`` that another user can change, parents first, with its owner and the reason.
 
     Symbolic links are followed, and the components of their targets are checked too. The search ends without an error
-    at the first missing component.
+    at the first missing component, unless a later ``..`` can lead back to an existing directory.
 
     :raises OSError: a component cannot be examined, or there are too many links.
     """
-    directory, remaining, links = "/", _split(os.path.abspath(path)), 0
+    # os.path.abspath would remove "link/..", which leads to the parent of the link's target.
+    absolute_path = path if os.path.isabs(path) else os.path.join(os.getcwd(), path)
+    directory, remaining, links = "/", _split(os.fspath(absolute_path)), 0
     while remaining:
         current = os.path.normpath(os.path.join(directory, remaining.pop(0)))
         try:
             status = os.lstat(current)
         except FileNotFoundError:
-            return
+            if ".." not in remaining:
+                return
+            directory = current
+            continue
         reason = _find_weakness(current, status, is_last=not remaining)
         if reason:
             yield UntrustedPath(current, user_name(status.st_uid), reason)

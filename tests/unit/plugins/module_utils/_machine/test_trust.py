@@ -49,6 +49,22 @@ def test_symbolic_links_are_followed(tmp_path: Path) -> None:
         find_untrusted(str(tmp_path / "loop"))
 
 
+def test_a_link_is_followed_before_the_parent_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "elsewhere/target").mkdir(parents=True)
+    (tmp_path / "elsewhere/open").mkdir()
+    (tmp_path / "elsewhere/open").chmod(0o777)
+    (tmp_path / "link").symlink_to("elsewhere/target")
+    assert untrusted_part(tmp_path / "link/../open") == "open"
+    monkeypatch.chdir(tmp_path)
+    assert untrusted_part(Path("link/../open")) == "open"
+
+
+def test_a_missing_directory_does_not_hide_its_siblings(tmp_path: Path) -> None:
+    (tmp_path / "open").mkdir()
+    (tmp_path / "open").chmod(0o777)
+    assert untrusted_part(tmp_path / "missing/../open") == "open"
+
+
 @needs_root
 def test_the_group_of_another_user_must_not_write(tmp_path: Path) -> None:
     directory = tmp_path / "shared"

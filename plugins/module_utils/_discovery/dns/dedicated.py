@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import typing as t
 
@@ -39,10 +40,10 @@ class Dedicated:
 
         :param hosts: the entries in the hosts file. They are not written, but a change causes a restart.
         :param timeout: the seconds for dnsmasq to listen on ``port``.
-        :param accepted: is called before the service starts, once dnsmasq has accepted the configuration.
+        :param accepted: is called before the service starts, once the configuration, ``unit`` and the service have
+            passed their checks.
         :raises InvalidInput: dnsmasq is not installed, or ``unit`` is not valid.
-        :raises Refused: members that may be running would lose their records, or the service is unmanaged. The service
-            and ``unit`` are checked only after the configuration has been written.
+        :raises Refused: members that may be running would lose their records, or the service is unmanaged.
         :raises ServiceError: dnsmasq rejects the configuration, in which case nothing was changed, or systemd fails.
         :raises ServerFailed: the service does not start. Its previous configuration was restored, unless the start is
             still queued.
@@ -51,6 +52,7 @@ class Dedicated:
         refuse_lost_members(previous, f"{config}{hosts}", self._path)
         # A killed run leaves the last working configuration in the saved file.
         served = read_text(self._previous) or previous
+        loaded, listen = f"{config}{hosts}".encode(), ("127.0.0.1", port)
         if not self._world.dry:
             if not os.access(EXECUTABLE, os.X_OK):
                 raise InvalidInput(
@@ -60,6 +62,8 @@ class Dedicated:
                 )
             if config != previous:
                 verify_text(self._execute, self._path, config, [(EXECUTABLE, self._world.service.name)])
+            # A dry run rejects an invalid unit or an unmanaged service before any file is written.
+            run(dataclasses.replace(self._world, dry=True), unit, loaded, listen, timeout=timeout)
             accepted()
             if config != previous:
                 write_or_remove(self._previous, served)
@@ -70,9 +74,7 @@ class Dedicated:
             write_or_remove(self._path, served)
             write_or_remove(self._previous, "")
 
-        outcome = run(
-            self._world, unit, f"{config}{hosts}".encode(), ("127.0.0.1", port), timeout=timeout, restore=restore
-        )
+        outcome = run(self._world, unit, loaded, listen, timeout=timeout, restore=restore)
         if not self._world.dry:
             self._remove_upstream_file(served)
             write_or_remove(self._previous, "")

@@ -9,7 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, ServerFailed, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
+    InvalidInput,
+    Refused,
+    ServerFailed,
+    ServiceError,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import Outcome
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dedicated as _dedicated
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dedicated import Dedicated
@@ -91,6 +96,21 @@ def test_an_invalid_configuration_changes_nothing(dns: Dns) -> None:
     with pytest.raises(ServiceError, match="would not start with this configuration: dnsmasq: bad option at line 1"):
         dns.dedicated().serve("no-such-option\n", UNIT, "", 53, timeout=5, accepted=pytest.fail)
     assert (dns.config.read_text(), dns.host.did) == ("port=53\n", [])
+
+
+def test_an_invalid_unit_changes_nothing(dns: Dns) -> None:
+    dns.serve("port=53\n")
+    dns.host.did.clear()
+    with pytest.raises(InvalidInput, match="not a valid service unit"):
+        dns.dedicated().serve("local-ttl=5\n", "[Unit]\n", "", 53, timeout=5, accepted=pytest.fail)
+    assert (dns.config.read_text(), dns.host.did) == ("port=53\n", [])
+
+
+def test_nothing_is_written_for_an_unmanaged_service(dns: Dns) -> None:
+    dns.host.written = UNIT
+    with pytest.raises(Refused, match="Another tool has set up"):
+        dns.dedicated().serve("port=53\n", UNIT, "", 53, timeout=5, accepted=pytest.fail)
+    assert (dns.config.exists(), dns.host.did) == (False, [])
 
 
 def test_a_configuration_with_which_it_does_not_start_is_rolled_back(dns: Dns) -> None:

@@ -65,9 +65,10 @@ def find_embedding_process() -> Supervisor | None:
 def _binary_name(pid: int) -> str:
     """Return the file name of a process's binary, or an empty string if it cannot be read.
 
-    The name ends with `` (deleted)`` if the binary has been removed or replaced.
+    The name stays the same if the binary has been removed or replaced.
     """
-    return os.path.basename(_process.executable(pid))
+    name = os.path.basename(_process.executable(pid))
+    return name[: -len(_process.DELETED_SUFFIX)] if name.endswith(_process.DELETED_SUFFIX) else name
 
 
 def _product_supervisor(name: str) -> Supervisor:

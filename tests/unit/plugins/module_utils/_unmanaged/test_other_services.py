@@ -23,6 +23,7 @@ _POD = "0::/kubepods.slice/kubepods-burstable.slice/cri-containerd-5f.scope\n"
         ("--config-file=/var/lib/rancher/rke2/server/db/etcd/config", "containerd-shim", "", _POD, "RKE 2"),
         ("--cert-file=/etc/kubernetes/static-pod-certs/kv.crt", "conmon", "", _POD, "OpenShift"),
         ("--data-dir=/var/lib/k0s/etcd", "k0s", "k0scontroller.service", "0::/system.slice/k0s\n", "k0s"),
+        ("--data-dir=/var/lib/k0s/etcd", "k0s (deleted)", "k0scontroller.service", "0::/system.slice/k0s\n", "k0s"),
         ("--config-file=/var/snap/kv/common/kv.yml", "systemd", "snap.kv.etcd.service", "", "the snap kv"),
         ("--name=kv-0", "containerd-shim", "", _POD, "a pod of Kubernetes"),
         (

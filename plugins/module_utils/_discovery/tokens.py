@@ -140,6 +140,7 @@ def parse_registration(member_id: str, value: str) -> Registration:
 # --- Read, create and remove discovery tokens in any discovery service ---
 
 MAX_ATTEMPTS = 3
+_MAX_SIZE = 9999  # with_registrations reads a larger size as invalid
 
 
 class DiscoveryService(t.Protocol):
@@ -185,12 +186,14 @@ def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool 
 
     :raises Refused: a member has already registered with the token, it is not a discovery token, or a new token is not
         usable.
-    :raises InvalidInput: the token is not valid, ``size`` is below 1, or a named token of a public service would have
-        to be created or resized (also in check mode).
+    :raises InvalidInput: the token is not valid, ``size`` is not from 1 to 9999, or a named token of a public service
+        would have to be created or resized (also in check mode).
     :raises ClientError: the discovery service is not available or rejects the request, or the token keeps changing.
     """
-    if size < 1:
-        raise InvalidInput(f"A cluster cannot have {size} members.", remedy="Set size to 1 or more.")
+    if not 1 <= size <= _MAX_SIZE:
+        raise InvalidInput(
+            f"A cluster cannot have {size} members.", remedy=f"Set size to a number from 1 to {_MAX_SIZE}."
+        )
     if not token:
         if check_mode:
             return TokenChange(True, None, None)

@@ -144,9 +144,10 @@ def test_what_makes_no_sense(call: Call, monkeypatch: pytest.MonkeyPatch) -> Non
         assert reported in call(**options)["msg"]
     tried(
         "module_utils/_discovery/tokens.py",
-        "Set size to 1 or more.",
+        "Set size to a number from 1 to 9999.",
         lambda: call(size=0),
         lambda: call(size=1),
+        lambda: call(size=9999),
     )
     tried(
         "module_utils/_core/address.py",

@@ -142,7 +142,7 @@ def test_tokens_that_cannot_be(v3: V3DiscoveryService, token: str) -> None:
         observe(v3, token)
 
 
-@pytest.mark.parametrize("size", [0, -1])
+@pytest.mark.parametrize("size", [0, -1, 10_000])
 def test_sizes_that_cannot_be(v3: V3DiscoveryService, size: int) -> None:
     with pytest.raises(InvalidInput, match="cannot have"):
         make(v3, TOKEN, size)

@@ -25,7 +25,7 @@ MAX_LISTED = 100
 
 _ENGINE_TIMEOUT_SECONDS = 5.0
 _SHORT_ID_LENGTH = 12
-_LISTEN_SETTINGS = ("ETCD_LISTEN_CLIENT_URLS", "ETCD_LISTEN_CLIENT_HTTP_URLS")
+_LISTEN_DEFAULTS = {"ETCD_LISTEN_CLIENT_URLS": "http://localhost:2379", "ETCD_LISTEN_CLIENT_HTTP_URLS": ""}
 _PORT_FORWARDER = "docker-proxy"
 _OWN_UNIT_SUFFIXES = ("-backup.service", "-backup-log.service", "-fence.service")
 
@@ -234,11 +234,12 @@ def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]
 
 
 def _list_client_ports(settings: t.Mapping[str, str]) -> set[int]:
-    """Return the ports of the client listen URLs in a server's settings, or etcd's default port 2379.
+    """Return the ports of the client listen URLs in a server's settings.
 
-    ``settings`` is keyed by variable name. The URLs of a separate HTTP listener count too.
+    ``settings`` is keyed by variable name. Without ``ETCD_LISTEN_CLIENT_URLS``, etcd's default port 2379 applies. The
+    URLs of a separate HTTP listener count in addition.
     """
-    urls = ",".join(settings.get(name, "") for name in _LISTEN_SETTINGS).strip(",") or "http://localhost:2379"
+    urls = ",".join(settings.get(name) or default for name, default in _LISTEN_DEFAULTS.items())
     return _list_ports(urls.split(","))
 
 

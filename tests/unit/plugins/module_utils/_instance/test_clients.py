@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import O
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.clients import (
     MAX_LISTED,
+    _list_client_ports,
     match_sockets,
     observe_clients,
     select_own_cluster,
@@ -58,6 +59,18 @@ def test_real_connections_without_the_server_itself_and_this_process() -> None:
     (client,) = clients.incoming
     assert (client.local, client.connections, client.server_port) == (True, 2, port)
     assert client.command.startswith("python")
+
+
+@pytest.mark.parametrize(
+    ("settings", "ports"),
+    [
+        ({}, {2379}),
+        ({"ETCD_LISTEN_CLIENT_HTTP_URLS": "http://10.0.0.1:2382"}, {2379, 2382}),
+        ({"ETCD_LISTEN_CLIENT_URLS": "http://[::]:1", "ETCD_LISTEN_CLIENT_HTTP_URLS": "http://[::]:2"}, {1, 2}),
+    ],
+)
+def test_the_default_port_applies_without_listen_client_urls(settings: dict[str, str], ports: set[int]) -> None:
+    assert _list_client_ports(settings) == ports
 
 
 def test_the_clients_of_an_unreadable_process_are_unknown() -> None:

@@ -23,6 +23,7 @@ from .system import usable_addresses
 
 # --- firewalld zones ---
 
+_RICH_RULE = re.compile(r"<rule\b.*?</rule>", re.DOTALL)
 # NetworkManager also assigns zones: firewall-cmd stores the zone of an interface in its connection profile.
 _CONNECTION_PROFILES = (
     ("etc/sysconfig/network-scripts/ifcfg-*", "DEVICE", "ZONE"),
@@ -68,13 +69,13 @@ _Network = t.Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 def _zone_assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
     """Return two mappings to firewalld zone names: by source network, and by interface name.
 
-    Both come from the files in ``/etc/firewalld/zones``, without invalid sources. A zone in an interface's network
-    connection profile takes precedence over these files.
+    Both come from the files in ``/etc/firewalld/zones``, without invalid sources and the sources of rich rules. A zone
+    in an interface's network connection profile takes precedence over these files.
     """
     sources: dict[_Network, str] = {}
     interfaces: dict[str, str] = {}
     for path in sorted(glob.glob(os.path.join(root, "etc/firewalld/zones/*.xml"))):
-        zone, text = os.path.basename(path)[: -len(".xml")], read_text(path)
+        zone, text = os.path.basename(path)[: -len(".xml")], _RICH_RULE.sub("", read_text(path))
         interfaces.update(dict.fromkeys(re.findall(r'<interface name="([^"]+)"', text), zone))
         for source in re.findall(r'<source address="([^"]+)"', text):
             with contextlib.suppress(ValueError):  # firewalld ignores it, too
@@ -158,8 +159,10 @@ def _opened_by_ufw(rules: str) -> list[range]:
 def _opened_by_firewalld(zone: str) -> list[range]:
     """Return the TCP port ranges that the XML of a zone opens, by port, by known service or by accepting everything.
 
-    The known services are ``etcd-client``, ``etcd-server`` and ``dns``.
+    The known services are ``etcd-client``, ``etcd-server`` and ``dns``. A rich rule only counts if its action is
+    ``accept``.
     """
+    zone = _RICH_RULE.sub(lambda rule: rule.group() if "<accept" in rule.group() else "", zone)
     elements = [(tag, dict(re.findall(r'(\w+)="([^"]*)"', rest))) for tag, rest in re.findall(r"<(\w+)([^>]*)>", zone)]
     if ("zone", "ACCEPT") in [(tag, attributes.get("target")) for tag, attributes in elements]:
         return [_ALL_PORTS]

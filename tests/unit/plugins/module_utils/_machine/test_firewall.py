@@ -61,6 +61,15 @@ def test_ufw(tmp_path: Path, rules: str, closed: tuple[int, ...]) -> None:
         ('<zone><port protocol="tcp" port="2379"/><port port="2380" protocol="udp"/></zone>', (2380,)),
         ('<zone><service name="etcd-server"/></zone>', (2379,)),
         ('<zone target="ACCEPT"></zone>', ()),
+        ('<zone><rule><port port="2379" protocol="tcp"/><reject/></rule></zone>', PORTS),
+        ('<zone><rule><port port="2379" protocol="tcp"/><log/></rule></zone>', PORTS),
+        (
+            (
+                '<zone><rule family="ipv4">\n<service name="etcd-client"/>\n<drop/>\n</rule>\n'
+                '<rule>\n<service name="etcd-server"/>\n<accept/>\n</rule></zone>'
+            ),
+            (2379,),
+        ),
         ("", PORTS),
     ],
 )
@@ -88,6 +97,7 @@ IPV6 = "20010db8000000000000000000000001 03 40 00 80     eth1\n"
         ("etc/firewalld/zones/internal.xml", '<zone><interface name="eth1"/></zone>', ("10.0.0.1", "2001:db8::1")),
         ("etc/firewalld/zones/internal.xml", '<zone><source address="10.0.0.7/8"/></zone>', ("10.0.0.1",)),
         ("etc/firewalld/zones/internal.xml", "<zone></zone>", None),
+        ("etc/firewalld/zones/internal.xml", '<zone><rule><source address="10.0.0.0/8"/><drop/></rule></zone>', None),
         (
             "etc/NetworkManager/system-connections/a.nmconnection",
             "[connection]\nid=a\ninterface-name=eth1\nzone=internal\n",

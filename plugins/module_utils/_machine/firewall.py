@@ -15,6 +15,7 @@ import glob
 import ipaddress
 import os
 import re
+import sys
 import typing as t
 
 from .._core.model import ObservedFirewall, ObservedZone
@@ -100,7 +101,7 @@ def _find_interface(address: str, root: str) -> str:
     routes = []
     for line in read_text(os.path.join(root, "proc/net/route")).splitlines()[1:]:
         interface, destination, gateway, *_flags, mask = line.split()[:8]
-        network, bits = (int.from_bytes(bytes.fromhex(word), "little") for word in (destination, mask))
+        network, bits = (int.from_bytes(bytes.fromhex(word), sys.byteorder) for word in (destination, mask))
         if int(gateway, 16) == 0 and int(ip) & bits == network:
             routes.append((bits, interface))
     return max(routes, default=(0, ""))[1]

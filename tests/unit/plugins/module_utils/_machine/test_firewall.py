@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 import pytest
@@ -127,6 +128,22 @@ def test_addresses_in_another_zone_of_firewalld(
     assert [(zone.name, zone.addresses, zone.closed) for zone in observed.zones] == (
         [("internal", addresses, PORTS)] if addresses else []
     )
+
+
+@pytest.mark.parametrize(
+    ("byte_order", "network", "mask"), [("little", "0000000A", "000000FF"), ("big", "0A000000", "FF000000")]
+)
+def test_routes_are_read_in_the_byte_order_of_the_machine(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, byte_order: str, network: str, mask: str
+) -> None:
+    write(tmp_path, active="", own='<zone><interface name="eth1"/></zone>')
+    (tmp_path / "proc/net").mkdir(parents=True)
+    (tmp_path / "proc/net/fib_trie").write_text(TRIE)
+    (tmp_path / "proc/net/route").write_text(f"Iface\neth1 {network} 00000000 0001 0 0 0 {mask} 0 0 0\n")
+    monkeypatch.setattr(sys, "byteorder", byte_order)
+    observed = observe(PORTS, root=str(tmp_path))
+    assert observed is not None
+    assert [(zone.name, zone.addresses) for zone in observed.zones] == [("dmz", ("10.0.0.1",))]
 
 
 def test_an_inactive_firewall_is_none(tmp_path: Path) -> None:

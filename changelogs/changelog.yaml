@@ -67,6 +67,7 @@ releases:
           symbolic links. Temporary etcd servers run without root privileges, and backup units run in a sandbox.
         - etcd role - a renewed CA certificate keeps its name constraints and extended key usage.
         - auth, release - passwords of users and mirrors no longer appear in results or logs.
+        - backup playbook - errors no longer show a part of a password with ``@`` in the URL of a restic repository.
         - >-
           client_certificate - an application can no longer obtain another application's private key through a symbolic
           link.

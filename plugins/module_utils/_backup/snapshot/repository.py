@@ -145,8 +145,8 @@ def verify(
         member does not answer.
     :raises SnapshotError: the repository is missing, or is a different repository.
     """
-    location = repository.place
-    key = KEYS + hashlib.sha256(location.encode()).hexdigest()[:16]
+    location = repository.masked_place
+    key = KEYS + hashlib.sha256(repository.place.encode()).hexdigest()[:16]
     known = _read_repository_ids(programs)
     remembered = (known or {}).get(key, "")
     try:

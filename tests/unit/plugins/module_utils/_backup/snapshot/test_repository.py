@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import (
     check_new_variables,
     storing,
+    verify,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
@@ -61,6 +62,7 @@ class Place:
 
     def __init__(self, place: str, identity: str = "") -> None:
         self.place, self.id = place, identity
+        self.masked_place = place
 
     def identify(self) -> str:
         if not self.id:
@@ -244,3 +246,12 @@ def test_when_the_last_copy_was_made(members: list[Member]) -> None:
     config.update(cluster="etcd", config_dir="/etc/etcd")
     assert not check_new_variables(config, {}, t.cast("Binaries", member.etcd), check_mode=False)
     assert (member.noted, member.metrics) == (StoreOutcome(moment), "")
+
+
+def test_a_password_with_an_at_sign_is_masked_and_keeps_its_key(monkeypatch: pytest.MonkeyPatch) -> None:
+    etcd = Etcd()
+    etcd.keys["/quorum.etcd/repositories/" + hashlib.sha256(b"rest:https://ss@host/").hexdigest()[:16]] = FIRST_ID
+    repository = Restic("etcd", {"RESTIC_REPOSITORY": "rest:https://u:p@ss@host/"})
+    monkeypatch.setattr(repository, "identify", lambda: SECOND_ID)
+    with pytest.raises(SnapshotError, match=r"^rest:https://host/ has another restic repository"):
+        verify(repository, t.cast("Binaries", etcd), begun=True)

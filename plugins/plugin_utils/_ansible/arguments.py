@@ -31,7 +31,7 @@ _MAX_SHOWN_CHARACTERS = 60
 _CHECKS_BY_ROLE = {"proxy": proxy_errors}
 # Variables whose values are never shown. no_log is not an option, because with it, Ansible before 2.19 rejects
 # dictionaries with encrypted values.
-_SECRET = re.compile(r"_(users|restic|authorities)\Z")
+_SECRET = re.compile(r"_(users|restic|authorities|release_sources)\Z")
 _TRAILING_COMMENT = re.compile(r".*[ \t][#;].*")
 _FACT = re.compile(r"\bansible_(?:facts\W{1,3})?(\w*)")
 # Variables of the connection and the command line. They look like facts, but gathering facts does not define them.

@@ -143,6 +143,12 @@ def test_users_are_not_shown_where_they_cannot_be_read(value: t.Any) -> None:
     assert "no_log" not in options("etcd")["etcd_users"], "ansible-core 2.16 would refuse passwords from a vault"
 
 
+def test_release_sources_are_not_shown_where_they_cannot_be_read() -> None:
+    (found,) = problems(options("etcd"), {"etcd_release_sources": "[https://user:secret@mirror"})
+    assert found.startswith("etcd_release_sources is not")
+    assert "secret" not in found
+
+
 def test_text_and_what_was_left_empty_are_valid() -> None:
     text = {"bool": "yes", "int": "5", "list": "a,b", "dict": '{"a": 1}'}
     for role in ("etcd", "proxy"):

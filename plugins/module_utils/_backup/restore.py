@@ -24,7 +24,7 @@ from .._core.model import Clock, RunCommand, Space, size_text
 from .._data_directory import datadir, wal
 from .._data_directory.bolt import Database
 from .._deployment.containers import ENGINES, Engine
-from .._machine.files import list_directory, no_space_error, remove_path, sync, verify_free
+from .._machine.files import list_directory, move_atomically, no_space_error, remove_path, sync, verify_free
 from .._machine.owner_files import (
     copy_files,
     copy_stream,
@@ -277,7 +277,7 @@ def publish_base_snapshot(config_dir: str, data_dir: str) -> None:
     """
     waiting = _pending_snapshot_location(config_dir, data_dir)[1]
     for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
-        os.replace(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
+        move_atomically(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
     shutil.rmtree(waiting, ignore_errors=True)
 
 

@@ -52,7 +52,7 @@ options:
     type: str
   size:
     description:
-      - The number of members that bootstrap the cluster. Further members cannot join with the token.
+      - The number of members that bootstrap the cluster, from 1 to 9999. Further members cannot join with the token.
       - Required if O(state=present).
     type: int
   state:

@@ -170,9 +170,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     The owner defaults to the current user. If there are keys or certificates to handle, a missing owner is created if
     ``home`` is set. With ``read_only`` and root privileges, root owns the directory and its files, and the owner reads
     them through its group. If ``files`` is set, the metrics of the certificates are written too, unless root would
-    write them to a directory that another user can change.
+    write them to a directory that another user can change. A failure to write the metrics is ignored.
 
-    :raises InvalidInput: an option is invalid, or the owner does not exist or cannot be set.
+    :raises InvalidInput: an option is invalid, or the owner cannot be set, or is missing outside check mode.
     :raises Refused: another run has set up the instance since the plan was made. This is checked only if both ``files``
         and ``authorities`` are given.
     """

@@ -293,7 +293,7 @@ def _node(url: str, body: str) -> dict[str, t.Any]:
 
 
 def _index(node: t.Mapping[str, t.Any], name: str) -> int:
-    """Return an integer field of a v2 node, such as ``createdIndex``, or 0 if the field is missing."""
+    """Return a field of a v2 node, such as ``createdIndex``, or 0 if the field is missing or not an integer."""
     number = node.get(name)
     return number if isinstance(number, int) else 0
 

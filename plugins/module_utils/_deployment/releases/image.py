@@ -328,9 +328,10 @@ def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
 
 
 def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, engine: Engine) -> str:
-    """Return the reason for a failed pull from the engine's output ``problem``.
+    """Describe a failed pull in a phrase that follows the source's name, such as ``cannot be pulled (REASON)``.
 
-    If Docker rejects a registry that has no TLS, the reason says how to allow the registry.
+    ``problem`` is the engine's output. If Docker rejects a registry that has no TLS, the phrase says how to allow the
+    registry.
     """
     text = _extract_reason(problem)
     if engine.name == "docker" and "server gave HTTP response to HTTPS client" in problem:

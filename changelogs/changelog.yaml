@@ -97,6 +97,7 @@ releases:
         - restore playbook - a cluster that is restored on new machines keeps its CAs and its backup schedule.
         - defragment - do not remove files in check mode.
         - dnsmasq role - do not remove the records of another inventory's members.
+        - dnsmasq role - do not remove the user's lines from the hosts file if the role's block has lost its end marker.
     modules:
       - description: Show who changed which key, and when.
         name: history_info

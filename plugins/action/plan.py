@@ -168,9 +168,9 @@ def refuse_unlisted_hosts(hosts: t.Iterable[PlayHost], variables: t.Mapping[str,
 
 
 def count_previous_plans(members: t.Iterable[PlayHost], former: Parts) -> int | None:
-    """Return how many plans this run has already made for a cluster.
+    """Return how many plans this run has already made for a cluster, which is at least 1.
 
-    Return ``None`` if no member has been observed again since the last plan, so that no new plan is needed.
+    Return ``None`` if there is no earlier plan, or if no member has been observed again since the last plan.
 
     :param former: each inventory host's part of the last plan. Hosts without a part do not count as observed again.
     """

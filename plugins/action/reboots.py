@@ -27,10 +27,10 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Make and print the reboot plan for ``hosts`` or, with ``plan``, return this host's step in ``turn``.
+        """Make and print the reboot plan for ``hosts`` or, with ``plan``, return this host's step for turn ``turn``.
 
         The plan has the number of ``turns``, and the ``steps`` and ``refused`` by host. A refusal only fails a host
-        when the host asks for its step.
+        when the host asks for its step in turn 0.
 
         :raises QuorumError: the play's strategy is not linear, or a selected name is unknown.
         """

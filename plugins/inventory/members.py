@@ -129,7 +129,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         return former if os.path.exists(former) and not os.path.exists(path) else path
 
     def _members(self) -> list[dict[str, t.Any]]:
-        """Query the cluster through the HTTP gateway, and return the name, ID, role and URLs of each member.
+        """Query the HTTP gateway for each member's ``name``, ``id``, ``role``, ``peer_urls`` and ``client_urls``.
 
         The role is ``learner``, ``leader`` or ``follower``. Members that have no name, or share a name, are named after
         their IDs.

@@ -97,7 +97,7 @@ def make_directory(path: str, service_user: str = "") -> None:
 
 
 def service_user_name(owner: tuple[int, int] | None) -> str:
-    """Return the user name for ``owner``, a user ID and a group ID, or an empty string for ``None``."""
+    """Return the user name for ``owner`` (user ID, group ID), the user ID if it has no name, or ``""`` for ``None``."""
     return "" if owner is None else user_name(owner[0])
 
 

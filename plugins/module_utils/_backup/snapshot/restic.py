@@ -344,7 +344,10 @@ class Restic:
         return self._read_description(entry) if read and not tagged.ids else tagged
 
     def _read_description(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
-        """Read the description file in an entry, and return it as a ``Snapshot`` whose ``path`` is the entry's ID."""
+        """Read the description file in an entry, and return it as a ``Snapshot`` whose ``path`` is the entry's ID.
+
+        A malformed description raises ``ValueError`` or ``TypeError``, and a failure of restic ``SnapshotError``.
+        """
         path = next(path for path in entry["paths"] if path.endswith(".json"))
         text = self._call("dump", "--no-lock", entry["id"], path)
         return dataclasses.replace(Snapshot(**json.loads(text)), path=entry["id"])

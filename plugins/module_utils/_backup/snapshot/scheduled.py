@@ -218,5 +218,5 @@ def _retained_periods(config: t.Mapping[str, t.Any]) -> int:
 
 
 def _describe_snapshot(snapshot: Snapshot) -> str:
-    """Return one line for the journal with a snapshot's path, its revision and the result of its verification."""
+    """Return a journal line such as ``PATH: revision 42, RESULT``, with the result of the snapshot's verification."""
     return f"{snapshot.path}: revision {snapshot.revision}, {snapshot.problem or 'the same content as the cluster'}"

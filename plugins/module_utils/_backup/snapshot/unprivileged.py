@@ -222,7 +222,10 @@ def _succeeds(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
 
 @contextlib.contextmanager
 def _read_permission(descriptor: int, uid: int) -> t.Iterator[None]:
-    """Let a user read a file through an ACL entry for a ``with`` block. A file that has an ACL is not changed."""
+    """Let a user read a file through an ACL entry for a ``with`` block. A file that has an ACL is not changed.
+
+    :raises OSError: the ACL cannot be set, for example because the file system does not support ACLs.
+    """
     if _ACL_ATTRIBUTE in os.listxattr(descriptor):
         yield
         return

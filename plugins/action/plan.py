@@ -158,7 +158,7 @@ def controller_directories(hosts: t.Iterable[PlayHost]) -> dict[str, str]:
 
 
 def refuse_unlisted_hosts(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> Parts:
-    """Return a failed result for each observed host of the play that is not in ``etcd_hosts``."""
+    """Map each observed host of the play that is not in ``hosts`` (from ``etcd_hosts``) to a failed result."""
     known, hostvars = {host.known.host for host in hosts}, variables["hostvars"]
     return {
         host: failure(fatal("etcd_hosts/incomplete", Refused, host=host))

@@ -110,11 +110,10 @@ def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> 
 
 
 def _manual_reboot_command(host: PlayHost, observed: ObservedHost) -> str:
-    """Return the command that an operator runs on the machine to reboot it manually.
+    """Return the command that an operator runs on the machine to reboot it, such as ``etcd-away --reboot``.
 
-    The command is ``reboot`` if the host has no environment file or uses a Procfile. Otherwise, it is the service's
-    drain command with ``--reboot``, followed by a note to run ``quorum.etcd.site`` first if that command is not
-    installed.
+    If that drain command is not installed, ``(run quorum.etcd.site first)`` is appended. The command is ``reboot`` if
+    the host has no environment file or uses a Procfile.
     """
     spec, files = host.spec or {}, observed.files
     if files.environment is None or spec.get("deployment") == "procfile":
@@ -134,7 +133,7 @@ def _cluster_title(host: PlayHost, registries: t.Container[str]) -> str:
 
 
 def host_step_result(planned: t.Mapping[str, t.Any], turn: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return a task result with this host's step in the given turn, or with an empty step.
+    """Return a task result whose ``step`` is this host's step in the given turn, or ``{}`` in any other turn.
 
     The result is a failure in turn 0 if the host's cluster was refused, and in the host's own turn if a host that had
     to reboot earlier has failed. The second kind of failure has ``left`` set.

@@ -26,9 +26,10 @@ class ActionModule(CopyingAction):
     module = "release"
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Run the module with the upstream checksums added, and with the passwords of URLs in ``passwords_from``.
+        """Run the module with the upstream checksums added, and with the passwords in ``sources`` masked.
 
-        The base class uploads each source on the controller that the module asks for.
+        The complete URLs are passed in ``passwords_from``, which Ansible does not log. The base class uploads each
+        source on the controller that the module asks for.
         """
         return super().act(with_checksums(with_separate_passwords(options)), variables)
 

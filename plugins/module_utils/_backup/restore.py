@@ -172,7 +172,7 @@ def verify_quota(space: Space) -> None:
 
 
 def staged_snapshot_path(data_dir: str) -> str:
-    """Return the path at which a host keeps the snapshot that it created for a restore, until its data is staged."""
+    """Return the path of the snapshot that a host creates for a restore: ``staging_path(data_dir)`` plus ``.db``."""
     return f"{datadir.staging_path(data_dir)}.db"
 
 

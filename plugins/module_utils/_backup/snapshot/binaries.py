@@ -372,7 +372,10 @@ def _make_root_owned(directory: str) -> None:
 
 
 def _remove_unused(directory: str) -> None:
-    """Remove the subdirectories of ``directory`` that are older than a day: copies of binaries that are not in use."""
+    """Remove the copies of binaries in ``directory`` that were not used for a day, according to their mtime.
+
+    :raises OSError: ``directory`` cannot be read.
+    """
     for copy in os.scandir(directory):
         if time.time() - copy.stat().st_mtime > _MAX_UNUSED_SECONDS:
             shutil.rmtree(copy.path, ignore_errors=True)

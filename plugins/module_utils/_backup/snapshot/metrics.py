@@ -60,7 +60,7 @@ def write_certificate_metrics(config: Config, config_dir: str) -> None:
 
 
 def certificate_expiry(path: str) -> float:
-    """Return when the first certificate in a PEM file expires, in seconds since the epoch, or 0 if there is none."""
+    """Return the Unix time at which a PEM file's first certificate expires, or 0 if no certificate can be read."""
     with contextlib.suppress(OSError, ValueError):
         blocks = _PEM.findall(read_file(path, _MAX_FILE_BYTES).decode(errors="replace"))
         validity = _VALIDITY.search(base64.b64decode(blocks[0])) if blocks else None

@@ -287,6 +287,7 @@ class Restic:
         """List the entries with WAL archives under this cluster name.
 
         :param member: a member ID, or an empty string for all members.
+        :raises SnapshotError: there is no repository yet, or restic failed.
         """
         return self._list_entries("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
 

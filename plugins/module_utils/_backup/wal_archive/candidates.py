@@ -43,7 +43,7 @@ class Candidate:
 
 
 def clusters_text(found: t.Iterable[Candidate], now: float) -> str:
-    """Describe clusters for users in one line, each with the age of its newest backup."""
+    """Join the results of ``Candidate.described`` for these clusters with semicolons."""
     return "; ".join(each.described(now) for each in found)
 
 

@@ -452,7 +452,7 @@ def _is_intact(piece: Piece) -> bool:
 def read_piece(path: str) -> tuple[Content, bytes]:
     """Read the header and the WAL records of a piece, and verify its checksum.
 
-    :raises SnapshotError: the piece is damaged.
+    :raises SnapshotError: the piece is missing, unreadable or damaged.
     """
     with _open_piece(path) as stream:
         return _parse_content(stream.readline()), stream.read()

@@ -175,8 +175,8 @@ class _Reconciler:
 
         Return ``None`` to proceed, or else the obstacle.
 
-        The obstacle is a ``Refused`` that names the other holder, or the error of a failed request. If the user may not
-        write the lock key, or the database is full, return ``None`` and use no lock from then on.
+        The obstacle is a ``Refused`` that names the other holder, or the error of a failed request. If the user cannot
+        log in or may not write the lock key, or the database is full, return ``None`` and use no lock from then on.
         """
         try:
             holder = lock.take([self._cluster.client(row.endpoint) for row in _healthy_voters(now)])

@@ -272,8 +272,8 @@ def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
     """Return the next step to remove a member: ``remove``, ``lead`` or ``wait``.
 
     A learner is always removed at once. For a voter, the step is ``wait`` if the other voters would have no healthy
-    quorum among themselves. Otherwise, a healthy leader gets ``lead``, which first transfers the leadership to the
-    healthy voter with the least lag, and any other voter gets ``remove``.
+    quorum among themselves. Otherwise, a healthy leader gets ``lead``, whose ``member_id`` is the next leader (the
+    healthy voter with the least lag), and any other voter gets ``remove``.
 
     :raises Refused: the member is the only voter.
     """

@@ -50,12 +50,12 @@ def quorum(voters: int) -> int:
 
 
 def member_id(peer_urls: t.Iterable[str], token: str) -> str:
-    """Compute the ID of a member of a new cluster as etcd does, from its sorted peer URLs and the cluster token."""
+    """Compute the hexadecimal ID of a new cluster's member as etcd does, from its peer URLs and the cluster token."""
     return _first_8_bytes("".join(sorted(peer_urls)).encode() + token.encode())
 
 
 def cluster_id(member_ids: t.Iterable[str]) -> str:
-    """Compute the ID of a new cluster as etcd does: a SHA-1 hash of the sorted, big-endian member IDs.
+    """Compute the hexadecimal ID of a new cluster as etcd does, from its member IDs in any order.
 
     :raises ValueError: an ID is not hexadecimal.
     """

@@ -182,7 +182,7 @@ def _stores_newer(endpoint: ObservedEndpoint, target: Version) -> bool:
 
 
 def _refused(line: str, error: ClientError) -> Refused:
-    """Build the error for a downgrade that etcd has rejected."""
+    """Build the error for a rejected downgrade to the minor version ``line``, such as ``3.6``."""
     return Refused(
         f"etcd rejects the downgrade to {line}: {error.message}",
         remedy="Check with quorum.etcd.cluster_info that all members run the same minor version.",

@@ -72,9 +72,9 @@ def parse_time_or_none(text: str) -> float | None:
 
 
 def time_option_text(moment: float) -> str:
-    """Format a Unix time in ISO 8601 with milliseconds, as the value of the option ``moment``.
+    """Format a Unix time as a value of the option ``moment``, such as ``2026-12-21T14:05:00.250``.
 
-    The result is in local time, or in UTC if a daylight saving change makes the local time ambiguous.
+    The result is in local time, or in UTC with a ``Z`` if a daylight saving change makes the local time ambiguous.
     """
     utc = dt.datetime.fromtimestamp(moment, dt.timezone.utc)
     local, zone = utc.astimezone().replace(tzinfo=None), ""

@@ -37,7 +37,10 @@ def distance(cluster_id: str, other_id: str) -> int:
 
 
 def is_related(cluster_id: str, other_id: str) -> bool:
-    """Return whether two cluster IDs are at most ``_RELATED_STEPS * STEP`` apart, which shows a common origin."""
+    """Return whether two cluster IDs are at most ``_RELATED_STEPS * STEP`` apart, which shows a common origin.
+
+    :raises ValueError: an ID is empty or not hexadecimal.
+    """
     return abs(distance(cluster_id, other_id)) <= _RELATED_STEPS * STEP
 
 

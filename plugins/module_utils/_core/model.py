@@ -154,7 +154,7 @@ class Space:
         return 0 if self.quota < 0 else 100 * self.size // self.limit
 
     def __str__(self) -> str:
-        """Format the size and the quota in effect, such as ``1.5 GiB of 2.0 GiB``."""
+        """Format the size and ``limit``, such as ``1.5 GiB of 2.0 GiB``, even if the quota is negative (no limit)."""
         return f"{size_text(self.size)} of {size_text(self.limit)}"
 
 

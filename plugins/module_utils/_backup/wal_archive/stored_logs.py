@@ -57,7 +57,7 @@ class StoredLog:
 
     @property
     def until(self) -> float:
-        """The time at which the archive ends, or the time at which it was stored if its end is unknown."""
+        """The Unix time at which the archive ends, or at which the archive was stored if its end is unknown."""
         return self.end.until if self.end else self.stored_at
 
 

@@ -474,7 +474,7 @@ def _hex_id(decimal: t.Any) -> str:
 
 
 def _decimal_id(member_id: str) -> str:
-    """Convert a hexadecimal member ID to the decimal string of etcd's JSON."""
+    """Convert a hexadecimal member ID to the decimal string of etcd's JSON. An empty ID gives ``"0"``."""
     return str(int(member_id or "0", 16))  # a CORRUPT alarm may have no member ID
 
 

@@ -127,7 +127,7 @@ class VersionChange:
             raise _refused(line, error) from error
 
     def cancel_downgrade(self) -> list[str]:
-        """Cancel the downgrade if an endpoint reports one in progress, and return a list that describes the action.
+        """Cancel the downgrade if an endpoint reports one in progress, and return ``["cancel the downgrade"]``.
 
         Return ``[]`` without a downgrade. The request goes to the healthy members in turn, or to all members if none is
         healthy. This method ignores check mode, so the caller must not call it in check mode.

@@ -102,8 +102,8 @@ def parse_time(text: str) -> float:
 def parse_point_in_time(text: str, now: float) -> float:
     """Convert a point in time to Unix time.
 
-    The string is a date and time, a Unix time with ten digits and an optional fraction, or a duration such as ``2h``,
-    which means two hours before the Unix time ``now``.
+    The string is a date and time (local unless it has a time zone), a Unix time with ten digits and an optional
+    fraction, or a duration such as ``2h``, which means two hours before the Unix time ``now``.
 
     :raises ValueError: the string has none of these formats. For any other number without a unit, the message suggests
         a fix.
@@ -116,7 +116,7 @@ def parse_point_in_time(text: str, now: float) -> float:
 
 
 def _suggest_format(digits: str) -> str:
-    """Return a sentence that suggests what to write instead of a number without a unit."""
+    """Suggest a time or a duration for a number without a unit, such as ``Write 12h if these are hours``."""
     with contextlib.suppress(KeyError, ValueError):
         return f"Write {dt.datetime.strptime(digits, _COMPACT_FORMATS[len(digits)]):%Y-%m-%dT%H:%M:%S} for that time"
     return f"Write {digits}h if these are hours" if digits.isdigit() else "Write a whole number of minutes, such as 90m"

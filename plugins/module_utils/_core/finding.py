@@ -116,10 +116,10 @@ def write_latency_limit(limit: float, share: float) -> float:
 
 
 def slow_writes_text(count: float, writes: str, seconds: float, limit: float) -> str:
-    """Return a clause that compares the latency of disk writes with its limit, as evidence of a slow disk.
+    """Return a clause such as ``99 % of 200 WAL writes took up to 30 ms, and etcd needs less than 10 ms``.
 
-    ``count`` is the number of writes, ``writes`` names their kind, ``seconds`` is the 99th percentile, and ``limit`` is
-    in seconds too. The clause starts with ``99 % of`` only for 100 or more writes.
+    ``writes`` names the kind of writes, ``seconds`` is their 99th percentile, and ``limit`` is in seconds too. If
+    ``count`` is below 100, ``99 % of`` is omitted.
     """
     share = "99 % of " if count >= 100 else ""
     return (

@@ -45,7 +45,10 @@ def is_related(cluster_id: str, other_id: str) -> bool:
 
 
 def is_successor(cluster_id: str, other_id: str) -> bool:
-    """Return whether ``other_id`` is 1 to ``_RELATED_STEPS * STEP`` ahead of ``cluster_id``, as after a restore."""
+    """Return whether ``other_id`` is 1 to ``_RELATED_STEPS * STEP`` ahead of ``cluster_id``, as after a restore.
+
+    :raises ValueError: an ID is empty or not hexadecimal.
+    """
     return is_related(cluster_id, other_id) and distance(cluster_id, other_id) > 0
 
 

@@ -140,7 +140,7 @@ class Space:
 
     @property
     def limit(self) -> int:
-        """The quota in bytes, or etcd's default quota if ``quota`` is 0."""
+        """The quota in bytes, or etcd's default quota if ``quota`` is 0. A negative value means no limit."""
         return self.quota or _DEFAULT_QUOTA_BYTES
 
     @property
@@ -389,10 +389,10 @@ class ObservedData:
 
     @property
     def aside_command(self) -> str:
-        """The shell command that moves the data aside.
+        """The shell command that moves the data aside. Its paths are not quoted.
 
-        The command renames ``member``, because the data directory itself may be a mount point. It also renames a
-        separate WAL directory.
+        The command renames ``member`` to ``.aside-member``, because the data directory itself may be a mount point. A
+        separate WAL directory gets the suffix ``.aside``.
         """
         command = f"mv {self.path}/member {self.path}/.aside-member"
         apart = self.wal_path != f"{self.path}/member/wal"

@@ -131,7 +131,7 @@ def rejects_leader(term: int, others: t.Iterable[ObservedEndpoint]) -> bool:
 
 
 def rejection_text(term: int, data_dir: str) -> str:
-    """Explain why a server stores none of the leader's entries, and warn that acknowledged writes may be lost."""
+    """Return the clause "it hears the leader of term N, but stores none…", with causes and a warning of lost writes."""
     return (
         f"it hears the leader of term {term}, but stores none of its entries. Either the leader cannot send a snapshot "
         "to its peer port, or its WAL contradicts the leader's because another member went back to an older state of "

@@ -147,7 +147,7 @@ def known_members(path: str) -> dict[str, str]:
 
 
 def _v2_store_members(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
-    """Yield the ID and the peer URLs of each member in the v2 store with this root node."""
+    """Yield the ID and the peer URLs of each member in a v2 store. Raise ``KeyError`` if it lacks the member list."""
     for name, node in root["Children"]["0"]["Children"]["members"]["Children"].items():
         attributes = json.loads(node["Children"]["raftAttributes"]["Value"])
         yield name.lstrip("0"), tuple(attributes["peerURLs"])

@@ -47,7 +47,10 @@ _TYPE_OFFSET = 9  # the record type follows the 8 bytes of the frame length and 
 
 
 def segments(wal: str) -> list[str]:
-    """Return the paths of the WAL files in the directory ``wal`` in order, or an empty list if there are none."""
+    """Return the sorted paths of the WAL files in the directory ``wal``. A missing directory counts as empty.
+
+    :raises OSError: the directory is unreadable.
+    """
     return [os.path.join(wal, name) for name in list_directory_strict(wal) if name.endswith(".wal")]
 
 

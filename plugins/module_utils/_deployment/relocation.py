@@ -464,7 +464,7 @@ def clean_up_moves(present: DataDirectories, previous: str, now: float) -> list[
     3. A source that was hard-linked, or the target of an abandoned move whose source is in use, is removed.
     4. It stays if the member uses neither side.
 
-    Return a description of each directory to which one of the first two rules has applied.
+    Return the actions of the first two rules, such as ``move the former data in PATH aside to PATH``.
 
     :raises DataError: a directory cannot be cleaned up.
     """

@@ -23,6 +23,8 @@ def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Addre
 
     If ``unit`` has ``--publish`` options, these are the published addresses, and ``environment`` is ignored. Otherwise
     they come from all ``ETCD_LISTEN_*`` URLs that have a host and a port.
+
+    :raises ValueError: a URL has an invalid port or IPv6 address.
     """
     published = _PUBLISHED.findall(unit)
     if published:
@@ -63,7 +65,9 @@ def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[
 def port_conflicts(
     addresses: t.Iterable[Address], listeners: t.Iterable[Listener], *, service: str, proxy: bool = True
 ) -> tuple[str, ...]:
-    """Return a message for each port in ``addresses`` on which another process listens at an overlapping address.
+    """Return a clause for each port in ``addresses`` on which another process listens at an overlapping address.
+
+    An example is ``port 2379 is in use by process 812 (etcd)``.
 
     The unit ``SERVICE.service`` is not a conflict. Neither is ``SERVICE-proxy.service`` if ``proxy`` is true, which
     means that the collection has set up the proxy and stops it before the server starts.

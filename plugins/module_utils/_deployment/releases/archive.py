@@ -59,7 +59,7 @@ def remove_all(paths: t.Iterable[str]) -> None:
 
 
 def remove_stale(dest: str) -> None:
-    """Remove temporary directories of interrupted runs, unless another run is active or permission is missing."""
+    """Remove the leftover scratch directories for ``dest``, unless another run holds its lock. Ignore OS errors."""
     with contextlib.suppress(OSError):
         if stale_directories(dest):
             with file_lock(lock_path(dest), limit=0):

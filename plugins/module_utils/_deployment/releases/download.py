@@ -47,10 +47,10 @@ class UrlFetcher:
         self._timeout = timeout
 
     def read(self, url: str, *, limit: int) -> bytes:
-        """Return the content of a file of up to ``limit`` bytes.
+        """Return the content of the file at ``url``.
 
-        :raises ReleaseError: the file cannot be fetched. The message completes a sentence that begins with the source's
-            name. ``details["missing"]`` is true if the source has no such file.
+        :raises ReleaseError: the file cannot be fetched, or exceeds ``limit`` bytes. The message completes a sentence
+            that begins with the source's name. ``details["missing"]`` is true if the source has no such file.
         """
         parts: list[bytes] = []
         self._stream(url, limit=limit, write=parts.append)

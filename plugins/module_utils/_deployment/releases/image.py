@@ -391,7 +391,10 @@ def install_registry_ca(registry: str, ca: str, directory: str) -> None:
 
 
 def _extract_reason(text: str) -> str:
-    """Return the line of an engine's output about a full disk, or else the last line, without its error prefix."""
+    """Return the line of an engine's output about a full disk, or else the last line, without its error prefix.
+
+    Empty output results in ``no reason given``.
+    """
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     last = next(filter(reports_full_disk, lines), lines[-1] if lines else "no reason given")
     return re.sub(r"^(Error: |Error response from daemon: )+", "", last).rstrip(".,")

@@ -183,7 +183,7 @@ def _make_trusted_parent(dest: str, service_user: str) -> None:
 
 
 def describe_progress(desired: DesiredRelease) -> str:
-    """Return a progress message with the amount of data that a running installation has fetched and built so far."""
+    """Describe the size of the installation's temporary files, as ``installs etcd VERSION, SIZE so far``."""
     size = 0
     with contextlib.suppress(OSError):  # the installation renames and removes files meanwhile
         for scratch in stale_directories(desired.dest):

@@ -40,7 +40,7 @@ def printable(text: str) -> str:
 
 
 def without_control_characters(text: str) -> str:
-    """Escape only the characters that control a terminal. Unlike ``printable``, keep tabs and all other Unicode."""
+    """Escape control characters other than tabs and newlines. Unlike ``printable``, keep all other Unicode."""
     # Return the original object if possible, because it carries ansible-core's data tags or unsafe marker.
     if not _CONTROL.search(text):
         return text

@@ -256,7 +256,10 @@ def observe(
 
 
 def is_database_locked(path: str) -> bool:
-    """Return whether a process holds the lock on the database in a data directory, as a running etcd does."""
+    """Return whether a process holds the lock on the database in a data directory, as a running etcd does.
+
+    The result is false if the database is missing or cannot be opened.
+    """
     try:
         with open(os.path.join(path, "member", "snap", "db"), "rb", opener=open_pinned) as database:
             fcntl.flock(database, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -405,7 +408,10 @@ def _classify_directory(path: str, wal: str) -> str:
 
 
 def _list_content(path: str) -> list[str]:
-    """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data."""
+    """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data.
+
+    The list is empty if the directory does not exist.
+    """
     return [name for name in list_directory_strict(path) if name != "lost+found" and not name.startswith(_ASIDE)]
 
 

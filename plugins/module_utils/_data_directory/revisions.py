@@ -112,7 +112,7 @@ def sort_by_key(unsorted: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
 
 
 def _read_blocks(file: t.IO[bytes], sizes: t.Iterable[int]) -> t.Iterator[tuple[t.Any, ...]]:
-    """Yield the tuples in a temporary file that consists of marshalled blocks with these sizes in bytes."""
+    """Yield the tuples in marshalled blocks with these sizes in bytes, from the file's current position on."""
     for size in sizes:
         yield from marshal.loads(file.read(size))  # noqa: S302 - written above
 

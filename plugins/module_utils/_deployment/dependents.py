@@ -84,9 +84,9 @@ class Dependents:
         self.forget()
 
     def forget(self) -> None:
-        """Remove the record and its directory, if empty, so that a unit that a person stops later stays stopped.
+        """Remove the record, so that a unit that a person stops later stays stopped.
 
-        Errors are ignored.
+        The record's directory is removed too if it is empty. Errors are ignored.
         """
         with contextlib.suppress(OSError):
             remove_file(self._path)

@@ -237,7 +237,7 @@ def _describe_blocking_files(target: str, before: DataDirectories, after: DataDi
     ``target`` is the WAL directory, the same applies to the new data directory, because all of its content is given to
     etcd's user. That directory may also have ``member``, the restore note and the fencing record.
 
-    The description gives advice if the files are a copy of the same member's data, and otherwise names the first file.
+    The result is ``PATH is already there`` for the first file, or advice if the files are a copy of the member's data.
     """
     names = [os.path.join(target, name) for name in _entry_names(target)]
     if target != after.log:
@@ -384,8 +384,8 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
 def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Make ``target`` contain exactly the ``_regular_files`` of ``source``, each as a hard link or a verified copy.
 
-    Other files in ``target`` are removed, except for ``lost+found`` and data that was moved aside. Files that already
-    match are kept. ``keep`` is called for each copied block.
+    Both directories must exist. Other files in ``target`` are removed, except for ``lost+found`` and data that was
+    moved aside. Files that already match are kept. ``keep`` is called for each copied block.
     """
     with pinned_directory(source) as pinned_source, pinned_directory(target) as pinned_target:
         _mirror_pinned(pinned_source, pinned_target, keep)

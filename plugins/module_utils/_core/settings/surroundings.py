@@ -60,7 +60,7 @@ _VARIABLES = re.compile(r"(?:GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT
 
 
 def directives(unit: str) -> dict[str, list[str]]:
-    """Parse a unit into the values of each directive, as systemd does.
+    """Parse a unit into the values of each directive, with one value for each assignment. Sections are merged.
 
     An empty assignment resets the directive. List directives accumulate values, and other directives keep the last
     value.

@@ -180,7 +180,7 @@ def pack(files: t.Mapping[str, str], archive: str, top: str) -> None:
 
 
 def verify(archive: str, checksum: str) -> None:
-    """Verify the SHA-256 checksum of an archive.
+    """Verify an archive against a SHA-256 ``checksum`` in lowercase hexadecimal, without a prefix.
 
     :raises ReleaseError: the checksum does not match.
     """

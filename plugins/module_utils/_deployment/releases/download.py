@@ -60,6 +60,7 @@ class UrlFetcher:
         """Download a file of up to ``limit`` bytes to ``path``. A failure leaves an incomplete file.
 
         :raises ReleaseError: the file cannot be fetched. ``details["missing"]`` is true if the source has no such file.
+        :raises OSError: ``path`` cannot be opened for writing.
         """
         with open(path, "wb") as out:
             self._stream(url, limit=limit, write=out.write)
@@ -136,7 +137,7 @@ class UrlFetcher:
         raise ReleaseError(f"redirects more than {_MAX_REDIRECTS} times")
 
     def _failed(self, error: BaseException) -> ReleaseError:
-        """Convert an HTTP, network or file error to a ``ReleaseError`` with the status, the timeout or the reason.
+        """Convert an HTTP, network or file error to a ``ReleaseError`` with a phrase such as ``timed out after 5 s``.
 
         The detail ``missing`` is true for HTTP 404 and 410 and for a file that does not exist. For an HTTP error, the
         response is closed, and the detail ``challenge`` has its ``WWW-Authenticate`` header.

@@ -333,7 +333,7 @@ def _parse_go_version(match: t.Match[str]) -> Version:
 
 
 def _last_lines(text: str, proxies: t.Iterable[str]) -> str:
-    """Return the last three lines of Go's output as one line, without the credentials of the proxies."""
+    """Return the last three lines of Go's output as ``a / b / c`` without proxy credentials, or ``no output``."""
     for proxy in proxies:
         secret = urllib.parse.urlsplit(proxy).netloc.rpartition("@")[0]
         if secret:

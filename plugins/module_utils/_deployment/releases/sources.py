@@ -144,7 +144,7 @@ class SourceSearch:
         )
 
     def _sources(self) -> t.Iterator[tuple[str, _FetchFunction]]:
-        """Yield the display name and the fetch function of the cache, if there is a cache, and then of each source."""
+        """Yield the cache's path, if set, and then each source without credentials, each with its fetch function."""
         if self._desired.cache:
             yield self._desired.cache, self._from_cache
         for source in self._desired.sources:
@@ -240,7 +240,10 @@ class SourceSearch:
         return _Fetched(built, checksum)
 
     def _expected_checksum(self, sums: str) -> str:
-        """Return the archive's SHA-256 from the options, or else from the ``SHA256SUMS`` file at the URL ``sums``."""
+        """Return the archive's SHA-256 from the options, or else from the ``SHA256SUMS`` file at the URL ``sums``.
+
+        :raises ReleaseError: that file is needed, but cannot be fetched or does not list the archive.
+        """
         return self._pinned_checksum() or self._published_checksum(sums)
 
     def _pinned_checksum(self) -> str:

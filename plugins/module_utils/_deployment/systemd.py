@@ -179,7 +179,8 @@ class SystemdService(Service):
 
         The settings come from ``Environment``, the environment files and etcd's flags in ``ExecStart``, of which the
         later source wins. If any of these names a configuration file, the settings come from that file instead. The
-        flags are ignored if the unit runs a container. The result is empty if systemd is not running.
+        flags are ignored if the unit runs a container. The result may contain secrets, and is empty if systemd is not
+        running.
         """
         shown = self._show() if self._manager_runs else {}
         variables = dict(word.split("=", 1) for word in split_words(shown.get("Environment", "")) if "=" in word)

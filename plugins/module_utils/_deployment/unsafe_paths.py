@@ -125,7 +125,7 @@ def _refusal(unsafe: UnsafePath) -> Refused:
 
 
 def _describe(unsafe: UnsafePath) -> str:
-    """Return the phrase for the ``actions`` list. The correction must be ``GIVE_TO_ROOT`` or ``MOVE_ASIDE``."""
+    """Describe a ``GIVE_TO_ROOT`` or ``MOVE_ASIDE`` correction, such as ``make PATH writable by root only``."""
     if unsafe.correction == GIVE_TO_ROOT:
         return f"make {unsafe.path} writable by root only"
     return f"move {unsafe.path} aside, as another user could change it"

@@ -89,7 +89,10 @@ def describe(observed: ObservedToken) -> str:
 
 
 def facts(observed: ObservedToken) -> dict[str, t.Any]:
-    """Return a token's name, URL, size, problem, registrations, ``exists``, ``full`` and ``usable`` for modules."""
+    """Return the fields of a token for a module's result.
+
+    The keys are ``token``, ``url``, ``exists``, ``size``, ``full``, ``usable``, ``problem`` and ``registrations``.
+    """
     return {
         **{name: getattr(observed, name) for name in ("token", "url", "exists", "size", "full", "usable", "problem")},
         "registrations": list(map(encode, observed.registrations)),

@@ -56,7 +56,7 @@ class UrlHttp:
 
         ``form`` is sent URL-encoded as the request's body.
 
-        :raises ClientError: there was no response within the timeout.
+        :raises ClientError: the connection or the TLS handshake fails, or there is no response within the timeout.
         """
         # The opener's timeout does not limit name resolution, nor the total time of a slow response.
         try:

@@ -386,7 +386,9 @@ def decommission(
     keep_certificates: bool = False,
     delete: t.Callable[[str], None] | None = None,
 ) -> list[str]:
-    """Stop and disable the server, move its data aside, and remove its unit and files. Return the actions.
+    """Stop and disable the server, move its data aside, and remove its unit and files.
+
+    Return the actions as phrases, such as ``disable etcd``.
 
     ``directories`` hold the data, including a separate WAL directory. ``move_aside`` returns the new path of a
     directory, or ``None`` if it has moved nothing. If ``delete`` is given, it is called instead. ``etcd.env`` is

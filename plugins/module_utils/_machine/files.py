@@ -91,7 +91,7 @@ def list_directory(directory: str) -> list[str]:
 
 
 def list_directory_strict(directory: str) -> list[str]:
-    """Return the sorted names in a directory, or an empty list if the directory does not exist.
+    """Return the sorted names in a directory, or an empty list if the path is missing or is not a directory.
 
     :raises OSError: the directory exists but cannot be read.
     """

@@ -59,7 +59,7 @@ class ObservedResolver:
 
     @property
     def label(self) -> str:
-        """The address for messages, followed by the port unless that is 53."""
+        """The address for messages, such as ``10.0.0.1 (port 5353)``. Port 53 is omitted."""
         return self.address if self.port == 53 else f"{self.address} (port {self.port})"
 
 

@@ -125,8 +125,8 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
 def _diagnose(url: str, seconds: float) -> str:
     """Try a TLS handshake with a peer that has closed the connection, and return the cause of the rejection.
 
-    The cause is that the peer uses no TLS, requires TLS, or rejects this member's certificate. The result is an empty
-    string if no server seems to be behind the port.
+    The result is "it does not use TLS", "it requires TLS" or "it rejects the certificate of this member". It is an
+    empty string if no server seems to be behind the port.
 
     A server that is shutting down also closes connections, and so does a container engine's proxy without its
     container. Unlike a server that rejects the member, neither takes part in a TLS handshake.

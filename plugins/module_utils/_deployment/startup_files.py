@@ -57,8 +57,8 @@ def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ..
 def _startup_files(environment: t.Mapping[str, str]) -> dict[str, str]:
     """Return the paths of the files that etcd reads only at startup, by the name suffix of their digest variable.
 
-    These are the trusted CA files for peers and clients, and the public and private keys in ``ETCD_AUTH_TOKEN``, as far
-    as they are set.
+    The suffixes are ``PEER_TRUSTED_CA_FILE``, ``TRUSTED_CA_FILE``, and ``TOKEN_PUB_KEY`` and ``TOKEN_PRIV_KEY`` for the
+    keys in ``ETCD_AUTH_TOKEN``. Files that are not set are left out.
     """
     paths = {name: environment[f"ETCD_{name}"] for name in _CA_SETTINGS if environment.get(f"ETCD_{name}")}
     keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
@@ -66,7 +66,7 @@ def _startup_files(environment: t.Mapping[str, str]) -> dict[str, str]:
 
 
 def _digest(path: str, *, secret: bool) -> str:
-    """Return a short digest of a file's content.
+    """Return 16 hexadecimal digits of a file's SHA-256 digest. Raise ``OSError`` if the file is missing.
 
     For a ``secret`` file, only the modification time and size are hashed, because a short secret could be guessed from
     a digest of its content.

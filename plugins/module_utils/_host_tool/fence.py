@@ -125,7 +125,7 @@ def _identify_tool() -> int:
 
 
 def _stop(service: str) -> int:
-    """Queue a stop job for a service without waiting for it, and return the exit status of ``systemctl``."""
+    """Queue a stop job for a service without waiting, log a failure, and return the exit status of ``systemctl``."""
     status, _output, error = run_command(["systemctl", "stop", "--no-block", f"{service}.service"])
     if status:
         _log(f"{service} could not be stopped: {error.strip()}")

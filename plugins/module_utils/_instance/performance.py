@@ -238,9 +238,9 @@ def measure(
 ) -> ObservedPerformance | None:
     """Read a server's metrics twice, probe its peers in between, and return the results with its CPU and memory usage.
 
-    Histograms and counters are totals since the server started, so only their difference describes the current state.
-    Return ``None`` if the server is not running, serves no metrics, restarts during the measurement, or fails a
-    request.
+    The result has both raw readings, ``before`` and ``after``, whose histograms and counters are totals since the
+    server started. Return ``None`` if the server is not running, serves no metrics, restarts during the measurement, or
+    fails a request.
 
     The measurement takes at least ``MEASUREMENT_SECONDS``. The result also has the number of recent leader changes.
 

@@ -136,10 +136,11 @@ def inode_change_time(path: str) -> float:
 def write_atomically(path: str, content: str | bytes, mode: int, *, errors: str = "strict") -> None:
     """Create or replace a file atomically, and sync it so that the change survives a crash of the machine.
 
-    The new file has exactly ``mode`` and belongs to this process's user. A symbolic link at ``path`` is replaced.
+    ``path`` must include an existing directory. The new file has exactly ``mode`` and belongs to this process's user. A
+    symbolic link at ``path`` is replaced.
 
     :param errors: the error handler for encoding a string as UTF-8, such as ``surrogateescape``.
-    :raises OSError: the file could not be written. The previous file is unchanged.
+    :raises OSError: the write failed. The previous file is unchanged, unless only the sync of the directory failed.
     """
     directory, name = os.path.split(path)
     descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
@@ -268,7 +269,7 @@ def reporting_os_errors(path: str, done: str, kind: type[QuorumError] = Refused)
 def verify_free(
     directory: str, needed: int, purpose: str, kind: type[QuorumError] = Refused, remedy: str = "Free space there."
 ) -> int:
-    """Verify that the file system of a directory has ``needed`` bytes free, and return the number of free bytes.
+    """Verify that the file system of an existing directory has ``needed`` bytes free, and return the free bytes.
 
     :param purpose: what needs the space, for the error message.
     :raises QuorumError: there is too little free space. The error has the type ``kind``.
@@ -281,7 +282,7 @@ def verify_free(
 
 
 def no_space_error(path: str, target: str) -> DataError:
-    """Build the error for a file that does not fit on the host at ``target``, in Ansible's temporary directory."""
+    """Build the error for a file ``path`` that does not fit at ``target``, in Ansible's temporary directory."""
     return DataError(
         f"{path} cannot be copied to {os.path.dirname(target.rstrip('/'))}: No space left on device.",
         remedy="Free space there, or set ansible_remote_tmp to a directory on a larger disk.",

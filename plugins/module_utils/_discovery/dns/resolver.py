@@ -325,7 +325,7 @@ class _View:
         return answer
 
     def facts(self) -> set[str]:
-        """Describe each SRV and address record for comparing resolvers, without its priority, weight or TTL."""
+        """Return the records for comparing resolvers, as ``TARGET:PORT in _SERVICE`` and ``HOST is ADDRESS``."""
         facts = {f"{record.target}:{record.port} in _{record.service}" for record in self.records}
         return facts | {f"{host.name} is {address}" for host in self.hosts for address in host.dns}
 
@@ -407,7 +407,7 @@ def check_nameservers(
 
 
 def _nameserver_problem(resolver: Resolver, names: t.Sequence[str], public: bool, timeout: float) -> str:
-    """Return the first reason why a nameserver is unusable, or an empty string if it is usable.
+    """Return the first reason why a nameserver is unusable, such as ``has no address for NAME``, or an empty string.
 
     The nameserver must have an A or AAAA record for each of the ``names``. If ``public`` is true, it must also return
     the NS records of the root zone. With neither requirement, it only has to answer a query for ``localhost``.

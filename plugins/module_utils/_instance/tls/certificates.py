@@ -48,7 +48,7 @@ NOBODY = Reader(-1, frozenset())
 
 
 def find_read_obstacle(path: str, reader: Reader) -> str:
-    """Return the file or directory that prevents a user from reading ``path``, described with its mode and owner.
+    """Return the file or directory that prevents a user from reading ``path``, such as ``/etc/x (0700 of root:root)``.
 
     Return an empty string if there is no obstacle, if the user is root, or if the path cannot be examined. A component
     with an ACL does not count as an obstacle, because the ACL may grant more than the mode shows.
@@ -75,7 +75,7 @@ def _ancestors(path: str) -> list[str]:
 
 
 def _permits(status: os.stat_result, reader: Reader, needed: int) -> bool:
-    """Return whether a file's mode grants ``reader`` the permission bit ``needed``, as its owner, group or others."""
+    """Return whether a file's mode grants ``reader`` the permission ``needed``: 4 to read, or 1 to search."""
     if status.st_uid == reader.uid:
         return bool(status.st_mode & needed << 6)
     if status.st_gid in reader.gids:

@@ -157,7 +157,9 @@ UserDiff = t.Dict[str, t.Any]
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callable[[], None]) -> dict[str, t.Any]:
-    """Bring the users and authentication to the desired state, and return the module's result with its ``diff``.
+    """Bring the users and authentication to the desired state.
+
+    Return ``changed``, ``enabled``, ``was_enabled`` and ``diff``.
 
     Each user has a role of the same name. Enabling authentication also creates root, with ``new_password`` or else
     ``password``. Users that are not listed are left unchanged. Unless authentication is being enabled, ``new_password``

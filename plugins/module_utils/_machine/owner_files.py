@@ -35,8 +35,8 @@ class UnsafePathError(OSError):
 def open_descriptor(path: str, *, directory: bool = False) -> int:
     """Open a regular file or a ``directory`` for reading, and return the descriptor.
 
-    :raises UnsafePathError: the path has a user's link to another user's file, or leads to another type of file.
-    :raises OSError: the path cannot be opened.
+    :raises UnsafePathError: a user's link leads to another user's file, or the requested file is a special file.
+    :raises OSError: the path cannot be opened, or has the wrong type.
     """
     if not path:
         raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)

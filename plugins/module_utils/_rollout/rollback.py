@@ -27,8 +27,8 @@ from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait,
 def _awaited_condition(log: t.Sequence[str]) -> str:
     """Return the condition under which a server that keeps exiting will start without help, or an empty string.
 
-    The condition is free space if ``log`` reports a full disk, or else the host's address if the server could not bind
-    to it. The service manager restarts such a server until then, and stopping the service would end those attempts.
+    The condition is "there is room" if ``log`` reports a full disk, or else "the host has its address" if the server
+    could not bind to it. The service manager restarts such a server until then, unless the service is stopped.
     """
     text = "\n".join(log)
     if reports_full_disk(text):

@@ -187,7 +187,7 @@ class ServerUpdate:
         return host
 
     def _record_diff(self, host: _HostState) -> None:
-        """Record the environment, release, unit and bootstrap settings that differ in ``before`` and ``after``.
+        """Add changes of the environment, release, unit and bootstrap to the result's ``before`` and ``after``.
 
         Secrets are redacted. The bootstrap settings are only compared if the request has them, and the member has no
         data or still has ``bootstrap.env``.
@@ -527,7 +527,7 @@ class ServerUpdate:
         return local.may_be_healthy
 
     def _running_version(self, host: _HostState) -> str:
-        """Return the version of the running server, else of the linked release, else an empty string.
+        """Return the version that the server reports, else the version of the linked release, else an empty string.
 
         This version later decides whether a rollback is possible.
         """

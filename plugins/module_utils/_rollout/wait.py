@@ -264,7 +264,7 @@ class Wait:
         return useful_work(self.context.usage_of(pid), stored, received_size(data_dir))
 
     def _describe_progress(self) -> str:
-        """Describe how much of the leader's snapshot the server has received, or say that it reads its data."""
+        """Return "NAME has received SIZE of TOTAL" for a snapshot from the leader, or "NAME is reading its data"."""
         name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
         if not received:
             return f"{name} is reading its data"

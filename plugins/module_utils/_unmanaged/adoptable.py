@@ -33,7 +33,7 @@ class AdoptableService(Service):
     def __init__(
         self, systemd: SystemdService, run: RunCommand, data_dir: str, files: Files, *, former_data_dir: str = ""
     ) -> None:
-        """Wrap ``systemd``, copy its name, path and dependents, and start without any known supervisor."""
+        """Wrap ``systemd``. A supervised server is recognized by its use of ``data_dir`` or ``former_data_dir``."""
         self.name = systemd.name
         self.path = systemd.path
         self.dependents = systemd.dependents

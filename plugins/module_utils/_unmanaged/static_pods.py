@@ -103,7 +103,7 @@ def moved_manifest_path(manifest: str) -> str:
 
 
 def remove_manifest(manifest: str) -> None:
-    """Move a manifest out of the manifest directory, if it is there. The kubelet then stops the pod after a while.
+    """Move a manifest, if it exists, to the parent of its directory. The kubelet then stops the pod after a while.
 
     A manifest that was moved earlier is replaced.
     """

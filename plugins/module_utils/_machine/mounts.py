@@ -30,7 +30,7 @@ class Mount(t.NamedTuple):
 def host_path(pid: int, path: str) -> str:
     """Return the path on this host of the file that a containerized process sees as ``path``.
 
-    Return an empty string if the file is not on a volume or bind mount that is visible from this host.
+    Return an empty string if the file does not exist, or is not on a volume or bind mount that this host can see.
     """
     inner, outer = (
         parse_mountinfo(read_text(f"/proc/{pid}/mountinfo")),
@@ -76,7 +76,7 @@ def host_path_candidates(path: str, inner: t.Sequence[Mount], outer: t.Sequence[
 
 
 def is_below(path: str, directory: str) -> bool:
-    """Return whether ``path`` is ``directory`` itself or is inside it. Symbolic links are not resolved."""
+    """Return whether ``path`` is ``directory`` or is inside it, without resolving ``..`` or symbolic links."""
     return path == directory or path.startswith(directory.rstrip("/") + "/")
 
 

@@ -93,7 +93,7 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
 
 
 def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
-    """Return the HTTP proxy through which a server reaches its peers, without the password, or an empty string.
+    """Return the HTTP proxy through which a server reaches its peers, without credentials, or an empty string.
 
     In ``variables``, ``HTTP_PROXY`` takes precedence over ``HTTPS_PROXY``. ``own_urls`` are the server's advertised
     peer URLs, separated by commas. The peers are assumed to be on the same machine, or in the same network or domain,

@@ -61,7 +61,7 @@ def awaited_units(after: t.AbstractSet[str], jobs: t.Mapping[str, Job]) -> tuple
 
 
 def queued_text(units: t.Sequence[str]) -> str:
-    """Return a phrase that lists the ``units`` that a queued start waits for, or else names ExecStartPre."""
+    """Return what a queued start waits for: the ``units`` as ``a, b``, or else a phrase that names ExecStartPre."""
     return ", ".join(units) or "the commands that its unit runs first (ExecStartPre)"
 
 

@@ -169,7 +169,7 @@ class Drain:
             context.clock.sleep(_PAUSE_SECONDS)
 
     def _loss(self, data: ObservedData, since: str) -> ServerFailed:
-        """Build the error for a member whose data is missing. ``since`` is a phrase to append to the message."""
+        """Build the error for a member whose data is missing. ``since`` is empty or like ``" since the reboot"``."""
         name = self._request.environment.get("ETCD_NAME", "this member")
         places = " and ".join(filter(None, (data.path, self._request.wal_dir)))
         return ServerFailed(

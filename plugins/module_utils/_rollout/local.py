@@ -42,7 +42,7 @@ def build_context(
 ) -> Context:
     """Build an update's access to this host from the ``server`` module's options.
 
-    ``check_mode`` makes ``files`` dry.
+    With ``check_mode``, the context's ``files`` report changes without writing them.
     """
     instance, owner = instance_from_params(options), owner_from_params(options)
     service = build_service(instance, run)

@@ -323,11 +323,10 @@ class ServerUpdate:
     def _prepare(self, host: _HostState) -> _HostState:
         """Write the files, and start or restart the server if necessary, after the quorum gate.
 
-        If a step after the gate fails, roll back and raise the error.
-
         First complete an interrupted update, and prepare the cluster for a change of version. Before a start or
         restart, save the current files in ``previous/``, take a raft snapshot if the request needs it, and move the
-        data if its directories change. The call does not wait until the new server is healthy.
+        data if its directories change. If a step fails after the files are saved, roll back and raise the error. The
+        call does not wait until the new server is healthy.
 
         Return the host's state, which differs from ``host`` if the previous release was restarted to take a raft
         snapshot.

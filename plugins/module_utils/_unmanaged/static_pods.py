@@ -112,9 +112,11 @@ def remove_manifest(manifest: str) -> None:
 
 
 def restore(manifest: str) -> None:
-    """Move a manifest back so that the kubelet runs its pod again.
+    """Move a manifest back to the path ``manifest``, so that the kubelet runs its pod again.
 
     Do nothing if the moved manifest is missing, or if a manifest is already in its place.
+
+    :raises ServiceError: the manifest cannot be moved.
     """
     if os.path.exists(moved_manifest_path(manifest)) and not os.path.exists(manifest):
         _move(moved_manifest_path(manifest), manifest)

@@ -147,7 +147,7 @@ def _can_disable_restarts(keeper: Supervisor, run: RunCommand) -> bool:
 
 
 def host_data_dir(pid: int) -> str:
-    """Return a server's data directory on this host, or an empty string if only the container has the data."""
+    """Return a server's data directory on this host, or an empty string if there is none or the server has exited."""
     process = _process.observe(pid)
     return host_path(pid, _process.data_directories(process)[0]) if process is not None else ""
 

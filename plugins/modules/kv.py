@@ -263,8 +263,8 @@ def _prefix(params: t.Mapping[str, t.Any]) -> str:
 def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool) -> Result:
     """Delete all keys that begin with ``prefix``, in batches, and return the module's result.
 
-    The result has the number of keys, but only the names of the first ``DELETE_BATCH_SIZE`` keys. Check mode deletes
-    nothing.
+    The result has the ``count`` of all keys, but ``deleted`` names only the first ``DELETE_BATCH_SIZE`` keys. Check
+    mode deletes nothing.
     """
     keys = KeyRange.of_prefix(prefix.encode())
     page = _first_keys(clients, keys)

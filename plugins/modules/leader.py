@@ -175,7 +175,7 @@ def _name_and_id(row: MemberHealth) -> dict[str, str]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Connect to etcd, transfer leadership if needed, and return the module's result."""
+    """Transfer leadership if needed, and return the module's result with ``leader`` and the ``previous`` leader."""
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])

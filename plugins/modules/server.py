@@ -552,7 +552,11 @@ def _module_context(module: AnsibleModule) -> Context:
 
 
 def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
-    """Build the module's result, including its ``diff``, from the result of the update."""
+    """Convert the result of the update to the module's result.
+
+    The keys are ``changed``, ``actions``, ``changes``, ``diff``, ``member_id``, ``pid``, ``waiting``, ``progress``,
+    ``downtime``, ``notes`` and ``warnings``.
+    """
     shared = ("changed", "actions", "member_id", "pid", "waiting", "progress", "downtime", "notes", "warnings")
     before, after = update_result.before, update_result.after
     return {

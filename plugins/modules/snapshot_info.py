@@ -120,7 +120,7 @@ def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """List the snapshots and the time ranges that can be restored, and return the module's result.
+    """Return the module's result: the ``snapshots``, and in ``moments`` the time ranges that can be restored.
 
     :raises DataError: with ``verify``, the checksum of a snapshot does not match.
     """

@@ -358,7 +358,10 @@ def resolve_own_url(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> 
 
 
 def build_result(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]:
-    """Return the verdict's public attributes, the domain, the server and client SRV records, and the resolvers."""
+    """Return the module's result: the verdict's public attributes, the ``domain`` and the ``resolvers``.
+
+    The SRV records are in ``servers`` and ``clients``.
+    """
 
     def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
         """Return one SRV record for the result, with its URL and the addresses and aliases of its target."""

@@ -63,7 +63,10 @@ def _listen_host(observed: ObservedHost) -> str:
 
 
 def _client_port(observed: ObservedHost) -> int | None:
-    """Return the port of the first URL on which a server listens for clients, or ``None``."""
+    """Return the port of a server's first client listen URL, or ``None`` without a URL or a port.
+
+    :raises ValueError: the port is invalid.
+    """
     return urllib.parse.urlsplit(observed.running.get(_LISTEN_CLIENTS, "").partition(",")[0]).port
 
 

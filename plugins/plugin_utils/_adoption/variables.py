@@ -271,7 +271,7 @@ def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
 
 
 def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[MemberSpec, Variables]:
-    """Return the spec and the ``etcd_settings`` that together reproduce a server's environment.
+    """Return the spec and the value of ``etcd_settings`` that together reproduce a server's environment.
 
     The spec's ``listen_address`` becomes the IP address of the first peer listen URL if that leaves fewer settings, and
     is otherwise empty. If the server has the collection's certificates, the spec's ``connections`` are set too.

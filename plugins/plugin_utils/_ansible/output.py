@@ -22,6 +22,7 @@ def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[s
     The command also sets ``etcd_inventory_group`` if that differs from the default. Inventory paths are relative, and
     sources that are not files or directories are omitted.
 
+    :param playbook: the full name, such as ``quorum.etcd.status``.
     :param variables: the variables of the task.
     :param limit: the inventory hosts for ``--limit``. The option is omitted if there are none.
     """

@@ -239,12 +239,12 @@ class CopyingAction(_RemoteDirectoryAction):
 
 
 def _describe_upload(path: str, size: int) -> str:
-    """Return a progress text that says how many of a file's ``size`` bytes the upload has read so far."""
+    """Return a progress line with the bytes read, such as "copying PATH: 1.0 GiB of 2.0 GiB so far"."""
     return f"copying {path}: {size_text(_read_offset(path))} of {size_text(size)} so far"
 
 
 def _describe_download(target: str, partial: str) -> str:
-    """Describe how much of ``target`` has arrived in the file ``partial``.
+    """Return a progress line with the size of the file ``partial``, such as "copying TARGET: 2.0 GiB so far".
 
     :raises OSError: the connection has not created the file yet.
     """

@@ -219,7 +219,7 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     """Record the cluster as the owner of a default directory in ``cluster.json``, and create the directory if needed.
 
     The IDs and inventory files of the cluster's existing record are kept. Do nothing if the user has chosen the
-    directory, or if it is read-only, in which case no cluster can claim it.
+    directory. Write errors are ignored, because no cluster can claim a read-only directory.
 
     :param complete: whether all members were observed. If not, an existing record is left unchanged.
     :raises Refused: another run has claimed the directory for another cluster in the meantime.

@@ -328,7 +328,7 @@ def _weigh_unrecorded(
 
 
 def _rank(cluster: NamedCluster, choice: Choice) -> tuple[bool, bool]:
-    """Return a sort key that prefers certain verdicts, and then owners with an address of the cluster."""
+    """Return a key that sorts known verdicts before ``UNKNOWN``, and then owners that share an address first."""
     owner = choice.directory.owner
     has_address = owner is not None and cluster.shares_address(owner)
     return choice.evidence.verdict is Verdict.UNKNOWN, not has_address

@@ -285,7 +285,11 @@ _TIMEOUT_REASONS = {"quorum": "had no quorum", "healthy": "was not healthy", "co
 
 
 def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> dict[str, t.Any]:
-    """Build the module's result from the health of the cluster and the responses of its endpoints."""
+    """Build the module's result from the health of the cluster and the responses of its endpoints.
+
+    The keys are ``cluster_id``, ``version``, ``downgrade``, ``healthy``, ``complete``, ``quorum``, ``leader``,
+    ``members``, ``alarms``, ``endpoints`` and ``problems``.
+    """
     return {
         **{name: getattr(now, name) for name in ("cluster_id", "version", "downgrade", "healthy", "complete")},
         "quorum": now.has_quorum,

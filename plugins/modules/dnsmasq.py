@@ -328,10 +328,10 @@ class Host:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Serve or remove the DNS records, and return the module's result.
+    """Serve or remove the DNS records, and return ``changed``, ``services``, ``firewall`` and ``diff``.
 
-    The hosts file and, if requested, ``/etc/resolv.conf`` are updated or restored too. The result also reports whether
-    a firewall closes the DNS port. The firewall is not changed.
+    The hosts file and, if requested, ``/etc/resolv.conf`` are updated or restored too. A firewall that closes the DNS
+    port is only reported, not changed.
     """
     if module.params["resolv_conf"] is not None:
         use_dnspython()

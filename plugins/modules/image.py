@@ -175,7 +175,7 @@ _REGISTRY_TIMEOUT_SECONDS = 10.0  # only used in check mode
 
 
 def build_result(desired: DesiredImage, outcome: InstallResult) -> dict[str, t.Any]:
-    """Build the module's result, including its ``diff``, from the outcome of the pull."""
+    """Build the result of a pull: ``changed``, ``id``, ``name``, ``source``, ``attempts`` and ``diff``."""
     after = outcome.after or ("to be pulled" if outcome.changed else "")
     sides = (f"{side}\n" if side else "" for side in (outcome.before, after))
     return {

@@ -194,9 +194,10 @@ def _owner_ids(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Stop the server and update the peer URLs in the member list, under the instance's lock. Return the actions.
+    """Stop the server and update the peer URLs in the member list, and return ``changed`` and ``actions``.
 
-    Nothing is done if the member is healthy, and check mode only predicts the action. The server is not started again.
+    The instance is locked meanwhile. Nothing is done if the member is healthy, and check mode only predicts the action.
+    The server is not started again.
     """
     check_waits(module.params, "start_timeout")
     with Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):

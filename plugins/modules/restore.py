@@ -577,7 +577,10 @@ def verify_age(reached: float, now: float, service: str) -> None:
 
 
 def _with_connection(programs: Binaries, params: t.Mapping[str, t.Any]) -> Binaries:
-    """Return the same binaries, with the connection in ``etcdctl.env`` and the module's user and password, if set."""
+    """Return the same binaries, with the connection in ``etcdctl.env`` and the module's user and password, if set.
+
+    Only the directory of ``programs`` is kept, not the ``owner`` as which the binaries run.
+    """
     login = {"ETCDCTL_USER": params["user"], "ETCDCTL_PASSWORD": params["password"]} if params["user"] else {}
     return Binaries(programs.directory, {**instance_binaries(params["config_dir"]).connection, **login})
 

@@ -98,10 +98,10 @@ def _refuse_standby_without_voters(
 
 
 def why_left_out(server: ObservedServer) -> str:
-    """Return why a host's etcd is not a member to adopt, or an empty string if neither of two reasons applies.
+    """Return why a host's etcd is not a member to adopt, as a phrase to follow the host's name, or an empty string.
 
-    The first reason is that the process is an etcd proxy, which relays the responses of members elsewhere. The second
-    is that the etcd, running or not, is part of other software (a supervisor of the kind ``owner``).
+    The phrase is "runs an etcd proxy and no member", or "has an etcd that is part of NAME" if the etcd, running or not,
+    belongs to other software (a supervisor of the kind ``owner``).
     """
     process, service = server.observed.process, server.observed.service
     if process is not None and is_proxy(process.environment):

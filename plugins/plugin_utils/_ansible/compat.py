@@ -173,7 +173,10 @@ class TaskOutcome(t.NamedTuple):
 
 
 def read_task_outcome(outcome: t.Any) -> TaskOutcome:
-    """Convert the result object that a callback method receives, which has public attributes only since 2.19."""
+    """Return the host name, the task's action and the result from the object that a callback method receives.
+
+    That object has public attributes only since ansible-core 2.19.
+    """
     if _HAS_DATA_TAGGING:
         return TaskOutcome(outcome.host.get_name(), outcome.task.action, outcome.result)
     return TaskOutcome(outcome._host.get_name(), outcome._task.action, outcome._result)

@@ -33,7 +33,7 @@ class NamedCluster(Identity):
     configured: tuple[str, ...] = dataclasses.field(default=(), compare=False)
 
     def __str__(self) -> str:
-        """Describe the cluster for messages by its member names, addresses and inventory files."""
+        """Describe the cluster by members, addresses and inventory files: "a, b (at ADDRESS, ADDRESS; hosts.yml)"."""
         return f"{', '.join(self.members)} (at {', '.join(self.addresses)}; {', '.join(self.inventories) or 'no file'})"
 
     @property

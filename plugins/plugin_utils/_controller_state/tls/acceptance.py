@@ -49,10 +49,10 @@ E = t.TypeVar("E", bound="x509.ExtensionType")
 
 
 def parsing_problem(certificate: x509.Certificate) -> str:
-    """Return why etcd would fail to parse this certificate at startup, or an empty string if etcd can parse it.
+    """Return why etcd cannot parse this certificate, such as "its serial number is negative", or an empty string.
 
-    The problems are a negative serial number, a critical extension that must not be critical, and an IP address in a
-    name constraint for URIs.
+    The other problems are a critical extension that must not be critical, and an IP address in a name constraint for
+    URIs.
     """
     if certificate.serial_number < 0:
         return "its serial number is negative"
@@ -67,7 +67,7 @@ def parsing_problem(certificate: x509.Certificate) -> str:
 
 
 def signing_problem(authority: x509.Certificate) -> str:
-    """Return why members would reject certificates that this CA signs, or an empty string if they accept them.
+    """Return why members would reject certificates that this CA signs, such as "it has no name", or an empty string.
 
     This checks that etcd can parse the CA, and checks its subject, its extensions, and the type and size of its key.
     """
@@ -75,7 +75,7 @@ def signing_problem(authority: x509.Certificate) -> str:
 
 
 def _extension_problem(authority: x509.Certificate) -> str:
-    """Return why a CA's subject or extensions make it unusable for members, or an empty string.
+    """Return why a CA's subject or extensions make it unusable, such as "it has no name", or an empty string.
 
     The problems are an empty subject, a key usage without certificate signing, an extended key usage that lacks servers
     or clients, and a critical extension that Go does not support.
@@ -107,7 +107,7 @@ def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
 
 
 def _key_problem(authority: x509.Certificate) -> str:
-    """Return why the type or size of a CA's key makes it unusable for members, or an empty string.
+    """Return why members reject a CA's key, such as "its RSA key has 1,024 bits, and needs 2,048", or an empty string.
 
     Members accept RSA keys of at least 2,048 bits that are not limited to RSA-PSS, ECDSA keys on a NIST curve, and
     Ed25519 keys.
@@ -129,7 +129,7 @@ def _key_problem(authority: x509.Certificate) -> str:
 def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
     """Return why clients or peers would reject a member's certificate, or an empty string if they accept it.
 
-    The first of these problems is returned:
+    The first of these problems is returned, as a phrase without a subject, such as "cannot be read by etcd: ...":
 
     1. etcd cannot parse the certificate.
     2. The certificate is signed with a broken hash, such as SHA-1, and is not self-signed.

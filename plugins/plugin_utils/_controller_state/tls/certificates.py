@@ -285,7 +285,7 @@ def check_names(authority: x509.Certificate, names: t.Iterable[str]) -> None:
 
 
 def serialize_ca(authority: SigningCA) -> tuple[str, str]:
-    """Serialize a CA, and return its certificate and its unencrypted key in PEM format. No file is written."""
+    """Return a CA's certificate, without its chain, and its unencrypted key in PEM format. No file is written."""
     return to_pem(authority.certificate), key_text(authority.key)
 
 
@@ -342,7 +342,7 @@ def replacement_reason(
 
 
 def validity_problem(certificate: x509.Certificate, now: dt.datetime) -> str:
-    """Describe how a certificate has expired or is not valid yet, or return an empty string if it is valid ``now``."""
+    """Return "expired on DATE" or "is not valid until DATE", or an empty string if the certificate is valid ``now``."""
     if not_after(certificate) <= now:
         return f"expired on {not_after(certificate):%Y-%m-%d}"
     if not_before(certificate) > now:

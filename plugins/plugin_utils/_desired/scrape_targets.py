@@ -67,9 +67,9 @@ def _cluster_and_member_name(host: str, variables: t.Mapping[str, t.Any]) -> tup
 def _metrics_scheme_and_port(variables: t.Mapping[str, t.Any], address: str) -> tuple[str, int]:
     """Return the scheme and the port at which other hosts can scrape a member's metrics.
 
-    The first non-loopback URL in ``listen-metrics-urls``, ``advertise-client-urls`` or ``listen-client-urls`` is used.
-    Otherwise the port is ``etcd_client_port``, and the scheme is https if ``etcd_tls`` is true, or is unset for a
-    member whose ``address`` and ``etcd_listen_address`` are not loopback addresses.
+    The first non-loopback URL with a port in ``listen-metrics-urls``, ``advertise-client-urls`` or
+    ``listen-client-urls`` is used. Otherwise the port is ``etcd_client_port``, and the scheme is https if ``etcd_tls``
+    is true, or is unset for a member whose ``address`` and ``etcd_listen_address`` are not loopback addresses.
 
     :raises ValueError: a variable is invalid.
     """

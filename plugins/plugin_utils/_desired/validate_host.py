@@ -132,7 +132,7 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in the discovery service's URLs and in the discovery token, if a token is set.
+    """Yield the errors in the discovery service's URLs and in the discovery token. An unset token is not an error.
 
     The URLs are not checked for the protocol ``v3``. For the other protocols, a URL defaults to http, and the token may
     be a URL too. The protocol ``public`` allows at most one URL.

@@ -278,7 +278,7 @@ def role_settings(spec: MemberSpec) -> dict[str, object]:
 
 
 def member_settings(spec: MemberSpec) -> dict[str, object]:
-    """Return all settings of a member: the role's settings, overridden by ``etcd_settings``.
+    """Return a member's settings: the role's, overridden by ``etcd_settings``, where ``None`` removes a setting.
 
     For a standby member, two settings override even ``etcd_settings``:
 

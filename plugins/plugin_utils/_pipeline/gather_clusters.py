@@ -232,7 +232,7 @@ def raise_if_invalid(cluster: Cluster, errors: t.Sequence[ValidationError]) -> N
 def is_complete(cluster: Cluster) -> bool:
     """Return whether no host of the cluster is absent, and every listed member has its data on an observed host.
 
-    Only member lists from servers with a quorum count.
+    Only member lists from servers with a quorum count, so a cluster without a quorum is complete if no host is absent.
     """
     observed_members = {observed.data.member_id for observed in cluster.observed.values()}
     listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}

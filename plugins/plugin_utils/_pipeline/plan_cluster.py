@@ -252,11 +252,11 @@ def _make_cluster_plan(
 ) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
-    Each part has the nonce of its host's observation. Unless the run's operation is ``converge``, ``done`` is dropped,
-    no part manages users, and no part of the first round changes the backup timer.
+    Each part has the ``nonce`` of its host's observation. Unless the run's operation is ``converge``, ``done`` is
+    dropped, no part manages users, and no part of the first round changes the backup timer.
 
-    :param done: the summary that the first host prints after the last turn. If no host has anything to do, it is
-        appended to ``text``.
+    :param done: the summary to print after the last turn. It becomes the key ``done`` of the first part, or is appended
+        to ``text`` if all hosts are idle.
     """
     if run.operation != CONVERGE:
         hosts, done = list(map(without_users_and_schedule, hosts)), ""

@@ -312,7 +312,7 @@ def _operation_fields(
 
 
 def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
-    """Return the firewall's name and the etcd ports that it blocks, or an empty dictionary if no port is blocked.
+    """Return the etcd ports that the firewall blocks, such as ``{"firewall": "ufw", "ports": [2380]}``, or else ``{}``.
 
     The client port and the peer port are checked; for a proxy, only the client port. If a firewalld zone has one of the
     member's addresses, that zone decides and is returned as ``zone``. Otherwise, the default rules decide.
@@ -384,7 +384,7 @@ def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
 def certificate_options(
     spec: MemberSpec, desired: Desired, cluster: Cluster, needs: NeededCertificates
 ) -> dict[str, t.Any]:
-    """Return the ``HostPlan`` fields for a host's certificates: module options, certificates to issue, and names."""
+    """Return the ``HostPlan`` fields ``certificate_files``, ``certificates`` and ``certificate_names`` for a host."""
     observed = cluster.observed[desired.host]
     return {
         "certificate_files": host_files(spec, observed, desired.environment),
@@ -531,9 +531,9 @@ def encode_host_step(
 ) -> dict[str, t.Any]:
     """Return the host's step in the turn with index ``number`` as plain data, or an empty dictionary if it has no step.
 
-    The step's ``changes`` are left out. The result also describes the turn: its hosts, its ``first`` host, and how many
-    servers must start if they start together. Such servers start in the same task. If tasks do not run on all hosts
-    ``at_once``, a second task waits for the servers (``two_phase``).
+    The step's ``changes`` are left out. The result also describes the turn: its ``hosts``, its ``first`` host, whether
+    servers start in the same task (``simultaneous``), and how many must then start (``enough``). If tasks do not run on
+    all hosts ``at_once``, a second task waits for these servers (``two_phase``).
 
     The key ``needs`` lists the other hosts that must not have failed before the step. The first rule that applies
     decides:

@@ -135,7 +135,10 @@ class _MergedSettings(t.NamedTuple):
         return self.values.get(name) or described.default_in(self.version)
 
     def on(self, old: str) -> bool:
-        """Return whether a feature is explicitly enabled, by the setting ``old`` or by the gate that replaces it."""
+        """Return whether a feature is explicitly enabled, by the setting ``old`` or by the gate that replaces it.
+
+        :param old: a setting that has a feature gate in ``GATE_OF``.
+        """
         return _is_true(self.values, old) or f"{GATE_OF[old]}=true".lower() in self.gates
 
     @property

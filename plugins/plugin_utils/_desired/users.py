@@ -28,9 +28,9 @@ _USER_OPTIONS = ("password", "certificate", *ACCESS, "state")
 def without_secrets(field: str, value: t.Any) -> t.Any:
     """Return the value of a ``MemberSpec`` field with its passwords masked, so that it can appear in task results.
 
-    A password field becomes ``***``, or an empty string if it is unset. The masking covers the password fields,
-    passwords in ``release_sources`` URLs, and the passwords and unknown options in ``users``. A value of the wrong type
-    for these two fields is masked entirely, and remains invalid. Other fields are returned unchanged.
+    A field whose name ends in ``password`` becomes ``***``, or an empty string if it is unset. The passwords in
+    ``release_sources`` URLs, and the passwords and unknown options in ``users``, are masked too. If either field has
+    the wrong type, its value is masked entirely, and remains invalid. Other fields are returned unchanged.
     """
     if field.endswith("password"):
         return _MASK if value else ""

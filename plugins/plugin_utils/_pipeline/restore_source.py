@@ -483,7 +483,10 @@ def _make_archive_source(moment: float, host: str, backup: ObservedBackup, passi
 
 
 def _describe_snapshot(path: str, age: float, revision: int) -> str:
-    """Describe a snapshot by its path, its age, and its revision unless that is 0 (unknown). ``age`` is in seconds."""
+    """Describe a snapshot, such as ``PATH, 3 h old, revision 1,234``. ``age`` is in seconds.
+
+    A revision of 0 (unknown) is omitted.
+    """
     return f"{path}, {duration_text(max(age, 0))} old" + (f", revision {revision:,}" if revision else "")
 
 

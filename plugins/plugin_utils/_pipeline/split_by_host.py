@@ -394,7 +394,10 @@ def certificate_options(
 
 
 def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
-    """Return the options of the module ``server`` that are the same in every turn, without empty strings."""
+    """Return the options of the module ``server`` that are the same in every turn, without empty strings.
+
+    They include the service, deployment, directories, owner and connection, but not the release, environment or unit.
+    """
     options = {
         **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
         **{name: getattr(spec, name) for name in _SPEC_OPTIONS},
@@ -456,7 +459,7 @@ def is_idle(plan: HostPlan) -> bool:
 
 
 def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
-    """Yield the role's task files that carry out these host plans, in order, as ``{"tasks": FILE}``.
+    """Yield the role's task files that carry out these host plans, in order, such as ``{"tasks": "install"}``.
 
     A file is yielded if any plan has a value in one of the fields that ``_TASKS`` lists for the file. Each turn of the
     longest plan has its own entry, with the turn's index, counted from 0, in ``turn``.

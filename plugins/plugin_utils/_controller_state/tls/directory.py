@@ -364,7 +364,10 @@ class Directory:
                 write_atomically(os.path.join(self.path, name), text, 0o644)
 
     def _convert_to_pem(self, name: str) -> str:
-        """Return a certificate file as plain PEM, or an empty string if the file is already PEM or is encrypted."""
+        """Return a certificate file as plain PEM, or an empty string if the file is already PEM or is encrypted.
+
+        :raises InvalidInput: the file is missing, or has no certificate that can be parsed.
+        """
         text = (self._data(name) or b"").decode("utf-8", errors="replace")
         if is_pem(text) or is_vault_data(text):
             return ""
@@ -461,7 +464,8 @@ class Directory:
     def _encrypt(self, text: str) -> str:
         """Encrypt a key with the vault identity that ``ansible-vault encrypt`` would use.
 
-        :raises InvalidInput: the run has several identities and none is chosen, or it lacks the chosen identity.
+        :raises InvalidInput: the run has no vault identity, has several and none is chosen, or lacks the chosen
+            identity.
         """
         secrets = dict(reversed(self._vault.secrets))
         chosen = ansible_setting("DEFAULT_VAULT_ENCRYPT_IDENTITY") or (next(iter(secrets)) if len(secrets) == 1 else "")
@@ -620,7 +624,7 @@ class Directory:
             raise fatal("authority/no-certificate", path=self._name(name), error=error) from error
 
     def _name(self, name: str) -> str:
-        """Return how messages refer to a file: by its path, or as an entry of ``etcd_tls_authorities``."""
+        """Return how messages refer to a file: its path, or ``NAME in etcd_tls_authorities`` for CAs in memory."""
         return f"{name} in etcd_tls_authorities" if self._given else os.path.join(self.path, name)
 
 

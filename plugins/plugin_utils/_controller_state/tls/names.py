@@ -48,7 +48,7 @@ class Names:
     unconfirmed: frozenset[str]
 
     def describe(self) -> list[str]:
-        """Return phrases for the plan that list the names that new certificates add and omit."""
+        """Return the plan's phrases about new certificates, if any: ``adds the names a, b`` and ``omits c, ...``."""
         added = [f"adds the names {', '.join(sorted(self.added))}"] if self.added else []
         omitted = f"omits {', '.join(sorted(self.unconfirmed))}, which etcd_tls_names does not have"
         return [*added, omitted] if self.unconfirmed else added

@@ -120,7 +120,7 @@ def _certificate_problem(
     *,
     connects: bool,
 ) -> str:
-    """Return why clients or peers would reject a certificate, or an empty string if no problem is found.
+    """Return why clients or peers would reject a certificate, such as ``is not valid for NAME``, or an empty string.
 
     The first of these problems is returned: an unreadable file, a certificate outside its validity period, a missing
     name, a ``member_problem``, a CA that etcd cannot parse, and no CA in ``authorities`` that issued the certificate or

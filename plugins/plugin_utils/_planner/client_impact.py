@@ -192,7 +192,7 @@ def uses_web_tokens(settings: t.Mapping[str, str]) -> bool:
 
 
 def _need_urls(urls: t.Sequence[str]) -> str:
-    """Return the sentence that says that clients need these URLs or, if there are none, the remaining members' URLs."""
+    """Return "They need URL1, URL2" or, without ``urls``, "They need the URLs of the remaining members"."""
     return f"They need {', '.join(dict.fromkeys(urls))}" if urls else "They need the URLs of the remaining members"
 
 

@@ -46,10 +46,9 @@ def draft_destruction(view: ClusterView) -> Draft:
 
 
 def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
-    """Return a phrase that says what happens to a host's data, or an empty string if the host has nothing to remove.
+    """Return "its data in PATH is deleted" (or "moved aside"), or an empty string if the host has nothing to remove.
 
-    A host without data still has something to remove if it has the collection's configuration, a running server or a
-    proxy.
+    The result is "has no data" for a host that only has the collection's configuration, a running server or a proxy.
     """
     if observed.data.initialised:
         return f"its data in {observed.data.path} is {'deleted' if delete_data else 'moved aside'}"

@@ -221,7 +221,7 @@ def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
 
 
 def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:
-    """Return a clause for a step's reason that counts the raft entries which exist only in this host's old data.
+    """Return a clause, starting with a semicolon, that counts the raft entries which only this host's old data has.
 
     Such entries arise if the cluster was restored from another member's data. The count is the host's last index minus
     the index at which the restored data ended. It is a lower bound if the host has a later term, and is called unknown

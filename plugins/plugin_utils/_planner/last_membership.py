@@ -18,7 +18,7 @@ from .view import ClusterView
 def log_end(data: ObservedData) -> tuple[int, int]:
     """Return the term and the index of the last raft entry in the data. An unknown index counts as 0.
 
-    Of two members, only the member with the greater pair can be elected leader.
+    A member does not vote for a candidate whose pair is lower than its own.
     """
     return data.last_term, data.last_index or 0
 

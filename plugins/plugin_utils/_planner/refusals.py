@@ -99,5 +99,5 @@ class Refusals:
 
 
 def refusal_headline(cluster: str, *, again: bool) -> str:
-    """Return the line above a cluster's refusals. With ``again``, it says that nothing *more* was changed."""
+    """Return the line above the refusals: "cluster NAME: nothing was changed", or "nothing more" with ``again``."""
     return f"cluster {cluster}: nothing {'more ' if again else ''}was changed"

@@ -218,7 +218,7 @@ def _check_volume(server: Server) -> str:
 
 
 def _check_package(server: Server) -> str:
-    """Name the installed etcd package whose scripts can affect the server, or return an empty string."""
+    """Return "PACKAGE is installed" if an etcd package's scripts can affect the server, or else an empty string."""
     return f"{server.host.files.package} is installed" if server.host.files.package else ""
 
 

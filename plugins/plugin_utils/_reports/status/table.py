@@ -145,7 +145,7 @@ def _standby_summary(rows: t.Sequence[Row]) -> str:
 
 
 def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
-    """Format the most recent changes as the lines of a table, or return an empty list if there are no changes."""
+    """Format all ``changes`` as the lines of the table "LAST CHANGES", or return ``[]`` if there are no changes."""
     rows = [(_format_utc(change.time), ", ".join(change.hosts), change.text) for change in changes]
     return aligned([("LAST CHANGES", "HOSTS", "WHAT"), *rows]) if rows else []
 

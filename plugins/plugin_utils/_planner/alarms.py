@@ -79,7 +79,7 @@ def _warn_of_alarms(view: ClusterView, full: t.Sequence[str]) -> t.Iterator[Mess
 def _describe_full_hosts(view: ClusterView) -> t.Iterator[str]:
     """Yield a phrase for each host whose desired quota has no room for a maximum-size request.
 
-    The phrase has the host's name, database size and quota. Hosts whose servers report no status are skipped.
+    An example is "etcd1 (2.0 GiB of 2.0 GiB)". Hosts whose servers report no status are skipped.
     """
     for desired in view.desired:
         local = view.observed[desired.host].local

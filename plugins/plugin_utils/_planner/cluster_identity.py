@@ -77,7 +77,7 @@ def choose_cluster_by_data(view: ClusterView, *, only_healthy: bool = False) -> 
 
 
 def leave_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple[ClusterView, list[Message]]:
-    """Return a view that ignores what the servers of other clusters report, and warnings that their writes are lost.
+    """Return a view that ignores what the servers of other clusters report, and a warning for each such cluster.
 
     :param hosts: the hosts to consider. Their cluster IDs are compared with ``view.cluster_id``.
     """

@@ -112,10 +112,10 @@ def count_unlisted(observed: t.Iterable[ObservedHost]) -> int:
 
 
 def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses, *, unlisted: int = 0) -> str:
-    """Name up to ``_MAX_NAMED`` clients in one line, and count the rest.
+    """Name up to ``_MAX_NAMED`` clients and count the rest, such as "patroni on db1, db2; web1; 10.0.0.9; 3 more".
 
-    Applications come first, each with its hosts. Other clients follow as host names and then as IP addresses, each
-    ordered by their number of connections. The result is empty if there are no clients and ``unlisted`` is 0.
+    Applications come first. Other clients follow as host names and then as IP addresses, each ordered by their number
+    of connections. The result is empty if there are no clients and ``unlisted`` is 0.
 
     :param name_addresses: looks up the inventory hosts of IP addresses.
     :param unlisted: the minimum number of further clients, which is added to the count.

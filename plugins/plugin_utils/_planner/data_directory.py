@@ -44,7 +44,7 @@ def describe_loss(desired: Desired, observed: ObservedHost) -> str:
 
 
 def describe_missing_data(data: ObservedData) -> str:
-    """Return a phrase that says that a data directory is missing, empty or missing its WAL.
+    """Return a phrase such as "/var/lib/etcd is empty" for a data directory that is missing, empty or has no WAL.
 
     The phrase also names any missing mounts, and any other directories with data that may be older.
     """
@@ -68,7 +68,7 @@ def describe_doubtful_data(data: ObservedData) -> str:
 
 
 def move_aside_hint(observed: ObservedHost) -> str:
-    """Return a phrase for a remedy, with the command that moves the host's data directory aside."""
+    """Return the phrase "move the directory aside (COMMAND)" for the host's data directory."""
     return f"move the directory aside ({observed.data.aside_command})"
 
 

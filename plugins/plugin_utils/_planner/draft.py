@@ -58,7 +58,7 @@ def make_step(
 
 
 def make_first_start_step(view: ClusterView, desired: Desired, member: Member, members: t.Sequence[Member]) -> Step:
-    """Return the first start of a listed member that has never started, and therefore has no data to lose.
+    """Return the ``bootstrap`` step of a listed member that has never started, and therefore has no data to lose.
 
     The server joins the existing cluster at its listed peer URLs. A learner is promoted, unless it is a standby or the
     cluster would forget the promotion (see ``forgets_promotions``).

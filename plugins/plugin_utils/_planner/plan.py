@@ -408,9 +408,9 @@ _CORRECTIONS = {
 
 
 def make_correction(unsafe: UnsafePath) -> Change:
-    """Return a ``Change`` that describes an unsafe path, why it is unsafe, and its correction.
+    """Return a ``Change`` for an unsafe path, with the reason as ``before`` and the correction as ``after``.
 
-    The change's ``after`` is ``None`` if the path is refused, or is corrected by installing the release again.
+    ``after`` is ``None`` if the path is refused, or is corrected by installing the release again.
     """
     return Change(unsafe.path, unsafe.reason, _CORRECTIONS.get(unsafe.correction))
 

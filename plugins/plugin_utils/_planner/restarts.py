@@ -114,7 +114,7 @@ def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: 
 
 
 def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
-    """Return why a healthy member restarts: an adoption, or else an upgrade, a downgrade or different settings.
+    """Return why a healthy member restarts: "is adopted", or else the phrase from ``restart_reason``.
 
     A member is adopted if it is unmanaged, or if a supervisor such as Docker runs its server. The phrase names that
     supervisor.

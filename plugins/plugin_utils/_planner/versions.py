@@ -62,7 +62,7 @@ class VersionPath:
 
 
 def restart_reason(desired: Desired, observed: ObservedHost) -> str:
-    """Return why a server restarts, as a phrase to follow its host name: an upgrade, a downgrade or other settings."""
+    """Return "is upgraded from X to Y", "is downgraded from X to Y", or else "runs with different settings"."""
     before, after = observed.version, Version.parse(desired.version)
     if before is None or before == after:
         return "runs with different settings"

@@ -97,6 +97,6 @@ class ClusterView:
         return voters
 
     def choose_follower(self, voters: t.Sequence[tuple[Desired, Status]], preferred: str = "") -> str:
-        """Return the host of one of the voters: the preferred host, or else a follower, or else the leader."""
+        """Return a host from the non-empty ``voters``: the preferred host, or else a follower, or else the leader."""
         leader = self.leader_id()
         return min(voters, key=lambda pair: (pair[0].host != preferred, pair[1].member_id == leader))[0].host

@@ -212,7 +212,7 @@ def _check_open_files(server: Server) -> str:
 
 
 def _check_volume(server: Server) -> str:
-    """Describe the container volume that holds the server's data, or return an empty string if there is none."""
+    """Return "`volume prune` deletes PATH" if the server's data is in a container volume, or else an empty string."""
     volume = containing_volume(server.host.data.path)
     return f"`volume prune` deletes {volume}" if volume else ""
 

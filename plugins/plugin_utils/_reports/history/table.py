@@ -111,10 +111,10 @@ def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bo
 
 
 def _keys_text(change: Data) -> str:
-    """Describe what a change did to its key, or to how many keys below which prefix.
+    """Describe a change of keys, such as "/app/a deleted" or "15 keys written, below /app/".
 
-    A single key is named, with its size if it was written. Keys that were deleted because their lease ended are
-    described as such. Long names are shortened.
+    A single key that was written also has its size. Keys that were deleted because their lease ended are described as
+    such. Long names are shortened.
     """
     first, count = change["key_changes"][0], change["count"]
     if count > 1:

@@ -60,11 +60,11 @@ class Attempt:
 
 
 def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
-    """Return the remedies for the alerts of an Alertmanager notification. Unknown and resolved alerts are ignored.
+    """Return the remedies for the firing alerts of an Alertmanager notification. Unknown alerts are ignored.
 
-    An alert is identified by its labels ``alertname`` and ``alarm_type``, and belongs to the cluster in its label
-    ``cluster``. There is one remedy for each cluster and playbook. If an alert of a cluster needs an operator, that
-    cluster only gets manual remedies.
+    Each alert must have ``labels``. An alert is identified by its labels ``alertname`` and ``alarm_type``, and belongs
+    to the cluster in its label ``cluster``. There is one remedy for each cluster and playbook. If an alert of a cluster
+    needs an operator, that cluster only gets manual remedies.
     """
     names_by_cluster: dict[str, set[str]] = {}
     for alert in alerts:

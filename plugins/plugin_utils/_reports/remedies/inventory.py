@@ -60,8 +60,9 @@ class Inventory:
         """Run an ``ansible-playbook`` command while showing its output, and return the content of its outcome file.
 
         The command runs in the inventory's directory, without standard input, without ansible-runner's environment
-        changes, and with ``ANSIBLE_CALLBACKS_ENABLED`` set to only the callback ``outcome``. Its exit status is
-        ignored. Return an empty dictionary if the run wrote no outcome, for example because it was killed.
+        changes, and with ``ANSIBLE_CALLBACKS_ENABLED`` set to only the callback ``outcome``, which documents the
+        result's keys. The exit status is ignored. Return an empty dictionary if the run wrote no outcome, for example
+        because it was killed.
         """
         with tempfile.TemporaryDirectory() as directory:
             outcome = os.path.join(directory, "outcome.json")
@@ -107,7 +108,10 @@ class Inventory:
         return [attempt for attempt in self._all_attempts() if attempt.inventory in ("", os.path.basename(self.path))]
 
     def _all_attempts(self) -> list[Attempt]:
-        """Read the attempts of all inventories in the directory from ``remedies.json``."""
+        """Read the attempts of all inventories in the directory from ``remedies.json``.
+
+        A missing or unreadable file counts as empty. Invalid JSON raises ``ValueError``.
+        """
         return [Attempt(**attempt) for attempt in json.loads(read_text(self._attempts_file) or "[]")]
 
     def record(self, attempt: Attempt) -> None:

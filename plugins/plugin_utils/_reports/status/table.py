@@ -127,12 +127,12 @@ def _title(status: ClusterStatus) -> str:
 
 
 def _standby_summary(rows: t.Sequence[Row]) -> str:
-    """Summarize the standby members: their data center, how many are healthy, and the greatest lag of a healthy member.
+    """Summarize the standby members, such as "standby dc2: 2 of 3 members, 5 entries behind".
 
-    If no row is healthy but a learner runs, the standbys have no leader, and are reported as cut off. Without a known
-    lag, the text otherwise says that the lag is not known.
+    The count and the greatest lag only cover healthy members. If no row is healthy but a learner runs, the standbys
+    have no leader, and are reported as cut off. Otherwise, the text says so if the lag is unknown.
 
-    If no row is known to be a standby member, only name the rows as unobserved members without a vote.
+    If no row is known to be a standby member, return "not observed: NAMES, without a vote".
     """
     healthy = [row for row in rows if row.healthy]
     lags = [row.lag for row in healthy if row.lag is not None]

@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.compat import OMIT
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import plain
 
-VAULT_SECRETS = [("default", VaultSecret(b"the vault password"))]
+VAULT_SECRETS: list[t.Any] = [("default", VaultSecret(b"the vault password"))]
 ADDRESSES = ["192.0.2.11", "192.0.2.12", "192.0.2.13"]
 HOSTS = {f"etcd{number}": {"ansible_host": address} for number, address in enumerate(ADDRESSES, start=1)}
 WRITTEN = {"etcd": {"hosts": HOSTS}}

@@ -262,6 +262,7 @@ def test_what_etcd_has_refused_did_not_happen(
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", connection=ROOT)
     archiver.wait()
     began = time.time()
+    archiver.wait()  # changes are dated to the previous poll, which must not be older than began
     clients = {user: cluster.client(connection=Connection(user=user, password="pw")) for user in USERS}
 
     def attempt(user: str, call: str, request: dict[str, t.Any], text: str) -> None:
@@ -345,6 +346,7 @@ def test_the_module(clusters: t.Callable[..., Cluster], archivers: t.Callable[..
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
     client, began = cluster.client(), time.time()
+    archiver.wait()  # on a busy machine, a poll that began earlier would give the next writes its own time
     client.put(b"/app/limits", b"1234")
     client.put(b"/app/limits", b"secret")
     client.put(b"/other/\x1b[2J", b"x")

@@ -249,6 +249,17 @@ def requests_for(chance: random.Random) -> list[tuple[str, dict[str, t.Any], str
     ]
 
 
+def time_between_changes(archiver: Archiver) -> float:
+    """Return a time from which a history has all later changes, and none of the earlier changes.
+
+    A change is dated to one of the archiver's polls, and a search tolerates an error of one poll interval (0.1 s).
+    """
+    archiver.wait()
+    boundary = time.time() + 0.3
+    archiver.wait(boundary)
+    return boundary
+
+
 @pytest.mark.parametrize("version", ["3.5.35", "3.6.16", "3.7.3"])
 def test_what_etcd_has_refused_did_not_happen(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path, version: str
@@ -260,9 +271,7 @@ def test_what_etcd_has_refused_did_not_happen(
         nobody.change_auth("AuthEnable", {})  # there is no root yet
     turn_on_authentication(nobody)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", connection=ROOT)
-    archiver.wait()
-    began = time.time()
-    archiver.wait()  # changes are dated to the previous poll, which must not be older than began
+    began = time_between_changes(archiver)
     clients = {user: cluster.client(connection=Connection(user=user, password="pw")) for user in USERS}
 
     def attempt(user: str, call: str, request: dict[str, t.Any], text: str) -> None:
@@ -344,9 +353,7 @@ def test_the_module(clusters: t.Callable[..., Cluster], archivers: t.Callable[..
     """Kinds, sizes, values, orders and limits, as options ask for them."""
     cluster = clusters("3.6.16").bootstrap(1)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
-    archiver.wait()
-    client, began = cluster.client(), time.time()
-    archiver.wait()  # on a busy machine, a poll that began earlier would give the next writes its own time
+    client, began = cluster.client(), time_between_changes(archiver)
     client.put(b"/app/limits", b"1234")
     client.put(b"/app/limits", b"secret")
     client.put(b"/other/\x1b[2J", b"x")

@@ -83,7 +83,7 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
         return None
     return ObservedProcess(
         pid=pid,
-        executable=path[: -len(DELETED_SUFFIX)] if path.endswith(DELETED_SUFFIX) else path,
+        executable=without_deleted_suffix(path),
         environment=redact(settings),
         started=_boot_time(root) + status.ticks / os.sysconf("SC_CLK_TCK"),
         replaced=path.endswith(DELETED_SUFFIX),
@@ -173,12 +173,7 @@ def is_etcd(pid: int, *, root: str = "/proc") -> bool:
     path = executable(pid, root=root)
     if not path:
         path = "".join(arguments(pid, root=root)[:1])
-    return (
-        ETCD_BINARY_NAME.match(
-            os.path.basename(path[: -len(DELETED_SUFFIX)] if path.endswith(DELETED_SUFFIX) else path)
-        )
-        is not None
-    )
+    return ETCD_BINARY_NAME.match(os.path.basename(without_deleted_suffix(path))) is not None
 
 
 def servers(*, root: str = "/proc") -> dict[int, str]:
@@ -380,6 +375,11 @@ def executable(pid: int, *, root: str = "/proc") -> str:
         if path.endswith(DELETED_SUFFIX) and os.path.samefile(f"{root}/{pid}/exe", path[: -len(DELETED_SUFFIX)]):
             return path[: -len(DELETED_SUFFIX)]
     return path
+
+
+def without_deleted_suffix(path: str) -> str:
+    """Return a path from ``/proc`` without the suffix that Linux adds after the file was removed or replaced."""
+    return path[: -len(DELETED_SUFFIX)] if path.endswith(DELETED_SUFFIX) else path
 
 
 def working_directory(pid: int, *, root: str = "/proc") -> str:

@@ -67,8 +67,7 @@ def _binary_name(pid: int) -> str:
 
     The name stays the same if the binary has been removed or replaced.
     """
-    name = os.path.basename(_process.executable(pid))
-    return name[: -len(_process.DELETED_SUFFIX)] if name.endswith(_process.DELETED_SUFFIX) else name
+    return os.path.basename(_process.without_deleted_suffix(_process.executable(pid)))
 
 
 def _product_supervisor(name: str) -> Supervisor:

@@ -157,7 +157,7 @@ def observed_row(
 
 
 def _runs_without_data(observed: ObservedHost) -> bool:
-    """Return whether a server is healthy or has a WAL open, although its data directory contains no data."""
+    """Return whether a server is healthy or has a WAL open, although the server's data directory contains no data."""
     is_healthy = observed.local is not None and observed.local.healthy
     return observed.process is not None and not observed.data.initialised and (observed.data.held or is_healthy)
 
@@ -166,11 +166,11 @@ def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other
     """Return what is wrong with a host's server, or an empty string. The first case that applies is described.
 
     1. The data of the running server is missing.
-    2. The endpoint has answered: its problem, if any.
-    3. The endpoint has not answered: the error of the request, the error with which the server last exited, and the
-       problems of its disks.
-    4. Why the server cannot be observed, or else why it is down, which is omitted for a member that has never started
-       and has no queued start. The problems of its disks are added.
+    2. The endpoint has answered. The result is the endpoint's problem, if there is any.
+    3. The endpoint has not answered. The result names the error of the request, the error with which the server last
+       exited, and any disk problems.
+    4. No endpoint was observed. The result says why the server cannot be observed or is down, and names any disk
+       problems. A member that has never started and has no queued start is not reported as down.
 
     :param is_other: the host has the data of another cluster, which is mentioned in the last case.
     """

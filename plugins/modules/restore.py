@@ -118,8 +118,21 @@ options:
     elements: int
     default: [0, 0]
     version_added: 1.1.0
+  branches:
+    description: The restores that lead to the new cluster. O(state=prepared) records them in the new data.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
+  restore:
+    description:
+      - The planned restore and the cluster that it overwrites, from which O(source=restic) works out the history of
+        the new cluster.
+    type: dict
+    default: {}
+    version_added: 1.2.0
   former_ids_file:
-    description: A file with additional previous cluster IDs. O(state=provided) writes this file if O(source=restic).
+    description: A file with more previous IDs and branches. O(state=provided) writes this file if O(source=restic).
     type: path
     version_added: 1.1.0
   restic:
@@ -239,17 +252,24 @@ from ..module_utils._backup.schedule import Schedule
 from ..module_utils._backup.snapshot.binaries import Binaries, instance_binaries
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._backup.snapshot.files import RepositoryMissing, Snapshot, SnapshotError
-from ..module_utils._backup.snapshot.order import CLOCK_SKEW_SECONDS, is_in_future
 from ..module_utils._backup.snapshot.unprivileged import Ids, find_owner
 from ..module_utils._backup.snapshot.verification import Cluster
-from ..module_utils._backup.wal_archive.candidates import Candidate, clusters_text
+from ..module_utils._backup.wal_archive.candidates import clusters_text, describe_cluster
 from ..module_utils._backup.wal_archive.own_backups import Compared, OwnBackups
-from ..module_utils._backup.wal_archive.stored import ClusterBackups, find_cluster_backups
+from ..module_utils._backup.wal_archive.stored import find_cluster_backups
 from ..module_utils._client.keys import connected
 from ..module_utils._core.duration import time_text, utc_text
 from ..module_utils._core.errors import InvalidInput, PermissionDenied, Refused, Unauthenticated
-from ..module_utils._core.identity import Identity
-from ..module_utils._core.model import Space, fill
+from ..module_utils._core.lineage import (
+    CLOCK_SKEW_SECONDS,
+    Position,
+    Restore,
+    Trace,
+    Wanted,
+    is_in_future,
+    parse_branches,
+)
+from ..module_utils._core.model import Space, decode, fill
 from ..module_utils._core.text import variable_option
 from ..module_utils._data_directory import datadir
 from ..module_utils._deployment.files import Files
@@ -296,6 +316,8 @@ def argument_spec() -> ArgumentSpec:
         "identity": {"type": "dict", "default": {}},
         "former_ids": {"type": "list", "elements": "str", "default": []},
         "former_end": {"type": "list", "elements": "int", "default": [0, 0]},
+        "branches": {"type": "list", "elements": "str", "default": []},
+        "restore": {"type": "dict", "default": {}},
         "former_ids_file": {"type": "path"},
         "restic": {"type": "dict", "default": {}, "no_log": True},
         "release": {"type": "str"},
@@ -333,7 +355,7 @@ def list_backups(module: AnsibleModule) -> Result:
     return {"changed": False, "actions": [], "progress": first_start_text(params["cluster"], found, problem)}
 
 
-def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = "") -> str:
+def first_start_text(cluster: str, found: t.Sequence[Trace], problem: str = "") -> str:
     """Return the notice that a new, empty cluster is starting although the repository has the backups in ``found``.
 
     If ``problem`` is set, the notice only says that the repository could not be checked, and ``found`` is ignored.
@@ -346,12 +368,12 @@ def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = 
         return ""
     newest = found[0]
     command = ["quorum.etcd.restore", variable_option("etcd_restore", "@".join(["restic", *newest.identity.ids[:1]]))]
-    command += [variable_option("etcd_cluster_name", newest.cluster)] if newest.cluster != cluster else []
+    command += [variable_option("etcd_cluster_name", newest.name)] if newest.name != cluster else []
     now = time.time()
     return "\n".join(
         [
             f"cluster {cluster}: a NEW, EMPTY cluster starts now, and the repository has backups of",
-            *(f"    {each.described(now)}" for each in found),
+            *(f"    {describe_cluster(each, now)}" for each in found),
             f"  To restore that cluster instead: ansible-playbook … {' '.join(command)}",
         ]
     )
@@ -405,13 +427,10 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
     """Build the snapshot in ``file`` from the option ``source``, and return fields for the module's result.
 
     * ``data``: use the data directory in ``backups``, or else ``data_dir``. Returns no fields.
-    * ``restic``: use the repository, as of ``moment`` if that is set. The snapshot's cluster IDs are written next to
-      ``file``, or an empty list if the snapshot belongs to another cluster. Returns ``snapshot``, and a ``progress``
-      message that names the snapshot's cluster and other backups that the user may have meant.
+    * ``restic``: use the repository, as of ``moment`` if that is set. See ``_build_from_repository``.
     * Otherwise, use the local WAL archive. If ``moment`` is unset or after the end of the archive, the archiver is
       first restarted to archive the latest entries. Returns ``snapshot``.
 
-    :raises InvalidInput: the source is restic, but no repository is configured.
     :raises Refused: with ``complete``, the local archive ends more than a minute ago, or the cluster has continued from
         an older state than the archive has (see ``verify_timeline``).
     """
@@ -422,22 +441,7 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
         restore.snapshot_of_data(programs, params["backups"] or params["data_dir"], params["wal_dir"] or "", file)
         return {}
     if params["source"] == "restic":
-        if not params["restic"]:
-            raise InvalidInput(
-                "etcd_backup_restic is empty, so there is no repository to restore from.",
-                remedy="Set it to the value that it had when the backups were taken.",
-            )
-        repository = _repository(params)
-        others = repository.verified_others()
-        snapshot = snapshot_from_repository(programs, repository, cluster, file, moment)
-        owner = ClusterBackups((), (snapshot,)).identity
-        with open(f"{file}{_IDS_SUFFIX}", "w", encoding="utf-8") as stream:
-            json.dump(snapshot.ids if identity.is_same(owner) else (), stream)
-        text = f"cluster {cluster}: the snapshot belongs to {owner.label}"
-        text += later_backup_text(snapshot, repository.compared) if moment is None else ""
-        if others:
-            text += f". The repository also has backups of {clusters_text(others, time.time())}. {repository.remedy}"
-        return {"snapshot": dataclasses.asdict(snapshot), "progress": text}
+        return _build_from_repository(params, programs, file)
     if moment is None or moment > _archived_until(params):
         Schedule(params["service"], params["config_dir"], module.run_command).flush_log()
     snapshot = snapshot_from_archive(
@@ -453,6 +457,39 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
         verify_timeline(snapshot, _archived_until(params), began)
         verify_age(snapshot.time, began, params["service"])
     return {"snapshot": dataclasses.asdict(snapshot)}
+
+
+def _build_from_repository(params: t.Mapping[str, t.Any], programs: Binaries, file: str) -> Result:
+    """Build the snapshot from the restic repository, and write the new cluster's history next to ``file``.
+
+    The result's ``progress`` names the snapshot's cluster, and other backups that the user may have meant.
+
+    :raises Refused: a copy would overwrite its original.
+    """
+    if not params["restic"]:
+        raise InvalidInput(
+            "etcd_backup_restic is empty, so there is no repository to restore from.",
+            remedy="Set it to the value that it had when the backups were taken.",
+        )
+    name, moment = params["cluster"], params["moment"]
+    repository, planned = _repository(params), decode(Restore, params["restore"])
+    source = repository.own()
+    if planned.overwrites_original(source):
+        raise Refused(
+            f"The hosts have data of the cluster {planned.hosts.cluster_id}, so the copy would overwrite its original.",
+            remedy="Use an inventory with other hosts, or name another cluster: -e etcd_restore=restic@ID",
+        )
+    snapshot = snapshot_from_repository(programs, repository, name, file, moment)
+    source = dataclasses.replace(source, identity=dataclasses.replace(snapshot.trace.identity, ids=source.identity.ids))
+    former_ids, branches = planned.record(source, Position(snapshot.trace.cluster_id, snapshot.revision))
+    with open(f"{file}{_IDS_SUFFIX}", "w", encoding="utf-8") as stream:
+        json.dump([*former_ids, *branches], stream)
+    text = f"cluster {name}: the snapshot belongs to {snapshot.trace.identity.label}"
+    text += later_backup_text(snapshot, repository.compared) if moment is None else ""
+    others = repository.others()
+    if others:
+        text += f". The repository also has backups of {clusters_text(others, time.time())}. {repository.remedy}"
+    return {"snapshot": dataclasses.asdict(snapshot), "progress": text}
 
 
 def _archived_until(params: t.Mapping[str, t.Any]) -> float:
@@ -488,9 +525,9 @@ def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str
     )
 
 
-def _identity(params: t.Mapping[str, t.Any]) -> Identity:
-    """Return the option ``identity``, by which the cluster's backups are recognized, as an ``Identity``."""
-    return Identity(**{name: tuple(values) for name, values in params["identity"].items()})
+def _identity(params: t.Mapping[str, t.Any]) -> Wanted:
+    """Return the option ``identity``, by which the cluster's backups are recognized."""
+    return decode(Wanted, params["identity"])
 
 
 def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:
@@ -537,11 +574,11 @@ def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
     return find_owner(params["data_dir"])
 
 
-def _read_previous_ids(path: str) -> list[str]:
-    """Read the previous cluster IDs from the ``.ids`` file at ``path``. Return an empty list without that file."""
-    if not os.path.lexists(path):
-        return []
-    return t.cast("t.List[str]", json.loads(read_file(path) or b"[]"))
+def _read_history(path: str) -> tuple[list[str], list[str]]:
+    """Read the previous cluster IDs and the branches from the ``.ids`` file at ``path``, which may be missing."""
+    texts: list[str] = json.loads(read_file(path) or b"[]") if os.path.lexists(path) else []
+    branches = list(map(str, parse_branches(texts)))
+    return [text for text in texts if text not in branches], branches
 
 
 def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> None:
@@ -630,7 +667,7 @@ def prepare_data(module: AnsibleModule) -> Result:
     if not params["keep"]:
         _remove_kept_snapshot(kept)  # a killed run may have left this file behind
     ids_file = f"{kept}{_IDS_SUFFIX}" if params["keep"] else params["former_ids_file"] or ""
-    former_ids = (*params["former_ids"], *_read_previous_ids(ids_file))
+    former_ids, branches = _read_history(ids_file)
     owner = owner_from_params(params)
     if module.check_mode and owner.missing():
         owner = Owner.current()
@@ -647,7 +684,8 @@ def prepare_data(module: AnsibleModule) -> Result:
         return result
     if not params["initial_cluster"] or not params["token"]:
         raise InvalidInput("state=prepared requires initial_cluster and token.", remedy="Set both for all members.")
-    member = fill(restore.NewMember, params, former_ids=former_ids)
+    history = {"former_ids": (*params["former_ids"], *former_ids), "branches": (*params["branches"], *branches)}
+    member = fill(restore.NewMember, params, **history)
     try:
         restore.verify_quota(Space(os.path.getsize(snapshot), params["quota"]))
         content = restore.prepare(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=params["rehearse"])

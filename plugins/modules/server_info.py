@@ -530,6 +530,16 @@ server:
           elements: str
           version_added: 1.1.0
           sample: []
+        branches:
+          description:
+            - The restores that led to the cluster, the last restore first.
+            - Each restore has these fields, separated by colons. The new cluster ID, the parent's ID, the kind
+              (V(replacement), V(copy) or V(unknown)), the time in seconds since the epoch, and the cluster ID,
+              revision, term and index of the restored state. A number of V(0) is unknown.
+          type: list
+          elements: str
+          version_added: 1.2.0
+          sample: []
         restored:
           description:
             - The time at which the data was restored from a snapshot, in seconds since the epoch. V(0) if it was not
@@ -756,6 +766,19 @@ server:
               type: list
               elements: str
               sample: [etcd1]
+        branches:
+          description: The restores that led to the cluster, see RV(server.data.branches).
+          type: list
+          elements: str
+          version_added: 1.2.0
+          sample: []
+    backup_parts:
+      description:
+        - RV(server.backup) for each ID that the cluster has had, the newest first. Empty if all backups have one ID.
+      type: list
+      elements: dict
+      version_added: 1.2.0
+      contains: *backup
     other_backups:
       description:
         - The backups of other clusters that have the name in O(cluster) and have snapshots in O(backup_dir), in the

@@ -182,6 +182,12 @@ snapshot:
       elements: str
       sample: []
       version_added: 1.1.0
+    branches:
+      description: The restores that led to the cluster, see RV(quorum.etcd.server_info#module:server.data.branches).
+      type: list
+      elements: str
+      sample: []
+      version_added: 1.2.0
     members:
       description: The peer URLs of the members, keyed by name.
       type: dict

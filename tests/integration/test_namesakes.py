@@ -21,7 +21,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
 from ansible_collections.quorum.etcd.plugins.modules.history_info import open_repository, other_cluster_warnings
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
@@ -67,14 +67,14 @@ def test_only_what_is_certainly_a_clusters_own_is_forgotten(tmp_path: Path, wher
 
 
 def test_each_member_has_its_newest_log(tmp_path: Path, where: dict[str, str]) -> None:
-    repository = OwnBackups(Identity(), "etcd", where, debian_program("restic"))
+    repository = OwnBackups(Wanted(), "etcd", where, debian_program("restic"))
     (tmp_path / "etcd.log").mkdir()
     for number, (member, cluster_id) in enumerate((("1f", "a1"), ("2f", "b1"), ("2f", "b1"), ("1f", "a1"))):
         (tmp_path / "etcd.log" / "newest").write_text(f"{number}")
         repository.store_log(str(tmp_path / "etcd.log"), member, [cluster_id])
     assert len(repository.list_logs("1f")) == 2, "a member only forgets its own entries"
     for cluster_id, newest in (("a1", "3"), ("b1", "2")):
-        (backups,) = repository.fetch_logs(str(tmp_path / cluster_id), [cluster_id])
+        (backups,) = repository.fetch_logs(str(tmp_path / cluster_id), cluster_id)
         assert Path(backups, "etcd.log", "newest").read_text() == newest
 
 
@@ -95,7 +95,7 @@ def test_each_cluster_gets_back_its_own(tmp_path: Path, where: dict[str, str]) -
 
     def fetched(before: float | None = None, **cluster: t.Any) -> float:
         directory = tempfile.mkdtemp(dir=tmp_path)
-        return (now - OwnBackups(Identity(**cluster), "etcd", where, restic).fetch(directory, before).time) / DAY
+        return (now - OwnBackups(Wanted(**cluster), "etcd", where, restic).fetch(directory, before).time) / DAY
 
     assert fetched(ids=("a2",)) == 1
     assert fetched(now - 2 * DAY, ids=("a2",)) == 9
@@ -123,7 +123,7 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     Restic("other", where, restic).store(taken(tmp_path / "other", now - DAY, **{**LOST, "cluster_id": "bbbb"}), 0)
 
     def backups(**cluster: t.Any) -> OwnBackups:
-        return OwnBackups(Identity(**cluster), "etcd", where, restic)
+        return OwnBackups(Wanted(**cluster), "etcd", where, restic)
 
     found = backups(**HOSTS).like()
     assert [(each.cluster, each.identity.ids, each.revision) for each in found] == [
@@ -132,7 +132,7 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     ]
     Restic("etcd", where, restic).store(taken(tmp_path / "new", now, **NEW), 0)
     with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\), 2 days old, revision 53,201.*=restic@ID"):
-        backups(ids=("e3e3e",), **HOSTS).verified_others()
+        backups(ids=("e3e3e",), **HOSTS).others()
     with pytest.raises(SnapshotError, match=r"from before that time. It has snapshots of etcd \(10577, etcd1\)"):
         backups(ids=("e3e3e",), **HOSTS).fetch(str(tmp_path / "x"), now - DAY)
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")
@@ -142,5 +142,5 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     assert "etcd_history_cluster_id" in hint
     assert not other_cluster_warnings(history, [(now - DAY, now - 10)]), "it has nothing from then"
     lost = backups(ids=("10577",))
-    assert [each.identity.ids for each in lost.verified_others()] == [("e3e3e",)]
+    assert [each.identity.ids for each in lost.others()] == [("e3e3e",)]
     assert lost.fetch(str(tmp_path / "fetched")).revision == 53201

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
 
 
 @dataclasses.dataclass
@@ -26,8 +26,8 @@ class Repository:
 class FakeRestic(OwnBackups):
     """A cluster's backups in the repository at ``place``. ``created`` says whether this object created it."""
 
-    def __init__(self, repositories: dict[str, Repository], place: str, identity: Identity | None = None) -> None:
-        super().__init__(identity or Identity(), "etcd", {"RESTIC_REPOSITORY": place})
+    def __init__(self, repositories: dict[str, Repository], place: str, wanted: Wanted | None = None) -> None:
+        super().__init__(wanted or Wanted(), "etcd", {"RESTIC_REPOSITORY": place})
         self._repositories = repositories
         self.created = False
 
@@ -43,7 +43,9 @@ class FakeRestic(OwnBackups):
         if repository is None:
             return self._EXIT_MISSING, "", "Fatal: repository does not exist: no such file or directory"
         answer: t.Any = {"cat": {"id": repository.id}, "stats": {"total_size": 1}}.get(words[0])
-        if words[0] == "snapshots":
+        if words[0] == "snapshots" and self._LOG in words:
+            answer = []
+        elif words[0] == "snapshots":
             answer = [self._entry(number, snapshot) for number, snapshot in enumerate(repository.snapshots)]
         elif words[0] == "dump":
             answer = dataclasses.asdict(repository.snapshots[int(words[-2])])

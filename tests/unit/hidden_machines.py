@@ -16,7 +16,6 @@ from pathlib import Path
 from unittest import mock
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import ClusterBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Desired,
@@ -143,7 +142,7 @@ class Machines(simulation.World):
                 newest.member,
                 newest.time,
                 newest.revision,
-                identity=ClusterBackups((), tuple(own)).identity,
+                identity=own[0].trace.identity,
             )
             for own in by_cluster.values()
             for newest in own[:1]

@@ -268,7 +268,9 @@ class HiddenWorld:
             return
         self.decisions["restored"] += 1
         kept = [taken for host in observed for taken in site.machines.backups.get(host, ()) if taken.revision]
-        unnamed = {taken.cluster_id for taken in kept if taken.cluster_id not in f"{source} {source.identity.ids}"}
+        unnamed = {
+            taken.cluster_id for taken in kept if taken.cluster_id not in f"{source} {source.cluster.identity.ids}"
+        }
         if unnamed:
             self._break("restored another", f"{source} is restored, and the keys of {unnamed} are not")
 
@@ -283,8 +285,8 @@ class HiddenWorld:
         try:
             own = with_recorded_ids(cluster, own_directory(path, cluster)[0])
             source = find_source("restic", "etcd", observed, str(site.directory / ".etcd/backups/etcd"), own)
-            repository = FakeRestic(self.repositories, self.place, source.identity)
-            others = repository.verified_others()
+            repository = FakeRestic(self.repositories, self.place, source.wanted)
+            others = repository.others()
             with tempfile.TemporaryDirectory(dir=self.directory) as directory:
                 taken = repository.fetch(directory)
         except (QuorumError, SnapshotError):

@@ -22,11 +22,12 @@ import typing as t
 from .._core.duration import time_text
 from .._core.errors import Refused
 from .._core.image_name import ImageName
+from .._core.lineage import Position
 from .._core.version import Version
 from .restore import pack_snapshot
 from .snapshot.binaries import Binaries, copy_image_binaries
 from .snapshot.files import Snapshot, SnapshotError, is_intact
-from .snapshot.order import read_state
+from .snapshot.order import read_position
 from .snapshot.server import Hash
 from .snapshot.unprivileged import scratch_directory
 from .snapshot.verification import Cluster, compare_with
@@ -72,7 +73,7 @@ def snapshot_from_archive(
     file: str,
     moment: float | None = None,
     members: t.Callable[[], Cluster] | None = None,
-    ids: t.Collection[str] = (),
+    ids: t.Sequence[str] = (),
 ) -> Snapshot:
     """Write an ordinary snapshot of a point in time to ``file``, and return its description.
 
@@ -169,7 +170,7 @@ def _release_location(programs: Binaries, version: str) -> str:
     return os.path.join(os.path.dirname(directory) if is_release else _RELEASES_DIRECTORY, version)
 
 
-def plan_replay(backups: str, cluster: str, moment: float | None, ids: t.Collection[str]) -> Replay:
+def plan_replay(backups: str, cluster: str, moment: float | None, ids: t.Sequence[str]) -> Replay:
     """Choose an intact base snapshot and the pieces for a point in time, from the backup directory ``backups``.
 
     :param cluster: the cluster's name.
@@ -207,8 +208,8 @@ def snapshot_from_repository(
     problem = ""
     spans: list[tuple[float, float]] = []
     try:
-        for backups in repository.fetch_logs(directory, snapshot.ids, moment):
-            chains = find_cluster_backups(backups, cluster, snapshot.ids).chains
+        for backups in repository.fetch_logs(directory, snapshot.trace.cluster_id, moment):
+            chains = find_cluster_backups(backups, cluster, snapshot.ids[:1]).chains
             try:
                 replay = _stored_replay(repository, chains, snapshot, moment, backups)
                 if replay is None:
@@ -216,8 +217,8 @@ def snapshot_from_repository(
                     problem = restorable_text(spans) if moment is not None else _ENDS_EARLIER
                 else:
                     made = _write_snapshot(programs, replay, cluster, file)
-                    state = read_state(snapshot)
-                    if moment is not None or (made.revision, replay.index) >= (state.revision, state.last):
+                    reached = Position(replay.base.cluster_id, made.revision, index=replay.index)
+                    if moment is not None or reached >= read_position(snapshot):
                         return made
                     problem = _ENDS_EARLIER
             except SnapshotError as error:
@@ -248,16 +249,16 @@ def _stored_replay(
     :raises Refused: there is too little disk space for another snapshot.
     """
     replay = choose_intact_replay(chains, [snapshot], moment)
-    state = read_state(snapshot)
+    position = read_position(snapshot)
     present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id and _covers_time(chain, moment)]
     # A point in time can be in a timeline that has not reached the snapshot's index. The latest state cannot.
-    is_foreign = any(contradicts_snapshot(chain, state, snapshot.time) for chain in present)
+    is_foreign = any(contradicts_snapshot(chain, position, snapshot.time) for chain in present)
     if replay is not None or not present or (moment is None and not is_foreign):
         return replay
 
     def may_fit(listed: Listed) -> bool:
         """Return whether a snapshot with a different state may be the base of a chain that covers the time."""
-        return listed.state != state and any(_may_begin_with(chain, listed) for chain in present)
+        return listed.position != position and any(_may_begin_with(chain, listed) for chain in present)
 
     for listed in itertools.islice(filter(may_fit, repository.list_snapshots(moment)), _MAX_OTHER_BASES):
         target = tempfile.mkdtemp(prefix="snapshot-", dir=directory)
@@ -274,10 +275,10 @@ def _may_begin_with(chain: Chain, listed: Listed) -> bool:
     The snapshot's raft index must not be after the chain's end, the chain must have the pieces to replay from that
     index unless the index is 0 (unknown), and the chain must not contradict the snapshot (``contradicts_snapshot``).
     """
-    if listed.state.last > chain.pieces[-1].last:
+    if listed.position.cluster_id != chain.cluster_id or listed.position.index > chain.pieces[-1].last:
         return False
-    is_reached = not listed.state.last or bool(pieces_to_replay(chain.pieces, listed.state.last))
-    return is_reached and not contradicts_snapshot(chain, listed.state, listed.snapshot.time)
+    is_reached = not listed.position.index or bool(pieces_to_replay(chain.pieces, listed.position.index))
+    return is_reached and not contradicts_snapshot(chain, listed.position, listed.snapshot.time)
 
 
 def _covers_time(chain: Chain, moment: float | None) -> bool:
@@ -356,7 +357,11 @@ def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], mo
             pieces = _pieces_up_to(
                 pieces_to_replay(chain.pieces, base_index), math.inf if moment is None else moment, last
             )
-            if raft is None or not pieces or (base.path and contradicts_snapshot(chain, read_state(base), base.time)):
+            if (
+                raft is None
+                or not pieces
+                or (base.path and contradicts_snapshot(chain, read_position(base), base.time))
+            ):
                 continue
             oldest = Replay(base, raft, pieces, last, until)
             if base_index <= index:

@@ -23,6 +23,7 @@ from .._core.errors import ClientError, DataError, Refused, Unavailable
 from .._core.model import Clock, RunCommand, Space, size_text
 from .._data_directory import datadir, wal
 from .._data_directory.bolt import Database
+from .._data_directory.restore_note import date_last_restore
 from .._deployment.containers import ENGINES, Engine
 from .._machine.files import list_directory, move_atomically, no_space_error, remove_path, sync, verify_free
 from .._machine.owner_files import (
@@ -60,7 +61,7 @@ class NewMember:
     """A member of the restored cluster.
 
     ``bump`` is added to the revision, so that clients which remember earlier revisions notice the restore.
-    ``former_ids`` and ``former_end`` go into the restore note, see ``_data_directory.restore_note``.
+    ``former_ids``, ``former_end`` and ``branches`` go into the restore note, see ``_data_directory.restore_note``.
     """
 
     name: str
@@ -70,6 +71,7 @@ class NewMember:
     bump: int
     former_ids: tuple[str, ...] = ()
     former_end: tuple[int, ...] = (0, 0)
+    branches: tuple[str, ...] = ()
 
     @property
     def options(self) -> tuple[str, ...]:
@@ -130,7 +132,8 @@ def prepare(
             _move_wal(os.path.join(restored, "member", "wal"), datadir.staging_path(wal_dir))
         os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
         os.rmdir(restored)
-        datadir.mark_restored(staging, member.former_ids, member.former_end, datadir.known_members(data_dir))
+        history = (*member.former_ids, *member.branches)
+        datadir.mark_restored(staging, history, member.former_end, datadir.known_members(data_dir))
     for prepared_path in filter(os.path.isdir, (prepared, datadir.staging_path(wal_dir) if wal_dir else "")):
         make_directory(prepared_path, owner)
     return content
@@ -265,6 +268,7 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
             os.path.getsize(path),
             problem=RESTORED_FROM,
             former_ids=member.former_ids,
+            branches=member.branches,
         ),
         waiting,
     )
@@ -292,6 +296,7 @@ def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
     """
     if not os.path.isdir(datadir.staging_path(data_dir)):
         raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")
+    date_last_restore(datadir.staging_path(data_dir), now)
     done = []
     for path in filter(None, (wal_dir, data_dir)):  # the data last, because it marks the member as restored
         if not os.path.isdir(datadir.staging_path(path)):

@@ -58,34 +58,6 @@ class Identity:
         return None if not comparable or not set(self.members).isdisjoint(other.members) else False
 
 
-def matching_identities(cluster: Identity, kept: t.Iterable[Identity]) -> list[Identity]:
-    """Return the identities under which the backups of ``cluster`` may be stored.
-
-    ``kept`` are the identities of all stored backups. Identities of the same cluster are merged first. If ``cluster``
-    has an ID, the result is a single identity: ``cluster`` merged with its matches.
-
-    A cluster that has lost its data has no ID, so several stored clusters may match. The result is then the clusters
-    that share a peer address with it or, failing that, the clusters that cannot be ruled out, for example because they
-    share a member name.
-    """
-    clusters: list[Identity] = []
-    for each in kept:
-        same = [other for other in clusters if other.is_same(each) or other == each]
-        clusters = [*(other for other in clusters if other not in same), _merge([*same, each])]
-    sure = [other for other in clusters if cluster.is_same(other)]
-    if cluster.ids:
-        return [_merge([cluster, *sure])]
-    return sure or [other for other in clusters if cluster.is_same(other) is None]
-
-
-def _merge(parts: t.Sequence[Identity]) -> Identity:
-    """Return an identity with the IDs, addresses and member names of all ``parts``, in order and without duplicates."""
-    fields = (field.name for field in dataclasses.fields(Identity))
-    return Identity(
-        *(tuple(dict.fromkeys(value for part in parts for value in getattr(part, name))) for name in fields)
-    )
-
-
 def known_ids(ids: t.Iterable[str]) -> t.Tuple[str, ...]:
     """Return the cluster IDs without duplicates, empty strings and the ID that all unconfigured servers share."""
     return tuple(cluster_id for cluster_id in dict.fromkeys(ids) if cluster_id not in ("", _DEFAULT_CLUSTER_ID))

@@ -376,6 +376,7 @@ class ObservedData:
     unused: bool = False
     moves: t.Tuple[DataMove, ...] = ()
     stuck_term: int = 0
+    branches: t.Tuple[str, ...] = ()
 
     @property
     def ids(self) -> t.Tuple[str, ...]:
@@ -471,6 +472,7 @@ class ObservedBackup:
     not_stored: str = ""
     problem: str = ""
     identity: Identity = dataclasses.field(default_factory=Identity)
+    branches: t.Tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -543,6 +545,7 @@ class ObservedHost:
     backup: t.Optional[ObservedBackup] = None
     firewall: t.Optional[ObservedFirewall] = None
     other_backups: t.Tuple[ObservedBackup, ...] = ()
+    backup_parts: t.Tuple[ObservedBackup, ...] = ()
     policy: t.Optional[ObservedPolicy] = None
     fence: t.Optional[ObservedFence] = None
     unsafe_paths: t.Tuple[UnsafePath, ...] = ()

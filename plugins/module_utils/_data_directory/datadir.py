@@ -234,6 +234,7 @@ def observe(
     noted = read_restore_note(path)
     former_ids = noted.former_ids or _previous_cluster_ids(path, noted.time)
     data = ObservedData(path, wal, state, restored=noted.time, former_ids=former_ids, former_end=tuple(noted.end))
+    data = dataclasses.replace(data, branches=noted.branches)
     try:
         member_id, cluster_id = identity(wal)
         data = dataclasses.replace(data, member_id=member_id, cluster_id=cluster_id)
@@ -355,7 +356,7 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
 
     After an interrupted restore, data with this note is preferred to the previous data of other members.
 
-    :param former_ids: the previous IDs of the cluster, by which the cluster still recognizes its backups.
+    :param former_ids: the previous IDs and the branches of the cluster, by which it still recognizes its backups.
     :param more: the values of ``RestoreNote.end`` (a term and a raft index) and ``members`` (a peer URL by name).
     """
     text = "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)])

@@ -2,17 +2,21 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the note that a restore leaves in a data directory."""
+"""Read and date the note that a restore leaves in a data directory."""
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import json
 import os
 import re
 import typing as t
 
-from .._machine.owner_files import read_file
+from .._core.lineage import parse_branches
+from .._machine.files import move_atomically
+from .._machine.owner_files import create_entry, open_directory, read_file
+from .._machine.pinned_paths import descriptor_path
 
 RESTORE_NOTE_FILE = "restored"  # the name of the file
 _MAX_NOTE_BYTES = 1 << 20
@@ -26,26 +30,54 @@ class RestoreNote(t.NamedTuple):
     * ``former_ids``: the previous IDs of the cluster.
     * ``end``: the term and index of the last entry of the previous WAL that the restored data includes.
     * ``members``: one peer URL for each previous member, by name.
+    * ``branches``: the cluster's history, the last restore first, see ``lineage.Branch``.
     """
 
     time: int = 0
     former_ids: tuple[str, ...] = ()
     end: t.Sequence[int] = (0, 0)
     members: t.Mapping[str, str] = {}
+    branches: tuple[str, ...] = ()
 
 
 def read_restore_note(data_dir: str) -> RestoreNote:
     """Read the restore note in a data directory. Return an empty note if the file is unreadable or not valid.
 
-    The file has the time of the restore, one previous cluster ID per line, and optionally a JSON list with the other
-    fields. IDs with characters other than letters, digits and underscores are dropped, because the service user can
-    write the note, and its IDs become part of file names and of restic tags.
+    The file has the time of the restore, one previous cluster ID or branch per line, and optionally a JSON list with
+    the other fields. Invalid lines are dropped, because the service user can write the note, and its lines become part
+    of file names and of restic tags. Earlier releases drop the branches in the same way.
     """
     with contextlib.suppress(OSError, ValueError, TypeError, RecursionError):
         moment, *ids = read_file(os.path.join(data_dir, RESTORE_NOTE_FILE), _MAX_NOTE_BYTES).decode().splitlines()
         more = json.loads(ids.pop()) if ids and ids[-1].startswith("[") else ()
         note = RestoreNote(int(moment), tuple(filter(_ID.fullmatch, ids)), *more)
+        note = note._replace(branches=tuple(map(str, parse_branches(ids))))
         has_end = [type(number) for number in note.end] == [int, int]
         if has_end and isinstance(note.members, dict) and all(isinstance(url, str) for url in note.members.values()):
             return note
     return RestoreNote()
+
+
+def date_last_restore(data_dir: str, now: float) -> None:
+    """Set the time of the last restore's branches to ``now``, when the restored data takes effect.
+
+    The previous cluster keeps serving while the data is prepared, and that period is part of its history.
+
+    :raises OSError: the note cannot be replaced.
+    """
+    branches = parse_branches(read_restore_note(data_dir).branches)
+    if not branches:
+        return
+    dated = {
+        str(branch): str(dataclasses.replace(branch, time=now))
+        for branch in branches
+        if branch.cluster_id == branches[0].cluster_id
+    }
+    lines = read_file(os.path.join(data_dir, RESTORE_NOTE_FILE), _MAX_NOTE_BYTES).decode().splitlines()
+    with open_directory(data_dir) as directory:
+        path, owner = os.path.join(descriptor_path(directory), RESTORE_NOTE_FILE), os.fstat(directory)
+        with create_entry(directory, f"{RESTORE_NOTE_FILE}.new", 0o600) as stream:
+            stream.write("\n".join(dated.get(line, line) for line in lines).encode())
+            if os.geteuid() == 0:
+                os.fchown(stream.fileno(), owner.st_uid, owner.st_gid)
+        move_atomically(f"{path}.new", path)

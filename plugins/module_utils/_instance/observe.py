@@ -17,16 +17,15 @@ import time
 import typing as t
 
 from .._backup.schedule import Schedule
-from .._backup.snapshot.files import is_intact
 from .._backup.snapshot.stored_note import StoreOutcome, note_path, read_store_outcome
-from .._backup.wal_archive.pieces import intact_chains, restorable
-from .._backup.wal_archive.stored import ClusterBackups, State, list_cluster_backups, state_at
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
 from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
+from .._core.identity import Identity
 from .._core.image_name import ImageName
+from .._core.lineage import Trace
 from .._core.model import (
     DataMove,
     ObservedBackup,
@@ -67,6 +66,7 @@ from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
 from .._unmanaged.adoptable import AdoptableService
 from . import performance as _performance
+from .backups import Summaries, summarize_backups
 from .clients import observe_clients
 from .fencing import check as _fence
 from .fencing.watcher import has_fencing, observe_watcher
@@ -104,11 +104,11 @@ class BackupQuery(t.NamedTuple):
 class _Backups(t.NamedTuple):
     """The content of the backup directory.
 
-    ``kept`` has one entry for each cluster, and ``note`` is the status of the last upload to off-site storage.
+    ``note`` is the status of the last upload to off-site storage.
     ``problem`` is the reason why the content is unknown, if it could not be read.
     """
 
-    kept: tuple[ObservedBackup, ...] = ()
+    kept: Summaries = Summaries()
     note: StoreOutcome = StoreOutcome()
     problem: str = ""
 
@@ -204,7 +204,7 @@ def observe(
     policy = _policy.observe([f"{path}/etcd" for path in programs], instance.data_dir, wal_dir if engine else "")
     if policy is not None and policy.beside_log and engine is not None and not engine.relabels():
         policy = dataclasses.replace(policy, beside_log=())
-    backups = _read_backups(instance, backup, data.ids) if backup else _Backups()
+    backups = _read_backups(instance, backup, data) if backup else _Backups()
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(),
@@ -224,7 +224,8 @@ def observe(
         ),
         clock=time.time(),
         backup=_observe_backup(instance, run, backup, backups) if backup else None,
-        other_backups=backups.kept[1:],
+        other_backups=backups.kept.others,
+        backup_parts=backups.kept.parts,
         firewall=_firewall.observe(ports) if ports else None,
         policy=policy,
         fence=_observe_fence(instance, files, data, process, run),
@@ -339,17 +340,21 @@ def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> t
     return tuple(names[:_MAX_WAL_NEIGHBOURS])
 
 
-def _read_backups(instance: Instance, wanted: BackupQuery, own_ids: t.Sequence[str]) -> _Backups:
+def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -> _Backups:
     """Read the backup directory in a child process, because it may be on a network share that hangs.
 
     Return a summary of each cluster's backups and the status of the last upload, or only a ``problem`` if the file
-    system does not answer. The summary of the cluster that has one of the cluster IDs ``own_ids`` comes first.
+    system does not answer.
     """
     note = note_path(wanted.directory, wanted.cluster, instance.config_dir)
+    own = Trace(Identity(data.ids), data.branches, data.restored)
+
+    def read() -> _Backups:
+        kept = summarize_backups(wanted.directory, wanted.cluster, own, verifies=wanted.verifies, moment=wanted.moment)
+        return _Backups(kept, read_store_outcome(note))
+
     try:
-        return read_in_child(
-            wanted.directory, lambda: _Backups(tuple(_summarize_backups(wanted, own_ids)), read_store_outcome(note))
-        )
+        return read_in_child(wanted.directory, read)
     except Unresponsive as error:
         return _Backups(problem=str(error))
 
@@ -357,7 +362,7 @@ def _read_backups(instance: Instance, wanted: BackupQuery, own_ids: t.Sequence[s
 def _observe_backup(
     instance: Instance, run: RunCommand, wanted: BackupQuery, backups: _Backups
 ) -> ObservedBackup | None:
-    """Return the first of these backups, combined with the state of the backup timer and of the last upload.
+    """Return the backups of the host's cluster, combined with the state of the backup timer and of the last upload.
 
     The timer's state says whether the schedule exists, matches the digest in ``wanted``, and has failed. The result
     also has any problem with reading the backups, and the backup units that another tool has written.
@@ -367,10 +372,10 @@ def _observe_backup(
     schedule = Schedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
     kept, note, problem = backups
-    if not kept and not problem and not schedule.exists and not foreign_units:
+    if kept.own is None and not problem and not schedule.exists and not foreign_units:
         return None
     return dataclasses.replace(
-        kept[0] if kept else ObservedBackup(),
+        kept.own or ObservedBackup(),
         stored=note.time,
         not_stored=note.problem,
         problem=problem,
@@ -378,52 +383,6 @@ def _observe_backup(
         current=schedule.exists and schedule.digest() == wanted.digest,
         failed=schedule.exists and schedule.has_failed(),
         foreign_units=foreign_units,
-    )
-
-
-def _summarize_backups(wanted: BackupQuery, own_ids: t.Sequence[str]) -> list[ObservedBackup]:
-    """Return a summary of the backups of each cluster that has had the wanted name.
-
-    The host's own cluster, which has one of the cluster IDs ``own_ids``, comes first. The other clusters follow, newest
-    first.
-    """
-    return sorted(
-        (
-            _summarize_cluster_backups(cluster, wanted)
-            for cluster in list_cluster_backups(wanted.directory, wanted.cluster)
-        ),
-        key=lambda backup: (not set(own_ids).isdisjoint(backup.identity.ids), backup.time),
-        reverse=True,
-    )
-
-
-def _summarize_cluster_backups(kept: ClusterBackups, wanted: BackupQuery) -> ObservedBackup:
-    """Summarize the backups of one cluster: its newest snapshot, and the points in time that can be restored.
-
-    If verification is wanted, damaged snapshots are listed and skipped until an intact snapshot is found.
-
-    If a point in time is wanted, only intact WAL archives count, and the summary includes the raft term, index and
-    revisions that they reach at that time.
-    """
-    all_chains, newest_first = kept.chains, list(kept.snapshots)
-    damaged = []
-    while wanted.verifies and newest_first and not is_intact(newest_first[0].path):
-        damaged.append(newest_first.pop(0).path)
-    newest = newest_first[0] if newest_first else None
-    state = State()
-    if wanted.moment:
-        all_chains = intact_chains(all_chains, newest_first, wanted.moment)
-        state = state_at(all_chains, wanted.moment)
-    shown = ("path", "member", "time", "revision", "size", "version", "proven")
-    return ObservedBackup(
-        **{name: getattr(newest, name) for name in shown if newest is not None},
-        count=len(newest_first),
-        damaged=tuple(damaged),
-        moments=restorable(all_chains, newest_first),
-        term=state.term,
-        reached=state.index,
-        revisions=state.revisions,
-        identity=kept.identity,
     )
 
 

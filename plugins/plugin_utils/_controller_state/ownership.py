@@ -116,6 +116,21 @@ def own_directory(
     return choice.directory.path, ""
 
 
+def directory_of_copy(path: str, cluster: NamedCluster, is_used: t.Callable[[str], bool]) -> str:
+    """Return the CA directory for a copy on empty hosts: the directory of an earlier copy there, or an unused one.
+
+    The name of the inventory file proves nothing here, because a copy's inventory is made from its original's.
+    """
+    if not is_default(path, cluster):
+        return path
+    owners = {sibling: read_owner(sibling) for sibling in _with_siblings(path)}
+    for sibling, owner in owners.items():
+        is_there = owner is not None and set(cluster.inventory_addresses) <= set(owner.addresses)
+        if is_there and compare_with_owner(cluster, read_directory(sibling)).verdict is Verdict.OWN:
+            return sibling
+    return free_directory(path) if owners[path] or is_used(path) else path
+
+
 def free_directory(path: str) -> str:
     """Return the first of ``PATH-2``, ``PATH-3`` and so on that exists at neither its hidden nor its legacy path."""
     return next(
@@ -213,6 +228,27 @@ def with_recorded_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
     is_own = compare_with_owner(cluster, recorded).verdict is Verdict.OWN
     former = recorded.owner.ids if recorded.owner is not None and is_own else ()
     return dataclasses.replace(cluster, ids=known_ids((*cluster.ids, *former)))
+
+
+def read_recorded_ids(cluster: NamedCluster, directory: str) -> tuple[str, ...]:
+    """Return the IDs that a directory has recorded for the cluster, including those that its hosts have missed."""
+    owner = read_owner(directory)
+    return owner.ids if owner is not None and cluster.shares_id(owner) else ()
+
+
+def record_ids(path: str, cluster: NamedCluster) -> None:
+    """Add the cluster's IDs to its record in a default directory, even if some members were not observed.
+
+    A directory without a record is claimed. Write errors are ignored, as in ``claim``.
+    """
+    present = read_owner(path)
+    if present is None:
+        claim(path, cluster)
+    elif is_default(path, cluster) and cluster.shares_id(present) and not set(cluster.ids) <= set(present.ids):
+        with contextlib.suppress(OSError), _locked_for_change(path) as directory:
+            present = read_owner(directory) or present
+            record = dataclasses.replace(present, ids=known_ids((*cluster.ids, *present.ids)))
+            write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
 
 
 def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:

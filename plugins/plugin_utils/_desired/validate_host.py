@@ -21,6 +21,7 @@ from ...module_utils._core.address import (
 )
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.image_name import ImageName
+from ...module_utils._core.lineage import COPY, REPLACEMENT
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.version import Version
 from . import setting_rules
@@ -167,6 +168,8 @@ def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
     ):
         if value not in choices:
             yield invalid("choice", variable, value=value, choices=", ".join(choices))
+    if spec.restore_as not in ("", COPY, REPLACEMENT):
+        yield invalid("choice", "etcd_restore_as", value=spec.restore_as, choices=f"{COPY}, {REPLACEMENT}")
     if spec.missing_package == "etcd":
         yield invalid("etcd_install/no-package")
     elif spec.missing_package:

@@ -146,6 +146,7 @@ class MemberSpec:
     backup_restic: tuple[str, ...] = ()
     backup_fetch_dir: str = ""
     restore: str = ""
+    restore_as: str = ""
     switchover_to: str = ""
     failover_to: str = ""
     restore_keys: tuple[str, ...] | None = None

@@ -53,6 +53,7 @@ from .prepare_tls import (
     with_own_backup_directory,
     with_own_ca_directory,
 )
+from .recorded_ids import list_recorded_ids, remember_ids
 from .restore_source import SURVIVORS, find_source, is_snapshot_path
 from .split_by_host import (
     Cluster,
@@ -114,14 +115,11 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     host in the new primary data center if the data is equal. Outside check mode, planning may write the cluster's CAs
     and other files on the controller.
 
-    :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster, except
-        after a failover, where they only return a note.
+    :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster.
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
-    if rounds and run.operation == FAILOVER:  # the lost hosts may be unreachable, so a later run handles them
-        return ClusterPlan(
-            f"cluster {name}: once the lost data center is back, quorum.etcd.site makes it the standby", {}, {}
-        )
+    if rounds and run.operation == FAILOVER:
+        run = run._replace(hosts=tuple(map(without_lost_datacenter, run.hosts)))
     operation = CONVERGE if rounds else run.operation  # a restore continues as a convergence
     fails_over = operation == FAILOVER
     operation = RESTORE if fails_over else operation
@@ -137,6 +135,8 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     cluster = with_own_backup_directory(cluster, inventories - {""})
     if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):
         return _plan_operation(cluster, run)
+    if rounds and run.operation in (RESTORE, FAILOVER):
+        remember_ids(cluster)
     if fails_over:
         raise_if_invalid(cluster, check_failover(cluster.specs))
         # prefer a surviving host if the data is equal
@@ -144,13 +144,23 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
         named = str(cluster.specs[0].restore)  # chooses a cluster if the hosts have data of several
         setting = named if named.startswith(SURVIVORS) else SURVIVORS
-        cluster = cluster._replace(source=find_source(setting, cluster.name, observed, "", cluster.owner))
+        source = find_source(
+            setting, cluster.name, observed, "", cluster.owner, recorded_ids=list_recorded_ids(cluster)
+        )
+        cluster = cluster._replace(source=source, fails_over=True)
     elif cluster.operation == RESTORE:
         refuse_restore_of_several(cluster, run)
         refuse_empty_keys(cluster)
         spec = cluster.specs[0]
         places = (cluster.name, cluster.observed, spec.backup_fetch_dir)
-        source = find_source(spec.restore, *places, cluster.owner, spec.backup_log_every)
+        source = find_source(
+            spec.restore,
+            *places,
+            cluster.owner,
+            spec.backup_log_every,
+            declared=spec.restore_as,
+            recorded_ids=list_recorded_ids(cluster),
+        )
         cluster = cluster._replace(source=source)
         if spec.restore_keys is not None:
             return _plan_operation(cluster, run)
@@ -158,6 +168,17 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         raise_if_invalid(cluster, check_switchover(cluster.specs))
     refuse_shared_names(cluster, run.hosts)
     return _plan_with_desired_settings(cluster, run, open_directory)
+
+
+def without_lost_datacenter(host: PlayHost) -> PlayHost:
+    """Return a host as absent if it is outside the data center that has taken over.
+
+    Ansible may reach such a host although the new primary cannot, and the new primary must not wait for it.
+    """
+    spec = read_spec(host)
+    if spec is None or spec.failover_to in ("", spec.datacenter):
+        return host
+    return PlayHost(host.known, absent="is in the lost data center")
 
 
 def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
@@ -212,6 +233,8 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *cluster_plan.warnings,
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
+    if run.operation == FAILOVER and cluster.round and cluster.absent:
+        notes.append("once the lost data center is back, quorum.etcd.site makes it the standby")
     install_only = is_install_only(run.variables)
     if secured.unfinished and not is_complete(cluster):
         notes.append("connections between members are changed once every member is available")
@@ -253,13 +276,13 @@ def _make_cluster_plan(
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
     Each part has the ``nonce`` of its host's observation. Unless the run's operation is ``converge``, ``done`` is
-    dropped, no part manages users, and no part of the first round changes the backup timer.
+    dropped, and the users and the backup timer are left to the later rounds.
 
     :param done: the summary to print after the last turn. It becomes the key ``done`` of the first part, or is appended
         to ``text`` if all hosts are idle.
     """
     if run.operation != CONVERGE:
-        hosts, done = list(map(without_users_and_schedule, hosts)), ""
+        hosts, done = hosts if cluster.round else list(map(without_users_and_schedule, hosts)), ""
     parts = {
         plan.desired.host: {**encode_host_plan(plan), "nonce": cluster.observed[plan.desired.host].nonce}
         for plan in hosts

@@ -15,6 +15,7 @@ import typing as t
 
 from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.identity import peer_addresses
+from ...module_utils._core.lineage import COPY
 from ...module_utils._core.model import Desired, fill
 from .._controller_state.ownership import claim, own_directory, snapshot_copy_directory, with_recorded_ids
 from .._controller_state.ownership_evidence import NamedCluster
@@ -213,7 +214,8 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     owner = NamedCluster(
         **identity, cluster=cluster.name, inventories=tuple(sorted(inventories)), configured=configured
     )
-    if cluster.operation not in (BACKUP, RESTORE):
+    is_new_copy = cluster.operation == RESTORE and spec.restore_as == COPY and not owner.ids
+    if cluster.operation not in (BACKUP, RESTORE) or is_new_copy:  # a copy must not inherit its original's record
         return cluster._replace(owner=owner)
     authorities = own_directory(spec.tls_dir, owner, asks=False)[0]
     owner = with_recorded_ids(owner, authorities)
@@ -235,7 +237,7 @@ def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, ch
     if not next_change(cluster.specs, cluster.observed).files or (restores and not cluster.source.kind):
         return cluster, ""
     accepted = trusted_by_members(cluster.specs, cluster.observed).get(CLIENTS, ())
-    restored = cluster.source.identity if restores else None
+    restored = cluster.source.cluster.identity if restores else None
     own = find_ca_directory(
         spec.tls_dir,
         cluster.owner,
@@ -245,6 +247,7 @@ def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, ch
             is_certified(member, cluster.observed[member.host], authorities) for member in cluster.specs
         ),
         restored=restored,
+        is_copy=restores and spec.restore_as == COPY,
         check_mode=check_mode,
     )
     changes: dict[str, t.Any] = {"tls_dir": own.path, "tls_new_authority": spec.tls_new_authority or own.replaces}

@@ -77,6 +77,7 @@ class Cluster(t.NamedTuple):
     :ivar operation: the run's operation in round 0. Later rounds converge the cluster, for example after a restore.
     :ivar owner: the identity by which the cluster's directories on the controller are recognized.
     :ivar later: the specs for each later step of an upgrade.
+    :ivar fails_over: whether the restore is a failover.
     """
 
     name: str
@@ -90,6 +91,7 @@ class Cluster(t.NamedTuple):
     source: Source = Source()
     owner: NamedCluster = NamedCluster()
     later: tuple[tuple[MemberSpec, ...], ...] = ()
+    fails_over: bool = False
 
 
 class Members(t.NamedTuple):
@@ -426,8 +428,8 @@ def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
 def without_turns(plan: HostPlan) -> HostPlan:
     """Return a host's plan for ``--tags install``, which keeps the releases to install.
 
-    The result has no turns, further rounds, proxy, ports to open or verify, user management or, in the first round,
-    changes to the backup timer.
+    The result has no turns, further rounds, proxy, ports to open or verify, user management or changes to the backup
+    timer.
     """
     return dataclasses.replace(
         without_users_and_schedule(plan),
@@ -442,11 +444,8 @@ def without_turns(plan: HostPlan) -> HostPlan:
 
 
 def without_users_and_schedule(plan: HostPlan) -> HostPlan:
-    """Return a host's plan without user management and, in the first round, without changes to the backup timer.
-
-    Later rounds keep the timer, because a cluster that was restored to new machines has no timer yet.
-    """
-    return dataclasses.replace(plan, users=False, schedule=plan.schedule if plan.round else {})
+    """Return a host's plan without user management, and without changes to the backup timer."""
+    return dataclasses.replace(plan, users=False, schedule={})
 
 
 def is_idle(plan: HostPlan) -> bool:
@@ -505,8 +504,8 @@ def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
 def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
     """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
 
-    For the first round of a switchover without turns, these are all hosts. Otherwise, these are the hosts that have a
-    step in this plan, in two cases:
+    A switchover or a failover that an earlier run has completed is still followed by a convergence. Otherwise, these
+    are the hosts that have a step in this plan, in two cases:
 
     * The plan is ``unfinished``, or is a new or resumed bootstrap of a cluster with standbys, and ``_LAST_ROUND`` is
       not reached.
@@ -514,13 +513,16 @@ def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinis
       ``_LAST_ROUND_AFTER_COLD_START`` is not reached. This lower limit keeps a run from restarting a cluster that loses
       its quorum again after each cold start.
 
-    Except for that switchover, a plan without steps is the last, even if it is ``unfinished``.
+    Apart from that, a plan without steps is the last, even if it is ``unfinished``.
 
     :param unfinished: whether an upgrade or a TLS change needs another plan.
     """
     if cluster.operation == SWITCHOVER and not (cluster_plan.turns or cluster.round):
         # An earlier run may have ended before the old voters became standbys.
         return tuple(spec.host for spec in cluster.specs)
+    if cluster.fails_over and cluster_plan.kind != RESTORE:
+        # An earlier run may have ended before the new primary had its backup schedule.
+        return tuple(spec.host for spec in cluster.specs if not spec.stands_by)
     # A new cluster starts without its standby members.
     unfinished |= cluster_plan.kind in ("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
     again = (unfinished and cluster.round < _LAST_ROUND) or (

@@ -12,6 +12,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._core.identity import Identity
+from ...module_utils._core.lineage import History, Trace
 from ...module_utils._core.model import Desired, Member, ObservedData
 from .data_directory import describe_missing_data, move_aside_hint
 from .draft import make_step
@@ -187,37 +189,41 @@ def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) 
 
     If the data has the current cluster ID, that is the case for a desired standby that is not listed.
 
-    Data with another ID is left behind if all of the following are true:
+    Data with another ID is left behind if both of the following are true:
 
     * The cluster has two data centers.
-    * The current and previous IDs that the hosts have recorded link that ID to the current ID.
-    * The data is not from a cluster that was restored later and has elected a leader.
+    * The current cluster has replaced the data's cluster, or the data is from a restore that never served.
 
     :param member: the member that is listed for the host, or ``None``.
     """
     own = view.observed[desired.host].data
     if own.cluster_id == view.cluster_id:
         return desired.stands_by and own.initialised and member is None
-    related_ids = {view.cluster_id}
-    # Members that joined later do not know the cluster's earlier IDs, so the IDs are collected in two passes.
-    for data in [host.data for _pass in range(2) for host in view.observed.values()]:
-        if related_ids.intersection(data.ids):
-            related_ids.update(data.ids)
     has_two_datacenters = (
         bool(view.options.failover_to)
         or any(host.datacenter for host in view.absent)
         or any(other.stands_by for other in view.desired)
     )
-    is_related = own.initialised and own.cluster_id in related_ids
-    return has_two_datacenters and is_related and not _is_of_newer_cluster(view, own)
+    history = _read_history(view)
+    is_related = own.initialised and own.cluster_id in history.family([view.cluster_id])
+    is_replaced = bool(history.is_newer(view.cluster_id, own.cluster_id))
+    return has_two_datacenters and is_related and (is_replaced or not _has_served(own))
 
 
 def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
-    """Return whether the data is from a cluster that was restored later than this cluster and has elected a leader.
+    """Return whether the data is from a cluster that was restored later than this cluster, and has served."""
+    return _has_served(data) and bool(_read_history(view).is_newer(data.cluster_id, view.cluster_id))
 
-    The evidence is that the data records previous IDs, has a greater cluster ID, and has a last term other than 1.
-    """
-    return data.last_term != 1 and bool(data.former_ids) and int(data.cluster_id, 16) > int(view.cluster_id, 16)
+
+def _has_served(data: ObservedData) -> bool:
+    """Return whether the data's cluster may have had a leader. The first leader begins the second term."""
+    return data.last_term != 1
+
+
+def _read_history(view: ClusterView) -> History:
+    """Return the history that the data on the hosts shows."""
+    everything = [host.data for host in view.observed.values() if host.data.cluster_id]
+    return History(Trace(Identity(data.ids), data.branches) for data in everything)
 
 
 def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:

@@ -11,6 +11,7 @@ import typing as t
 
 from ...module_utils._cluster.quorum import initial_cluster
 from ...module_utils._core.identity import Identity
+from ...module_utils._core.lineage import Position, Restore, Trace, Wanted
 from ...module_utils._core.model import (
     Change,
     Desired,
@@ -67,9 +68,10 @@ class Source:
     :ivar version: the etcd version that wrote the source; empty if unknown.
     :ivar moment: the point in time to restore, in seconds since the epoch; 0 for the latest state.
     :ivar size: the size of the database in bytes; 0 if unknown.
-    :ivar identity: the identity of the cluster that the backup belongs to.
-    :ivar former_ids: the previous cluster IDs to record in the new data.
-    :ivar former_end: the term and index of the last entry that the new data has from the previous cluster's raft log.
+    :ivar wanted: the cluster whose backups a host searches in the restic repository.
+    :ivar cluster: the cluster that the backup belongs to. For the repository, that is only the wanted cluster.
+    :ivar origin: the position of the source's state, which may be in an earlier cluster than ``cluster``.
+    :ivar restore: what the restore overwrites. The planner adds the new cluster ID and the time.
     :ivar foreign: a description of the backup's cluster if that is another cluster; otherwise empty.
     """
 
@@ -83,9 +85,10 @@ class Source:
     version: str = ""
     moment: float = 0.0
     size: int = 0
-    identity: Identity = dataclasses.field(default_factory=Identity)
-    former_ids: tuple[str, ...] = ()
-    former_end: tuple[int, int] = (0, 0)
+    wanted: Wanted = dataclasses.field(default_factory=Wanted)
+    cluster: Trace = dataclasses.field(default_factory=lambda: Trace(Identity()))
+    origin: Position = dataclasses.field(default_factory=Position)
+    restore: Restore = dataclasses.field(default_factory=Restore)
     foreign: str = ""
 
     def __str__(self) -> str:

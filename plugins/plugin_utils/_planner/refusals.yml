@@ -35,7 +35,7 @@ Backups and restores:
       members' disks.
 
       If you have destroyed a cluster and created it again, backups of
-      [several clusters with the same name](ownership.md#several-clusters-with-the-same-name) can exist. If the restore
+      [several clusters with the same name](ownership.md#which-backups-a-restore-uses) can exist. If the restore
       cannot tell which cluster you mean, it is refused, and the message lists the cluster IDs. Add the ID that you want
       to `etcd_restore`, as in `etcd_restore=latest@2ae5f1c40c3ad4e5`.
     none:
@@ -53,6 +53,27 @@ Backups and restores:
       remedy: >-
         To restore one of these clusters, add its ID: -e etcd_restore=latest@ID. Otherwise, set etcd_restore to the path
         of a snapshot on the controller, or to restic for the newest snapshot in the restic repository.
+
+  copy-onto-original:
+    page: |
+      You ran a restore with `etcd_restore_as=copy`, but the hosts in the inventory have data of the cluster that the
+      backup belongs to. The copy would overwrite its own original. Usually, the inventory of the
+      [drill](disaster.md#practise-a-restore-or-make-a-copy) still has the original's addresses.
+    reason: the hosts have data of the cluster {cluster_id}, so the copy would overwrite its original
+    remedy: >-
+      Use an inventory with other hosts. If these hosts are spare machines with leftover data, run quorum.etcd.destroy
+      on them first. To copy another cluster, add its ID to etcd_restore: restic@ID. To restore this cluster, leave out
+      etcd_restore_as.
+
+  cluster-serves-elsewhere:
+    page: |
+      The hosts in the inventory have data of a cluster with a standby data center, and that cluster still serves on
+      machines that are not in the inventory. A restore on these hosts would [fence](datacenters.md#fencing-no-split-brain)
+      the serving members. This happens if you use a former member's machine for a drill without erasing its data.
+    reason: the hosts have data of a cluster that still serves on {members}, which this restore would stop
+    remedy: >-
+      For a drill, run quorum.etcd.destroy on these hosts first. To stop the other members on purpose, add
+      -e etcd_restore_as=replacement.
 
   snapshot-too-new:
     page: |

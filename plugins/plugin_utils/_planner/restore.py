@@ -11,9 +11,9 @@ import typing as t
 
 from ...module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
 from ...module_utils._core.errors import InvalidInput
-from ...module_utils._core.lineage import choose_token
-from ...module_utils._core.model import ObservedHost
-from ...module_utils._core.text import variable_option
+from ...module_utils._core.lineage import COPY, REPLACEMENT, Restore, choose_token
+from ...module_utils._core.model import ObservedHost, encode
+from ...module_utils._core.text import printable, variable_option
 from ...module_utils._core.version import Version
 from .bootstrap import fresh_token
 from .data_directory import make_space
@@ -43,7 +43,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     :raises InvalidInput: no member would be left.
     """
     raise_if_refused(view, check_source(view))
-    messages = list(_check_data_loss(view))
+    messages = [*_check_original_is_kept(view), *_check_data_loss(view)]
     raise_if_refused(view, messages)
 
     # The new cluster is planned as if all hosts were blank. ``view`` still shows the old cluster.
@@ -53,21 +53,23 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     if not new.desired:
         raise InvalidInput("etcd_remove_members names every member, so no host is left for the restored cluster.")
     raise_if_refused(view, _check_snapshot_version(new))
-    token = choose_token(
-        fresh_token(view.options.cluster, new.observed),
-        [desired.peer_urls for desired in new.desired],
-        _find_preceding_id(view),
-        is_fenced=bool(view.options.datacenter),
-        is_first_failover=is_first_failover,
-    )
+    token = fresh_token(view.options.cluster, new.observed)
+    preceding_id = _find_preceding_id(view)
+    if preceding_id:
+        peer_urls = [desired.peer_urls for desired in new.desired]
+        is_fenced = bool(view.options.datacenter)
+        token = choose_token(token, peer_urls, preceding_id, is_fenced=is_fenced, is_first_failover=is_first_failover)
     ids = {desired.host: member_id(desired.peer_urls, token) for desired in new.desired}
     new = dataclasses.replace(new, cluster_id=cluster_id(ids.values()))
+    now = max(observed.clock for observed in view.observed.values())
+    restore = dataclasses.replace(view.options.source.restore, cluster_id=new.cluster_id, time=now)
     verify = Step(new.desired[0].host, "verify", "writes and reads a key")
     turns = [
-        *_prepare_data(new, token, _compute_revision_bump(view)),
+        *_prepare_data(new, restore, token, _compute_revision_bump(view)),
         _restart_with_new_data(view, ids),
         Turn((verify,), "verify that all members have the same data"),
     ]
+    notes += [PlanNote("as a copy")] if restore.declared == COPY else []
     return Draft(new, RESTORE, turns, [*messages, *notes, PlanNote(f"from {view.options.source}")])
 
 
@@ -102,9 +104,10 @@ def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
     source = view.options.source
     place_options = {"file": "snapshot", "data": "backups", "moment": "backups"}
     options: dict[str, t.Any] = {"source": source.kind, **destination}
-    if source.kind in ("moment", "restic"):
-        names = ("ids", "addresses", "members")
-        options["identity"] = {name: list(getattr(source.identity, name)) for name in names}
+    if source.kind == "restic":
+        options["identity"] = encode(source.wanted)
+    elif source.kind == "moment":
+        options["identity"] = {"ids": list(filter(None, [source.origin.cluster_id]))}
     if source.kind in place_options:
         options[place_options[source.kind]] = source.place
     if source.moment:
@@ -114,7 +117,7 @@ def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
     return Step(source.host or view.desired[0].host, "provide", str(source), options=options)
 
 
-def _prepare_data(view: ClusterView, token: str, revision_bump: int) -> t.Iterator[Turn]:
+def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump: int) -> t.Iterator[Turn]:
     """Yield an optional turn that reads the snapshot, and a turn in which each member makes its new data from it.
 
     The first turn is left out if the snapshot is on the controller, or is a file on the only host that needs it. The
@@ -132,15 +135,20 @@ def _prepare_data(view: ClusterView, token: str, revision_bump: int) -> t.Iterat
     tester = reader if reader in hosts else hosts[0]
     receiving = [host for host in hosts if host == tester or not view.options.check_mode]
     copy = {"copy_to": ""} if set(receiving) - {reader} else {}
+    # Only the host that reads the repository learns which cluster the backup belongs to, so it records the history.
+    is_restic = source.kind == "restic"
+    former_ids, branches = ((), ()) if is_restic else restore.record(source.cluster, source.origin)
     if reader and (copy or source.kind != "file"):
-        yield Turn((make_provide_step(view, keep=reader in hosts, **copy),), "the snapshot is read")
+        recording = {"restore": encode(restore)} if is_restic else {}
+        yield Turn((make_provide_step(view, keep=reader in hosts, **copy, **recording),), "the snapshot is read")
     common = {
         "initial_cluster": initial_cluster((desired.name, desired.peer_urls) for desired in view.desired),
         "token": token,
         "bump": revision_bump,
-        "former_ids": list(source.former_ids),
-        "former_end": list(source.former_end),
-        **({"former_ids_file": ""} if source.kind == "restic" else {}),
+        "former_ids": list(former_ids),
+        "branches": list(branches),
+        "former_end": [source.origin.term, source.origin.index] if source.kind == "data" else [0, 0],
+        **({"former_ids_file": ""} if is_restic else {}),
     }
     steps = []
     for desired in view.desired:
@@ -195,16 +203,41 @@ def _compute_revision_bump(view: ClusterView) -> int:
 
 
 def _find_preceding_id(view: ClusterView) -> str:
-    """Return the latest known cluster ID, which the ID of the restored cluster has to follow.
+    """Return the cluster ID that the new ID has to follow, or an empty string if the new ID must be unrelated.
 
-    Without data centers, that is the numerically greatest of the source's IDs and the current and previous IDs on the
-    hosts. With data centers, ``find_latest_id`` decides, which ignores the IDs of unrelated clusters.
+    An ID that follows another ID fences that cluster. So a restore on empty hosts, which may be a drill, only follows
+    its source if the user declares it a replacement, or if the inventory has further hosts that may still have data.
     """
-    restored_ids = view.options.source.former_ids
+    source = view.options.source
+    replaced_ids = (*source.restore.hosts.identity.ids, *source.restore.rival_ids)
+    has_data = any(observed.data.cluster_id and not observed.unused for observed in view.observed.values())
+    is_recovery = bool(replaced_ids or view.absent) or source.restore.declared == REPLACEMENT
+    known_ids = [*replaced_ids, *source.cluster.identity.ids]
+    if source.restore.declared == COPY or not (has_data or (is_recovery and known_ids)):
+        return ""
     if view.options.datacenter:
-        return find_latest_id(view.observed.values(), restored_ids)
-    known = [*restored_ids, *(known_id for observed in view.observed.values() for known_id in observed.data.ids)]
-    return max(known, key=lambda known_id: int(known_id or "0", 16))
+        return find_latest_id(view.observed.values(), known_ids)
+    on_hosts = [known_id for observed in view.observed.values() for known_id in observed.data.ids]
+    candidates = [known_id for known_id in (*(replaced_ids or known_ids), *on_hosts) if known_id]
+    return max(candidates, key=lambda known_id: int(known_id, 16))
+
+
+def _check_original_is_kept(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a copy on its original's hosts, and an undeclared restore of a cluster that serves on other hosts."""
+    source = view.options.source
+    if source.restore.declared == COPY and (source.kind == "data" or _is_copy_onto_original(view)):
+        yield Refusal.of("copy-onto-original", view.options.cluster, cluster_id=source.restore.hosts.cluster_id)
+    fences = [observed.fence for observed in view.observed.values() if observed.fence]
+    serving = sorted({printable(name) for fence in fences for name in fence.serving_peers})
+    is_here = view.absent or any(observed.process for observed in view.observed.values())
+    if serving and not is_here and not source.restore.declared and not view.options.failover_to:
+        yield Refusal.of("cluster-serves-elsewhere", view.options.cluster, members=", ".join(serving))
+
+
+def _is_copy_onto_original(view: ClusterView) -> bool:
+    """Return whether the hosts have the source's own data. Without an ID, the repository's reader has to check that."""
+    source = view.options.source
+    return (source.kind != "restic" or source.wanted.is_named) and source.restore.overwrites_original(source.cluster)
 
 
 def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:

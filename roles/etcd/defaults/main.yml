@@ -105,6 +105,7 @@ etcd_backup_metrics_dir: /var/lib/prometheus/node-exporter
 etcd_backup_fetch_dir: >-
   {{ __etcd_inventory_dir ~ '/.etcd/backups/' ~ etcd_cluster_name if __etcd_inventory_dir else '' }}
 etcd_restore: ""
+etcd_restore_as: ""
 etcd_restore_keys:
 etcd_restore_keys_overwrite: true
 etcd_restore_keys_delete: false

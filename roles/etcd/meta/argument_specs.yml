@@ -603,6 +603,15 @@ argument_specs:
           - V(PATH) restores a snapshot file on the controller.
         type: str
         default: ""
+      etcd_restore_as:
+        description:
+          - What a cluster that is restored on other machines is to the cluster that made the backup.
+          - V(copy) restores a drill or a staging copy, which never takes its original's place.
+          - V(replacement) declares that the original is gone, so that its backups expire with O(etcd_backup_keep).
+          - If the variable is empty, the restored cluster counts as a copy if the original makes another backup, and
+            otherwise as its replacement.
+        type: str
+        default: ""
       etcd_restore_keys:
         description:
           - The key prefixes to restore into the running cluster, such as V(/app/), instead of a full restore. Other

@@ -15,6 +15,8 @@ import re
 import typing as t
 
 from ..._core.errors import QuorumError
+from ..._core.identity import Identity, peer_addresses
+from ..._core.lineage import History, Trace
 from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
 from ..._machine.owner_files import open_file, read_file
 
@@ -50,8 +52,9 @@ class Snapshot:
     * ``proven``: whether the snapshot is verified, because the members had the same hash. If not, ``problem`` says why.
     * ``former_ids``: the IDs that the cluster had before it was restored.
     * ``members``: the peer URLs of the members at that time, by name.
+    * ``branches``: the restores that led to the cluster, see ``lineage.Branch``.
 
-    ``former_ids`` and ``members`` are empty in descriptions from earlier releases.
+    ``former_ids``, ``members`` and ``branches`` are empty in descriptions from earlier releases.
     """
 
     path: str
@@ -67,11 +70,20 @@ class Snapshot:
     problem: str = ""
     former_ids: t.Sequence[str] = ()
     members: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    branches: t.Sequence[str] = ()
 
     @property
     def ids(self) -> tuple[str, ...]:
         """All IDs that the cluster had up to this snapshot, the most recent ID first."""
         return tuple(filter(None, (self.cluster_id, *self.former_ids)))
+
+    @property
+    def trace(self) -> Trace:
+        """What the snapshot shows about its cluster. Early releases recorded only the member that took the snapshot."""
+        addresses = peer_addresses(url for urls in self.members.values() for url in urls)
+        names = tuple(filter(None, dict.fromkeys((*self.members, self.member))))
+        identity = Identity(self.ids, addresses, names)
+        return Trace(identity, tuple(self.branches), self.time, self.time, self.revision, self.cluster)
 
 
 def verify(path: str) -> None:
@@ -129,14 +141,14 @@ def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
 def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> list[str]:
     """Delete a cluster's snapshots older than ``keep`` seconds with their descriptions, and return their paths.
 
-    ``newest`` is a snapshot that identifies the cluster by its IDs, so snapshots from before a restore or a rename are
-    included. The snapshots of other clusters stay. So do the newest ``least`` snapshots, the newest verified snapshot,
-    and the verified snapshot with the highest revision among those with the current cluster ID.
+    ``newest`` is a snapshot that identifies the cluster by its ID, so snapshots from before a rename are included, and
+    so are the snapshots of its past that ``History.prunable`` allows. The newest ``least`` snapshots stay, as do the
+    newest verified snapshot, and the verified snapshot with the highest revision and the current cluster ID.
 
     If the clock has jumped far ahead, all snapshots look old. After an unusual gap between two snapshots (see
     ``minimum_to_keep``), at most the oldest snapshot is therefore deleted.
     """
-    newest_first = _snapshots_under_any_name(directory, newest, now - keep)
+    newest_first = _prunable_snapshots(directory, newest, keep, now)
     least = minimum_to_keep([snapshot.time for snapshot in newest_first], keep, now, least)
     kept = {snapshot.path for snapshot in newest_first[:least]}
     proven = [snapshot for snapshot in newest_first if snapshot.proven]
@@ -165,29 +177,19 @@ def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, le
     return max(least, len(newest_first) - 1) if has_new_gap else least
 
 
-def _snapshots_under_any_name(directory: str, newest: Snapshot, since: float) -> list[Snapshot]:
-    """List the snapshots of the cluster that took ``newest``, newest first, including snapshots from before a rename.
+def _prunable_snapshots(directory: str, newest: Snapshot, keep: float, now: float) -> list[Snapshot]:
+    """List the snapshots that the cluster of ``newest`` may prune, newest first, including those from before a rename.
 
-    The snapshots are matched by cluster ID, including the IDs from before a restore. A cluster name other than that of
-    ``newest`` is still in use if it has snapshots from the time ``since`` or later. It belongs to a cluster that was
-    copied with its IDs, and all its snapshots are omitted.
+    Another cluster name is still in use if it has snapshots from the last ``keep`` seconds. It belongs to a cluster
+    that was cloned with its IDs, and all its snapshots are omitted.
     """
-    taken = list(filter_by_cluster(newest.ids, snapshots(directory)))
+    everything = snapshots(directory)
+    history = History((snapshot.trace for snapshot in (newest, *everything)), now)
+    own_ids = history.prunable(newest.trace.cluster_id, keep)
+    taken = [snapshot for snapshot in everything if snapshot.ids and snapshot.ids[0] in own_ids]
     last_by_name = {snapshot.cluster: snapshot.time for snapshot in reversed(taken)}
-    names = {newest.cluster, *(name for name, last in last_by_name.items() if last < since)}
+    names = {newest.cluster, *(name for name, last in last_by_name.items() if last < now - keep)}
     return [snapshot for snapshot in taken if snapshot.cluster in names]
-
-
-def filter_by_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) -> t.Iterator[Snapshot]:
-    """Yield the snapshots of the cluster that had one of the cluster IDs ``ids``, whatever the cluster's name is.
-
-    Each matching snapshot adds its previous IDs to the search, so snapshots from before a restore are found too.
-    """
-    own_ids = set(ids)
-    for snapshot in newest_first:
-        if not own_ids.isdisjoint(snapshot.ids):
-            own_ids.update(snapshot.ids)
-            yield snapshot
 
 
 def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
@@ -201,7 +203,10 @@ def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     of_others = {other.path for other in snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
     if target_path in of_others or not snapshot.cluster_id:
         target_path = "-".join([target_path[: -len(".db")], *snapshot.ids[:1]]) + ".db"
-    text = json.dumps(dataclasses.asdict(dataclasses.replace(snapshot, path=target_path)), indent=1)
+    described = dataclasses.asdict(dataclasses.replace(snapshot, path=target_path))
+    if not snapshot.branches:
+        del described["branches"]  # earlier releases ignore a description with an unknown field
+    text = json.dumps(described, indent=1)
     write_atomically(f"{target_path}.json", text, 0o600)
     os.chmod(snapshot.path, 0o600)
     move_atomically(snapshot.path, target_path)

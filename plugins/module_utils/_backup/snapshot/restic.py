@@ -27,24 +27,30 @@ import subprocess
 import time
 import typing as t
 
+from ..._core.duration import parse_time
+from ..._core.identity import Identity
+from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future, parse_branches
 from ..._machine.progress import run
 from ..._machine.waiting import Waiting
 from .binaries import failure_reason, find_executable
-from .files import RepositoryMissing, Snapshot, SnapshotError, filter_by_cluster, minimum_to_keep
-from .order import CLOCK_SKEW_SECONDS, read_state
+from .files import RepositoryMissing, Snapshot, SnapshotError, minimum_to_keep
+from .order import read_position
 from .unprivileged import end_with_parent
 
 _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
+_MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
 _DAY_SECONDS = 86400.0
 _NEW_HOSTNAME = 0x04000000  # for unshare(2)
 _MACHINE_ID_FILES = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # cloned machines differ in the product UUID
 _CLUSTER_TAG_PREFIX = (
     "cluster="  # prefix of the tag for each ID of the cluster; entries of early releases have no such tag
 )
+_BRANCH_TAG_PREFIX = "branch="
 # Numbers are stored with an entry as an exclude pattern with this prefix, which matches no file and which `restic
 # snapshots` lists. A tag that differs for each entry would make `restic forget --group-by host,tags` keep all entries.
 _NUMBERS_PREFIX = "quorum.etcd.state="
 _NUMBERS_PATTERN = re.compile(re.escape(_NUMBERS_PREFIX) + r"(\d{1,20}(?:_\d{1,20})*)", re.ASCII)
+_LOG_REVISION_FIELD = 5  # the place of the revision among the numbers of a WAL archive
 
 Entry = t.Mapping[str, t.Any]
 
@@ -56,10 +62,27 @@ def tagged_cluster_ids(entry: Entry) -> tuple[str, ...]:
     )
 
 
+def tagged_branches(entry: Entry) -> tuple[str, ...]:
+    """Return the branches in an entry's ``branch=`` tags."""
+    tags = (tag[len(_BRANCH_TAG_PREFIX) :] for tag in entry.get("tags") or () if tag.startswith(_BRANCH_TAG_PREFIX))
+    return tuple(map(str, parse_branches(tags)))
+
+
+def member_name(entry: Entry) -> str:
+    """Return the member name in the snapshot file name of an entry, or an empty string if there is none."""
+    return next((match[1] for match in map(_MEMBER.search, entry["paths"]) if match), "")
+
+
+def _history_options(ids: t.Iterable[str], branches: t.Iterable[str]) -> list[str]:
+    """Return the ``--tag`` arguments that mark an entry with these cluster IDs and branches."""
+    tags = [*(_CLUSTER_TAG_PREFIX + each for each in ids), *(_BRANCH_TAG_PREFIX + each for each in branches)]
+    return [word for tag in tags for word in ("--tag", tag)]
+
+
 def stored_numbers(entry: Entry) -> tuple[int, ...]:
     """Return the numbers that are stored in an entry's exclude pattern, or an empty tuple if there are none.
 
-    For a snapshot, the numbers are its ``RaftState``: revision, term and raft index. For a WAL archive, they are its
+    For a snapshot, the numbers are its revision, term and raft index. For a WAL archive, they are its
     ``LogEnd``.
     """
     matches = filter(None, map(_NUMBERS_PATTERN.fullmatch, entry.get("excludes") or ()))
@@ -128,6 +151,7 @@ class Restic:
         self._program = find_executable(program, self._environment.get("PATH")) or program
         self._patience, self._silence = patience, silence
         self._cluster = cluster
+        self._descriptions: dict[str, Snapshot] = {}
         self._named = ("--host", cluster, "--tag", self._TAG)
         self._logs = ("--host", cluster, "--tag", self._LOG)
 
@@ -226,7 +250,8 @@ class Restic:
 
         :raises SnapshotError: restic failed to add the snapshot.
         """
-        options = (*self._named, *self._cluster_tag_options(snapshot.ids), *_numbers_option(read_state(snapshot)))
+        history = _history_options(snapshot.ids, snapshot.branches)
+        options = (*self._named, *history, *_numbers_option(read_position(snapshot).numbers))
         self._call("backup", *options, snapshot.path, f"{snapshot.path}.json")
         if not keep:
             return None
@@ -238,7 +263,7 @@ class Restic:
     def _forget_old(self, newest: Snapshot, keep: float, least: int) -> str | None:
         """Forget and prune the cluster's snapshots from more than ``keep`` seconds before ``newest``, if that is due.
 
-        Only entries that share the history of cluster IDs with ``newest`` count, and entries from its future are
+        Only the entries that ``History.prunable`` allows count, and entries from the future of ``newest`` are
         ignored. Pruning is due if the two latest snapshots are not from the same UTC day, and the oldest snapshot is
         overdue by a day, or by ``keep`` seconds if that is shorter. The latest ``least`` snapshots stay. After an
         apparent clock jump, at most the oldest snapshot is removed.
@@ -247,18 +272,21 @@ class Restic:
 
         :raises SnapshotError: restic failed, or did not remove all of the old snapshots.
         """
+        listed = self._latest_first()
         # Entries from a clock that was ahead stay, and must not count as today's entries.
-        entries = [entry for entry in self._latest_first() if _snapshot_time(entry) <= newest.time + CLOCK_SKEW_SECONDS]
-        own = list(filter_by_cluster(newest.ids, map(self._snapshot_from_tags, entries)))
+        entries = [entry for entry in listed if _snapshot_time(entry) <= newest.time + CLOCK_SKEW_SECONDS]
         until = newest.time - keep
+        own_ids = {newest.cluster_id}
+        if newest.former_ids or newest.branches or any(tagged_cluster_ids(entry)[1:] for entry in entries):
+            traces = [newest.trace, *self.read_traces(listed, self.list_logs())]
+            own_ids = History(traces, newest.time).prunable(newest.cluster_id, keep)
+        # Entries of early releases have no tags. They may be the cluster's, so they count until they are read.
+        own = [each for each in map(self._snapshot_from_tags, entries) if own_ids.issuperset(each.ids[:1])]
         days = {int(stored.time // _DAY_SECONDS) for stored in own[:2]}
         if not own or own[-1].time >= until - min(keep, _DAY_SECONDS) or (len(own) > 1 and len(days) == 1):
             return None
-        own = list(
-            filter_by_cluster(
-                newest.ids, (self._snapshot_with_ids(entry, _snapshot_time(entry) < until) for entry in entries)
-            )
-        )
+        described = (self._snapshot_with_ids(entry, _snapshot_time(entry) < until) for entry in entries)
+        own = [each for each in described if not own_ids.isdisjoint(each.ids[:1])]
         least = minimum_to_keep([stored.time for stored in own], keep, newest.time, least)
         old = [stored.path for stored in own[least:] if stored.time < until]
         if old:
@@ -271,17 +299,24 @@ class Restic:
         return ""
 
     def store_log(
-        self, directory: str, member: str, ids: t.Iterable[str], *, timeline: str = "", numbers: t.Sequence[int] = ()
+        self,
+        directory: str,
+        member: str,
+        ids: t.Iterable[str],
+        *,
+        branches: t.Iterable[str] = (),
+        timeline: str = "",
+        numbers: t.Sequence[int] = (),
     ) -> None:
         """Add ``directory``, the whole WAL archive of a member, to the repository as a new entry.
 
-        The entry is tagged with ``member`` (a member ID), ``timeline`` unless it is empty, and the cluster IDs in
-        ``ids``. ``numbers`` are stored with the entry for ``stored_numbers``.
+        The entry is tagged with ``member`` (a member ID), ``timeline`` unless it is empty, the cluster IDs in
+        ``ids`` and the ``branches``. ``numbers`` are stored with the entry for ``stored_numbers``.
 
         :raises SnapshotError: there is no repository yet, or restic failed.
         """
         tags = [word for tag in (member, timeline) if tag for word in ("--tag", tag)]
-        self._call("backup", *self._logs, *tags, *self._cluster_tag_options(ids), *_numbers_option(numbers), directory)
+        self._call("backup", *self._logs, *tags, *_history_options(ids, branches), *_numbers_option(numbers), directory)
 
     def list_logs(self, member: str = "") -> list[dict[str, t.Any]]:
         """List the entries with WAL archives under this cluster name.
@@ -301,6 +336,45 @@ class Restic:
         if entry_ids:
             self._run("forget", *entry_ids)
 
+    def read_history(self, logs: t.Sequence[Entry]) -> History:
+        """Return the history that the snapshots under this cluster name and the WAL entries ``logs`` show."""
+        return History(self.read_traces(self._latest_first(), logs), time.time())
+
+    def read_traces(
+        self, latest_first: t.Sequence[Entry], logs: t.Sequence[Entry], *, with_members: bool = False
+    ) -> list[Trace]:
+        """Return what entries with snapshots and entries with WAL archives show about their clusters.
+
+        Reading a description takes a call of restic. Of the entries without tags, which early releases stored, only the
+        first and the last entry of each member are therefore read.
+
+        :param with_members: whether to also read the latest description of each cluster, which lists its members.
+        """
+        now = time.time()
+        untagged: dict[str, list[Entry]] = {}
+        latest: dict[str, Entry] = {}
+        for entry in sorted(latest_first, key=lambda each: is_in_future(_snapshot_time(each), now)):
+            ids = tagged_cluster_ids(entry)
+            if ids:
+                latest.setdefault(ids[0], entry)
+            else:
+                untagged.setdefault(member_name(entry), []).append(entry)
+        by_entry = {
+            entry["id"]: dataclasses.replace(self._snapshot_from_tags(entry).trace, name=entry.get("hostname", ""))
+            for entry in filter(tagged_cluster_ids, latest_first)
+        }
+        ends = [entry for own in untagged.values() for entry in (own[0], own[-1])]
+        for entry in (*ends, *(latest.values() if with_members else ())):
+            with contextlib.suppress(ValueError, TypeError):  # one damaged description must not hide other backups
+                by_entry[entry["id"]] = self._read_description(entry).trace
+        traces = list(by_entry.values())
+        for entry in filter(tagged_cluster_ids, logs):
+            stored_at = parse_time(entry["time"])
+            identity = Identity(tagged_cluster_ids(entry))
+            revision = next(iter(stored_numbers(entry)[_LOG_REVISION_FIELD:]), 0)
+            traces.append(Trace(identity, tagged_branches(entry), stored_at, stored_at, revision, self._cluster))
+        return traces
+
     def _latest_first(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
         """List the snapshot entries with this cluster name, or with ``of_all`` any name, the latest first."""
         return sorted(
@@ -311,16 +385,12 @@ class Restic:
         """Return the entries that ``restic snapshots`` lists with these filter arguments."""
         return parse_json_output(self._call("snapshots", "--json", "--no-lock", *of)) or []
 
-    def _cluster_tag_options(self, ids: t.Iterable[str]) -> list[str]:
-        """Return the ``--tag`` arguments that mark an entry with these cluster IDs."""
-        return [word for cluster_id in ids for word in ("--tag", f"{_CLUSTER_TAG_PREFIX}{cluster_id}")]
-
     def _snapshot_from_tags(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
         """Describe an entry as a ``Snapshot`` from the list of entries alone, without a call of restic.
 
         The result's ``path`` is the entry's ID, and ``former_ids`` are all tagged cluster IDs. The revision is the
         first stored number, or 0. ``time`` is the time in the file name plus one second, because file names have whole
-        seconds. Apart from the cluster's name, the other fields are empty.
+        seconds. Apart from the cluster's name and the branches, the other fields are empty.
         """
         revision = next(iter(stored_numbers(entry)), 0)
         return Snapshot(
@@ -333,6 +403,7 @@ class Restic:
             _snapshot_time(entry) + 1,
             0,
             former_ids=tagged_cluster_ids(entry),
+            branches=tagged_branches(entry),
         )
 
     def _snapshot_with_ids(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
@@ -349,9 +420,11 @@ class Restic:
 
         A malformed description raises ``ValueError`` or ``TypeError``, and a failure of restic ``SnapshotError``.
         """
-        path = next(path for path in entry["paths"] if path.endswith(".json"))
-        text = self._call("dump", "--no-lock", entry["id"], path)
-        return dataclasses.replace(Snapshot(**json.loads(text)), path=entry["id"])
+        if entry["id"] not in self._descriptions:
+            path = next(path for path in entry["paths"] if path.endswith(".json"))
+            text = self._call("dump", "--no-lock", entry["id"], path)
+            self._descriptions[entry["id"]] = dataclasses.replace(Snapshot(**json.loads(text)), path=entry["id"])
+        return self._descriptions[entry["id"]]
 
     def _open(self, *options: str) -> tuple[int, str, str]:
         """Read the repository's configuration without a lock. Return restic's exit code, stdout and stderr."""

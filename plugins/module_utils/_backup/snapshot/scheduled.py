@@ -19,7 +19,7 @@ import typing as t
 
 from ..._machine.files import modification_time
 from .binaries import Binaries, scheduled_binaries
-from .files import Snapshot, SnapshotError, filter_by_cluster, prune, snapshots
+from .files import Snapshot, SnapshotError, prune, snapshots
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import storing
 from .restic import Restic, is_repository_configured
@@ -204,7 +204,8 @@ def take_and_prune(
         snapshot = take(programs, directory, cluster, prove=prove)
     except SnapshotError as error:
         if keep and error.remedy == NO_SPACE_REMEDY:
-            previous = next(filter_by_cluster(Cluster.known_ids(programs), snapshots(directory, cluster)), None)
+            own_id = Cluster.known_ids(programs)[:1]
+            previous = next((each for each in snapshots(directory, cluster) if each.ids[:1] == own_id), None)
             removed = prune(directory, previous, keep, time.time(), least) if previous else []
         if not removed:
             raise

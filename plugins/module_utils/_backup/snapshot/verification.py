@@ -66,7 +66,9 @@ class Cluster:
         self._own = int(status["Status"]["header"]["member_id"])
         self._leader = int(status["Status"].get("leader", 0))
         listed = programs.ask("member", "list")  # needs a quorum
-        self.ids = (format(int(listed["header"]["cluster_id"]), "x"), *read_restore_note(programs.data_dir)[1])
+        note = read_restore_note(programs.data_dir)
+        self.ids = (format(int(listed["header"]["cluster_id"]), "x"), *note.former_ids)
+        self.branches = note.branches
         self._members = listed["members"]
         self.urls = {str(member["name"]): tuple(member["peerURLs"]) for member in self._members if member.get("name")}
         self.voters = sum(not member.get("isLearner") for member in self._members)
@@ -206,6 +208,7 @@ def _take(programs: Binaries, seen: Cluster, cluster: str, directory: str, *, pr
         problem=problem,
         former_ids=seen.ids[1:],
         members=seen.urls,
+        branches=seen.branches,
     )
 
 

@@ -7,37 +7,34 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
+import functools
 import os
-import re
 import tempfile
 import time
 import typing as t
 
-from ..._core.identity import Identity, known_ids
+from ..._core.identity import Identity
+from ..._core.lineage import Age, History, Position, Trace, Wanted, is_in_future, sort_newest_first
 from ..._machine.files import verify_free
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
-from ..snapshot.files import Snapshot, SnapshotError, filter_by_cluster, required_space, snapshots
-from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
-from ..snapshot.restic import Entry, Restic, parse_json_output, stored_numbers
-from .candidates import Candidate, belongs_to, candidates, clusters_text, find_replaced_clusters, owner_among
+from ..snapshot.files import Snapshot, SnapshotError, required_space, snapshots
+from ..snapshot.restic import Entry, Restic, member_name, parse_json_output, stored_numbers
+from .candidates import clusters_text
 from .pieces import archive_directory
-from .stored import ClusterBackups
 from .stored_logs import StoredLog, logs_to_read, parse_log
 
-_MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
 # how many descriptions are read for entries without a raft state; entries dated in the future do not count
 _MAX_DESCRIPTIONS = 3
 
 
 class Listed(t.NamedTuple):
-    """A snapshot in the repository, with its raft state as far as that is known.
+    """A snapshot in the repository, with its position as far as that is known.
 
     ``snapshot.path`` is the entry's ID.
     """
 
     snapshot: Snapshot
-    state: RaftState
+    position: Position
 
 
 class Compared(t.NamedTuple):
@@ -50,7 +47,7 @@ class Compared(t.NamedTuple):
 
 
 class OwnBackups(Restic):
-    """The backups in a restic repository that belong to the cluster with a given identity.
+    """The backups in a restic repository that belong to the wanted cluster. The repository is listed only once.
 
     ``option`` is shown in remedies, and tells the user how to choose another cluster by its ID. ``compared`` collects
     the backups with the cluster's last ID that were considered for the latest state.
@@ -58,7 +55,7 @@ class OwnBackups(Restic):
 
     def __init__(
         self,
-        identity: Identity,
+        wanted: Wanted,
         cluster: str,
         environment: t.Mapping[str, t.Any],
         program: str = "restic",
@@ -66,189 +63,119 @@ class OwnBackups(Restic):
         option: str = "-e etcd_restore=restic@ID",
         **limits: float,
     ) -> None:
-        """Configure restic for the cluster name ``cluster``, and store the identity that selects its backups.
+        """Configure restic for the cluster name ``cluster``.
 
         :param option: the option for choosing a cluster by its ID, which remedies show.
         :param limits: ``patience`` and ``silence`` in seconds, see ``Restic``.
         """
         super().__init__(cluster, environment, program, **limits)
-        self._identity = identity
+        self._wanted = wanted
         self._option = option
         self._archive_name = archive_directory("", cluster)
         self.compared: list[Compared] = []
 
-    def others(self) -> list[Candidate]:
-        """Return the other clusters with this name that have snapshots in the repository.
+    @functools.cached_property
+    def _entries(self) -> list[dict[str, t.Any]]:
+        return self._latest_first()
 
-        If it is not certain which cluster is this cluster, all clusters with this name are returned.
-        """
-        return self._own_and_others()[1]
+    @functools.cached_property
+    def _log_entries(self) -> list[dict[str, t.Any]]:
+        return self.list_logs()
 
-    def verified_others(self) -> list[Candidate]:
-        """Return the other clusters with this name in the repository, unless this cluster has probably replaced one.
+    @functools.cached_property
+    def _history(self) -> History:
+        return self._read_history(with_members=not self._wanted.ids)
 
-        That check (``find_replaced_clusters``) only runs if this cluster has backups of its own, and its identity has
-        both IDs and member names or addresses. An identity with nothing but IDs means that the user has chosen the
-        cluster by its ID.
+    def _read_history(self, *, with_members: bool) -> History:
+        traces = self.read_traces(self._entries, self._log_entries, with_members=with_members)
+        return History([*traces, *self._wanted.traces], time.time())
 
-        :raises SnapshotError: this cluster has probably replaced another cluster, whose backups the user may mean.
-        """
-        own, others = self._own_and_others()
-        exists = self._identity.ids and self._identity != Identity(self._identity.ids)
-        if own and exists and find_replaced_clusters(own[0], others):
-            raise SnapshotError(
-                "This cluster is new, and has probably replaced another cluster. The repository has backups of "
-                f"{clusters_text([*own, *others], time.time())}.",
-                remedy=self.remedy,
-            )
-        return others
-
-    def like(self) -> list[Candidate]:
-        """Return the clusters in the repository that have this cluster's name, or that match it under another name.
-
-        A cluster with another name is only included if an entry under that name is from a member with one of this
-        cluster's member names, and ``Identity.is_same`` matches the two clusters.
-
-        The cluster with the latest backup comes first, and clusters with backups dated in the future come last.
-        """
-        entries_by_name: dict[str, list[Entry]] = {}
-        for entry in self._latest_first(of_all=True):
-            entries_by_name.setdefault(entry["hostname"], []).append(entry)
-        found = []
-        for name, entries in entries_by_name.items():
-            if name == self._cluster:
-                found += self._candidates(entries)
-            elif any(_member_name(entry) in self._identity.members for entry in entries):
-                found += [other for other in self._candidates(entries) if self._identity.is_same(other.identity)]
-        now = time.time()
-        return sorted(found, key=lambda each: (not is_in_future(each.last, now), each.last), reverse=True)
+    def _describe(self, cluster_ids: t.Sequence[str]) -> list[Trace]:
+        """Return these clusters with their members, by which a user recognizes them, the latest backup first."""
+        history = self._read_history(with_members=True) if cluster_ids else self._history
+        return sorted(map(history.summarize, cluster_ids), key=lambda cluster: -cluster.last)
 
     @property
     def remedy(self) -> str:
         """The remedy that tells the user how to choose one of several clusters."""
         return f"Choose a cluster by its ID: {self._option}"
 
-    def _own_and_others(self) -> tuple[list[Candidate], list[Candidate]]:
-        """Split the clusters with this name into a list with this cluster, if it is found, and a list of the others.
+    def own(self) -> Trace:
+        """Return the cluster whose backups are used, with its past.
 
-        This cluster is the only cluster that matches its identity or, if none matches, the only cluster with this name.
+        :raises SnapshotError: several clusters can be meant, or restic failed.
         """
-        found = self._candidates(self._latest_first())
-        owner = owner_among(self._identity, [candidate.identity for candidate in found])
-        own = [candidate for candidate in found if owner is not None and belongs_to(candidate.identity, owner)]
-        return own, [candidate for candidate in found if candidate not in own]
-
-    def _own_snapshots(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
-        """Yield the snapshots among these entries that belong to the cluster.
-
-        Each snapshot's ``path`` is its entry's ID. A cluster with IDs is matched by these IDs alone, including the IDs
-        from before a restore. A cluster that has lost its data has no ID, so it is matched by the names and addresses
-        of its members. If nothing matches in that way but all entries are from one cluster, they count as this
-        cluster's snapshots.
-
-        :raises SnapshotError: the cluster has no ID, and there are snapshots of several clusters, of which none or more
-            than one match.
-        """
-        if self._identity.ids:
-            yield from filter_by_cluster(self._identity.ids, map(self._snapshot_with_ids, newest_first))
-            return
-        taken = [
-            (ClusterBackups((), (snapshot,)).identity, snapshot)
-            for snapshot in self._snapshots_with_members(newest_first)
-        ]
-        owner = owner_among(self._identity, [identity for identity, _snapshot in taken])
-        if taken and owner is None:
-            found = clusters_text(self._candidates(newest_first), time.time())
+        chosen = self._history.choose(self._wanted)
+        if len(chosen) > 1:
+            found = clusters_text(self._describe(chosen), time.time())
             text = f"It is not certain which backups belong to this cluster. The repository has backups of {found}."
             raise SnapshotError(text, remedy=self.remedy)
-        yield from (snapshot for identity, snapshot in taken if owner is not None and belongs_to(identity, owner))
+        return self._history.summarize(chosen[0]) if chosen else Trace(Identity())
 
-    def _candidates(self, newest_first: t.Sequence[Entry]) -> list[Candidate]:
-        """Return one candidate for each cluster that these entries belong to, the cluster with the latest backup first.
+    def others(self) -> list[Trace]:
+        """Return the other clusters with this name that have backups, or all if it is uncertain which is meant."""
+        chosen = self._history.choose(self._wanted)
+        own_ids = self._history.own_periods(chosen[0]) if len(chosen) == 1 else {}
+        return self._describe([each for each in self._history.current_clusters() if each not in own_ids])
 
-        All entries with cluster ID tags count. Entries of earlier releases have no such tags, and only the first and
-        the last such entry of each member count, because their descriptions have to be read.
+    def like(self) -> list[Trace]:
+        """Return the clusters in the repository that have this cluster's name, or that match it under another name.
+
+        A cluster with another name is only included if an entry under that name is from a member with one of this
+        cluster's member names, and ``Identity.is_same`` matches the two clusters.
+
+        The cluster with the latest backup comes first, but copies and clusters with backups dated in the future last.
         """
-        ends: dict[str, list[Entry]] = {}
-        for entry in newest_first:
-            if not self._snapshot_from_tags(entry).ids:
-                ends.setdefault(_member_name(entry), [entry, entry])[1] = entry
-        read = [entry["id"] for pair in ends.values() for entry in pair]
-        chosen = [entry for entry in newest_first if entry["id"] in read or self._snapshot_from_tags(entry).ids]
-        return candidates(
-            [
-                Candidate(one.cluster, ClusterBackups((), (one,)).identity, one.time, one.time, one.revision)
-                for one in self._snapshots_with_members(chosen)
-            ]
-        )
-
-    def _snapshots_with_members(self, newest_first: t.Iterable[Entry]) -> t.Iterator[Snapshot]:
-        """Yield a snapshot for each entry, including the members of its cluster.
-
-        Only the description file lists the members. An entry's description is read if no description read so far shares
-        a cluster ID with the entry's tags. It is also read if the entry has no revision in its ``stored_numbers`` and
-        all those descriptions are dated in the future. Any other entry is built from its tags, with the cluster name,
-        member name and members of the first matching description.
-        """
-        read: list[Snapshot] = []
-        now = time.time()
-        for entry in newest_first:
-            tagged = self._snapshot_from_tags(entry)
-            ids = set(known_ids(tagged.ids))
-            of_same = [snapshot for snapshot in read if not ids.isdisjoint(snapshot.ids)]
-            same = next(iter(of_same), None)
-            # A snapshot dated in the future must not represent its cluster, so read the next description for its
-            # revision.
-            if same is None or not any(tagged.revision or not is_in_future(each.time, now) for each in of_same):
-                read.append(self._read_description(entry))
-                yield read[-1]
-            else:
-                yield dataclasses.replace(tagged, cluster=same.cluster, member=same.member, members=same.members)
+        entries_by_name: dict[str, list[Entry]] = {}
+        for entry in self._latest_first(of_all=True):
+            entries_by_name.setdefault(entry["hostname"], []).append(entry)
+        found, now = [], time.time()
+        for name, entries in entries_by_name.items():
+            if name == self._cluster or any(member_name(entry) in self._wanted.members for entry in entries):
+                logs = self._log_entries if name == self._cluster else ()
+                history = History(self.read_traces(entries, logs, with_members=True), now)
+                found += [
+                    (bool(history.originals(cluster.cluster_id)), cluster)
+                    for cluster in map(history.summarize, history.current_clusters())
+                    if name == self._cluster or self._wanted.is_same(cluster.identity)
+                ]
+        found.sort(key=lambda pair: (pair[0], is_in_future(pair[1].last, now), -pair[1].last))
+        return [cluster for _is_copy, cluster in found]
 
     def list_snapshots(self, before: float | None = None) -> t.Iterator[Listed]:
-        """List the cluster's snapshots that may have the newest state, the newest raft state first.
+        """List the cluster's snapshots that may have the newest state, the newest first.
 
-        Older entries without a raft state in their ``stored_numbers`` are left out, see ``_comparable``. If ``before``
-        is set, list all the cluster's snapshots up to that time (seconds since the epoch) instead, the latest timestamp
-        first.
+        If ``before`` is set, list the snapshots up to that time (seconds since the epoch) instead, the latest timestamp
+        first. Only the clusters that were in use at that time count then.
 
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
-        entries = {entry["id"]: entry for entry in self._latest_first()}
-        own = (_listed(snapshot, entries[snapshot.path]) for snapshot in self._own_snapshots(list(entries.values())))
-        if before is not None:
-            return (each for each in own if each.snapshot.time <= before)
-        return iter(sort_newest_first(self._comparable(own, entries), _snapshot_age))
+        periods = self._history.own_periods(self.own().cluster_id)
+        if before is None:
+            return iter(sort_newest_first(self._list_comparable(periods), _snapshot_age, self._history))
+        own_ids = {cluster_id for cluster_id, end in periods.items() if before < end}
+        own = (_listed(self._snapshot_with_ids(entry), entry) for entry in self._entries)
+        return (each for each in own if each.position.cluster_id in own_ids and each.snapshot.time <= before)
 
-    def _comparable(self, own: t.Iterable[Listed], entries: t.Mapping[str, Entry]) -> list[Listed]:
-        """Return the snapshots that may have the newest state, unsorted and without duplicates.
-
-        These are the first ``_MAX_DESCRIPTIONS`` snapshots of ``own``, not counting those dated in the future, and all
-        ``entries`` of the same cluster that have a raft state in their ``stored_numbers``.
+    def _list_comparable(self, own_ids: t.Container[str]) -> t.Iterator[Listed]:
+        """Yield the snapshots of these clusters that may have the newest state.
 
         Entries of earlier releases only have a revision in their description, and reading a description takes a call of
-        restic. Descriptions are therefore only read for the snapshots taken from ``own``. If a description cannot be
-        read, the snapshot is returned as it was listed.
-
-        :param own: the cluster's snapshots, the latest first.
-        :param entries: the repository's entries by ID.
+        restic. Such entries therefore only count among the latest ``_MAX_DESCRIPTIONS`` snapshots.
         """
-        found: dict[str, Listed] = {}
         now, compared = time.time(), 0
-        for each in own:
-            entry = entries[each.snapshot.path]
-            found[entry["id"]] = each
-            if not stored_numbers(entry) and not each.snapshot.size:  # only a description has the size
+        for entry in self._entries:
+            has_position = bool(stored_numbers(entry))
+            if not has_position and compared >= _MAX_DESCRIPTIONS:
+                continue
+            snapshot = self._snapshot_with_ids(entry)
+            if snapshot.trace.cluster_id not in own_ids:
+                continue
+            if not has_position:
                 with contextlib.suppress(SnapshotError, ValueError, TypeError):  # other entries may be intact
-                    found[entry["id"]] = _listed(self._read_description(entry), entry)
-            compared += not is_in_future(each.snapshot.time, now)
-            if compared == _MAX_DESCRIPTIONS:
-                break
-        ids = {cluster_id for each in found.values() for cluster_id in each.snapshot.ids}
-        with_state = (self._snapshot_from_tags(entry) for entry in entries.values() if stored_numbers(entry))
-        for snapshot in filter_by_cluster(ids, with_state):
-            found.setdefault(snapshot.path, _listed(snapshot, entries[snapshot.path]))
-        return list(found.values())
+                    snapshot = self._read_description(entry)
+            compared += not is_in_future(snapshot.time, now)
+            yield _listed(snapshot, entry)
 
     def fetch(self, directory: str, before: float | None = None) -> Snapshot:
         """Restore the newest snapshot of the cluster into ``directory``, or the last snapshot ``before`` a time.
@@ -263,7 +190,7 @@ class OwnBackups(Restic):
         newest = next(listed, None)
         if newest is None:
             when = " from before that time" if before else ""
-            found = self._candidates(self._latest_first())
+            found = self._describe(self._history.current_clusters())
             others = [other for other in found if before is None or other.first <= before]
             text = f"The restic repository has no snapshot of the cluster {self._cluster}{when}."
             text += f" It has snapshots of {clusters_text(others, time.time())}." if others else ""
@@ -285,22 +212,22 @@ class OwnBackups(Restic):
                 return snapshot
         raise SnapshotError(f"The entry {listed.snapshot.path[:8]} of the restic repository has no snapshot of etcd.")
 
-    def fetch_logs(self, directory: str, ids: t.Sequence[str], moment: float | None = None) -> t.Iterator[str]:
+    def fetch_logs(self, directory: str, cluster_id: str, moment: float | None = None) -> t.Iterator[str]:
         """Fetch the WAL archives that may cover the time ``moment``, by default the latest state, one at a time.
 
         Yield the local backup directory of each archive, in the order of ``logs_to_read``. Each archive has its own
-        directory below ``directory``, because the pieces of two timelines have the same numbers. Archives that are
-        tagged with cluster IDs, but with none of ``ids``, are skipped.
+        directory below ``directory``, because the pieces of two timelines have the same numbers. The archives of the
+        cluster's later IDs count too, because each entry has all chains of its host.
 
-        The chosen archives with the cluster's most recent ID, ``ids[0]``, are added to ``compared`` if their entries
-        record where they end.
+        The chosen archives of the cluster ``cluster_id`` are added to ``compared`` if they record where they end.
 
         :raises SnapshotError: restic failed.
         :raises Refused: there is too little disk space.
         """
-        logs = [log for log in map(parse_log, self.list_logs()) if not log.ids or not set(log.ids).isdisjoint(ids)]
-        chosen = logs_to_read(logs, moment, time.time())
-        same = (log for log in chosen if log.ids[:1] == tuple(ids[:1]))
+        own_ids = set(self.own().identity.ids) - self._history.ancestors(cluster_id)
+        logs = [log for log in map(parse_log, self._log_entries) if own_ids.issuperset(log.ids[:1])]
+        chosen = logs_to_read(logs, moment, time.time(), self._history)
+        same = (log for log in chosen if log.cluster_id == cluster_id)
         self.compared += [Compared(log.until, log.end.revision, log.id, is_log=True) for log in same if log.end]
         os.makedirs(directory, exist_ok=True)
         for log in chosen:
@@ -332,16 +259,11 @@ class OwnBackups(Restic):
 
 
 def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
-    """Combine a snapshot with the raft state in its entry's ``stored_numbers``, or else with only its revision."""
-    numbers = stored_numbers(entry)[: len(RaftState._fields)]
-    return Listed(snapshot, RaftState(*numbers) if numbers else RaftState(snapshot.revision))
+    """Combine a snapshot with the position in its entry's ``stored_numbers``, or else with only its revision."""
+    numbers = stored_numbers(entry)[: len(Position().numbers)] or (snapshot.revision,)
+    return Listed(snapshot, Position(snapshot.trace.cluster_id, *numbers))
 
 
 def _snapshot_age(listed: Listed) -> Age:
-    """Return the cluster IDs, raft state and time by which a listed snapshot is ordered."""
-    return Age(listed.snapshot.ids, listed.state, listed.snapshot.time)
-
-
-def _member_name(entry: Entry) -> str:
-    """Return the member name in the snapshot file name of an entry, or an empty string if there is none."""
-    return next((match[1] for match in map(_MEMBER.search, entry["paths"]) if match), "")
+    """Return the values by which a listed snapshot is ordered."""
+    return Age((), listed.position, listed.snapshot.time)

@@ -11,10 +11,11 @@ import dataclasses
 import math
 import typing as t
 
-from ..._core.identity import Identity, known_ids, peer_addresses
+from ..._core.identity import Identity
+from ..._core.lineage import Age, History, Trace, sort_newest_first
 from ..._data_directory.wal_tail import entries
-from ..snapshot.files import Snapshot, SnapshotError, filter_by_cluster, plain_name, snapshots
-from ..snapshot.order import Age, read_state, sort_newest_first
+from ..snapshot.files import Snapshot, SnapshotError, plain_name, snapshots
+from ..snapshot.order import read_position
 from .pieces import Chain, Piece, chains_by_name, last_index_at, read_piece, revisions_at
 from .timeline import read_end
 
@@ -26,7 +27,7 @@ _RENAME_WINDOW_SECONDS = 3600.0  # the time within which all members of a rename
 class ClusterBackups(t.NamedTuple):
     """The backups of a cluster: its WAL archive, the newest chain last, and its snapshots, the newest first.
 
-    Both are ordered by the cluster's raft state and not by their timestamps, see ``snapshot.order``.
+    Both are ordered by the cluster's history and not by their timestamps, see ``lineage.sort_newest_first``.
     """
 
     chains: tuple[Chain, ...]
@@ -43,53 +44,67 @@ class ClusterBackups(t.NamedTuple):
         return tuple(dict.fromkeys([*ids, *(chain.cluster_id for chain in reversed(self.chains))]))
 
     @property
-    def identity(self) -> Identity:
-        """The cluster's identity: its known IDs, and the peer addresses and member names in all its snapshots.
+    def traces(self) -> list[Trace]:
+        """What each snapshot and each chain shows about its cluster."""
+        chains = [
+            Trace(Identity((chain.cluster_id,)), first=chain.pieces[0].until, last=chain.pieces[-1].until)
+            for chain in self.chains
+        ]
+        return [*(snapshot.trace for snapshot in self.snapshots), *chains]
 
-        The names include the member that took each snapshot, because early releases recorded no other member.
-        """
-        urls = [url for snapshot in self.snapshots for listed in snapshot.members.values() for url in listed]
-        names = [name for snapshot in self.snapshots for name in (*snapshot.members, snapshot.member)]
-        return Identity(known_ids(self.ids), peer_addresses(urls), tuple(dict.fromkeys(names)))
+    def within(self, periods: t.Mapping[str, float]) -> ClusterBackups:
+        """Return the backups of the clusters in ``periods``, each up to the time that is given for its cluster."""
+        chains = []
+        for chain in self.chains:
+            end = periods.get(chain.cluster_id)
+            if end is not None:
+                # The piece that spans the end has the last writes before it.
+                pieces = chain.pieces[: sum(piece.until < end for piece in chain.pieces) + 1]
+                chains.append(dataclasses.replace(chain, pieces=pieces))
+        taken = [each for each in self.snapshots if each.time < periods.get(each.trace.cluster_id, -math.inf)]
+        return ClusterBackups(tuple(chains), tuple(taken))
+
+    def split_by_id(self) -> list[ClusterBackups]:
+        """Return the backups of each cluster ID separately."""
+        cluster_ids = dict.fromkeys(trace.cluster_id for trace in self.traces)
+        return [self.within({cluster_id: math.inf}) for cluster_id in cluster_ids]
 
 
-def find_cluster_backups(backups: str, cluster: str, ids: t.Collection[str]) -> ClusterBackups:
-    """Return the merged and sorted backups in a directory of the clusters that have or had the name ``cluster``.
+def find_cluster_backups(backups: str, cluster: str, ids: t.Sequence[str]) -> ClusterBackups:
+    """Return the sorted backups in a directory that belong to a cluster which has or had the name ``cluster``.
 
-    If ``ids`` is not empty, only the clusters that had one of these cluster IDs count. The result is empty if no
-    cluster matches.
-
+    :param ids: the cluster's current ID and its previous IDs. May be empty if only one cluster has that name.
     :raises SnapshotError: ``ids`` is empty, and several clusters have this name.
     """
-    clusters = [kept for kept in list_cluster_backups(backups, cluster) if not ids or not set(ids).isdisjoint(kept.ids)]
-    if len(clusters) > 1 and not ids:
-        listed = ", ".join(kept.ids[0] for kept in clusters if kept.ids)
-        raise SnapshotError(f"{backups} has backups of several clusters that are called {cluster}: {listed}.")
-    return _sort_backups(
-        [chain for kept in clusters for chain in kept.chains],
-        [snapshot for kept in clusters for snapshot in kept.snapshots],
+    families = [kept for kept in list_cluster_backups(backups, cluster) if not ids or not set(ids).isdisjoint(kept.ids)]
+    found = _sort_backups(
+        [chain for kept in families for chain in kept.chains],
+        [snapshot for kept in families for snapshot in kept.snapshots],
     )
+    history = History([*found.traces, Trace(Identity(tuple(ids)))])
+    chosen = list(ids[:1]) or history.current_clusters()
+    if len(chosen) > 1:
+        raise SnapshotError(
+            f"{backups} has backups of several clusters that are called {cluster}: {', '.join(chosen)}."
+        )
+    return found.within(history.own_periods(chosen[0])) if chosen else found
 
 
 def list_cluster_backups(backups: str, cluster: str) -> tuple[ClusterBackups, ...]:
-    """Return the backups in a directory for each cluster that has or had the name ``cluster``.
+    """Return the backups in a directory for each family of clusters that has or had the name ``cluster``.
 
-    Snapshots belong to one cluster if their cluster IDs overlap, including the IDs from before a restore. Chains are
-    assigned by their cluster ID, and an ID that only chains have is a cluster of its own.
+    A family is all clusters that restores connect, including copies.
 
-    A cluster's backups under another name are included if they end at most ``_RENAME_WINDOW_SECONDS`` after the first
+    A family's backups under another name are included if they end at most ``_RENAME_WINDOW_SECONDS`` after the first
     backup under ``cluster``, as after a rename. A name with later backups belongs to a cluster that was copied with its
     IDs, and is left out.
     """
-    rest, chains = list(snapshots(backups)), chains_by_name(backups)
-    clusters = []
-    while rest:
-        own = list(filter_by_cluster(rest[0].ids, rest)) or rest[:1]
-        clusters.append(({cluster_id for snapshot in own for cluster_id in snapshot.ids}, own))
-        rest = [snapshot for snapshot in rest if snapshot not in own]
-    of_snapshots = {cluster_id for ids, _own in clusters for cluster_id in ids}
-    others = {chain.cluster_id for of_name in chains.values() for chain in of_name} - of_snapshots
-    clusters += [({cluster_id}, []) for cluster_id in sorted(others)]
+    taken, chains = snapshots(backups), chains_by_name(backups)
+    history = History(snapshot.trace for snapshot in taken)
+    cluster_ids = [snapshot.trace.cluster_id for snapshot in taken]
+    cluster_ids += sorted(chain.cluster_id for of_name in chains.values() for chain in of_name)
+    families = dict.fromkeys(frozenset(history.family([cluster_id])) for cluster_id in dict.fromkeys(cluster_ids))
+    clusters = [(ids, [snapshot for snapshot in taken if snapshot.trace.cluster_id in ids]) for ids in families]
     all_kept = [_under_any_name(plain_name(cluster), ids, own, chains) for ids, own in clusters]
     return tuple(kept for kept in all_kept if kept.chains or kept.snapshots)
 
@@ -119,17 +134,14 @@ def _under_any_name(
     )
 
 
-def _sort_backups(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> ClusterBackups:
-    """Return the backups sorted by cluster ID and raft state: the newest snapshot first, and the newest chain last."""
-    newest_first = sort_newest_first(taken, lambda snapshot: Age(snapshot.ids, read_state(snapshot), snapshot.time))
+def _sort_backups(chains: t.Sequence[Chain], taken: t.Sequence[Snapshot]) -> ClusterBackups:
+    """Return the backups sorted by history and position: the newest snapshot first, and the newest chain last."""
+    history = History(snapshot.trace for snapshot in taken)
+    newest_first = sort_newest_first(taken, lambda snapshot: Age((), read_position(snapshot), snapshot.time), history)
     if len(chains) > 1:
-        ids = {snapshot.cluster_id: snapshot.ids for snapshot in newest_first}
-
-        def age_of(chain: Chain) -> Age:
-            """Return a chain's sort values: the IDs of its cluster, and the raft state and time at its end."""
-            return Age(ids.get(chain.cluster_id, (chain.cluster_id,)), read_end(chain), chain.pieces[-1].until)
-
-        chains = sort_newest_first(chains, age_of)[::-1]
+        chains = sort_newest_first(chains, lambda chain: Age((), read_end(chain), chain.pieces[-1].until), history)[
+            ::-1
+        ]
     return ClusterBackups(tuple(chains), tuple(newest_first))
 
 

@@ -17,8 +17,8 @@ import time
 import typing as t
 
 from ..._core.duration import parse_time
+from ..._core.lineage import Age, History, Position, is_in_future, sort_newest_first
 from ..snapshot.files import SnapshotError
-from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
 from ..snapshot.restic import Entry, Restic, stored_numbers, tagged_cluster_ids
 from .pieces import Chain, read_content
 from .timeline import read_end
@@ -54,6 +54,11 @@ class StoredLog:
     ids: tuple[str, ...]
     stored_at: float
     end: LogEnd | None = None
+
+    @property
+    def cluster_id(self) -> str:
+        """The ID of the member's cluster, or an empty string in entries of early releases."""
+        return next(iter(self.ids), "")
 
     @property
     def until(self) -> float:
@@ -95,7 +100,9 @@ def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
     return list({(log.member, log.timeline): log for log in sorted(logs, key=order)}.values())
 
 
-def logs_to_read(logs: t.Sequence[StoredLog], moment: float | None, now: float) -> list[StoredLog]:
+def logs_to_read(
+    logs: t.Sequence[StoredLog], moment: float | None, now: float, history: History | None = None
+) -> list[StoredLog]:
     """Return the entries that may cover the time ``moment``, by default the latest state, the best entry first.
 
     These are the last entries of the timelines, the newest raft state first. With ``moment``, timelines that begin
@@ -109,10 +116,12 @@ def logs_to_read(logs: t.Sequence[StoredLog], moment: float | None, now: float) 
         An entry without ``end`` has no state, and has the time at which it was stored, or 0 if that is in the future.
         """
         if log.end is None:
-            return Age(log.ids, RaftState(), 0.0 if is_in_future(log.stored_at, now) else log.stored_at)
-        return Age(log.ids, RaftState(log.end.revision, log.end.term, log.end.last), log.end.until)
+            return Age(
+                log.ids[1:], Position(log.cluster_id), 0.0 if is_in_future(log.stored_at, now) else log.stored_at
+            )
+        return Age(log.ids[1:], Position(log.cluster_id, log.end.revision, log.end.term, log.end.last), log.end.until)
 
-    newest_first = sort_newest_first(last_entries(logs, now), age_of)
+    newest_first = sort_newest_first(last_entries(logs, now), age_of, history)
     if moment is None:
         return newest_first
     # For a time before its start, a timeline only has the state of the disk image.
@@ -129,6 +138,7 @@ def store_archive(
     own: t.Sequence[Chain],
     ids: t.Sequence[str],
     *,
+    branches: t.Sequence[str] = (),
     expired_before: float | None = None,
 ) -> str:
     """Store the WAL archive in ``directory`` in the repository, and return a message if its timeline is a new branch.
@@ -140,8 +150,9 @@ def store_archive(
 
     :param own: the chains of the member, with the current chain last.
     :param ids: the IDs that the cluster has had.
-    :param expired_before: if set, forget up to ``_MAX_FORGOTTEN`` of the member's earlier entries. Only the last entry
-        of each other timeline is kept, and only if it ends at this time (seconds since the epoch) or later.
+    :param branches: the restores that led to the cluster.
+    :param expired_before: if set, forget up to ``_MAX_FORGOTTEN`` entries: the member's replaced entries, and the
+        cluster's entries that end before this time (seconds since the epoch).
     :raises SnapshotError: restic failed, or the last piece is damaged.
     """
     present = own[-1]
@@ -156,17 +167,30 @@ def store_archive(
         serial, since = 1, _first_time_after(present, last)
     piece = present.pieces[-1]
     checksum = read_content(piece.path).position[3]
-    end = LogEnd(serial, since, int(piece.until), piece.number, checksum, *read_end(present))
-    repository.store_log(directory, present.member_id, ids, timeline=timeline, numbers=end)
+    end = LogEnd(serial, since, int(piece.until), piece.number, checksum, *read_end(present).numbers)
+    repository.store_log(directory, present.member_id, ids, branches=branches, timeline=timeline, numbers=end)
     if expired_before is not None:
         kept = {log.id for log in last if log.timeline != timeline and log.until >= expired_before}
-        repository.forget_logs([log.id for log in stored if log.id not in kept][:_MAX_FORGOTTEN])
+        replaced = [log.id for log in stored if log.id not in kept]
+        expired = _list_expired_entries(repository, ids[0], present.member_id, expired_before)
+        repository.forget_logs([*replaced, *expired][:_MAX_FORGOTTEN])
     if continued is None and last:
         return (
             "The repository has WAL entries of this member that this host does not have, as after a reset to an image. "
             "They stay in the repository, and a new timeline begins."
         )
     return ""
+
+
+def _list_expired_entries(repository: Restic, cluster_id: str, member_id: str, expired_before: float) -> list[str]:
+    """Return the IDs of the other members' expired entries, because a member that is gone cannot forget them itself."""
+    entries = repository.list_logs()
+    others = [parse_log(entry) for entry in entries if member_id not in entry["tags"]]
+    expired = [log for log in others if log.until < expired_before]
+    if not expired:
+        return []
+    own_ids = repository.read_history(entries).prunable(cluster_id, time.time() - expired_before)
+    return [log.id for log in expired if log.cluster_id in own_ids]
 
 
 def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:

@@ -14,13 +14,13 @@ import contextlib
 import time
 import typing as t
 
-from ..._data_directory.wal_tail import Position, is_valid
+from ..._core.lineage import CLOCK_SKEW_SECONDS, Position, is_in_future
+from ..._data_directory import wal_tail
 from ..snapshot.files import SnapshotError
-from ..snapshot.order import CLOCK_SKEW_SECONDS, RaftState, is_in_future
 from .pieces import Chain, read_content, revisions_at
 
 
-def read_end(chain: Chain) -> RaftState:
+def read_end(chain: Chain) -> Position:
     """Return the revision, term and raft index at the end of a chain.
 
     The index is that of the last piece. The revision and the term are the highest values in the pieces from the end
@@ -33,7 +33,7 @@ def read_end(chain: Chain) -> RaftState:
             revision, term = max(revision, content.applied[1]), max(term, content.term)
         if term:  # pieces without entries have no term
             break
-    return RaftState(revision, term, chain.pieces[-1].last)
+    return Position(chain.cluster_id, revision, term, chain.pieces[-1].last)
 
 
 def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
@@ -44,12 +44,12 @@ def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
     """
     for chain in sorted(own, key=lambda chain: chain.pieces[-1].last, reverse=True):
         with contextlib.suppress(SnapshotError):
-            if is_valid(wal_dir, Position(*read_content(chain.pieces[-1].path).position)):
+            if wal_tail.is_valid(wal_dir, wal_tail.Position(*read_content(chain.pieces[-1].path).position)):
                 return chain
     return None
 
 
-def contradicts_snapshot(chain: Chain, snapshot: RaftState, taken_at: float) -> bool:
+def contradicts_snapshot(chain: Chain, snapshot: Position, taken_at: float) -> bool:
     """Return whether a chain contradicts a snapshot, so that its entries must not be replayed on that snapshot.
 
     ``taken_at`` is the snapshot's time in seconds since the epoch. The result is always false if the snapshot's raft
@@ -64,17 +64,17 @@ def contradicts_snapshot(chain: Chain, snapshot: RaftState, taken_at: float) -> 
 
     A member that was down, or a wrong clock, can cause the last two signs. An older snapshot is the base in that case.
     """
-    if not 0 < snapshot.last <= chain.pieces[-1].last:
+    if not 0 < snapshot.index <= chain.pieces[-1].last:
         return False
     with contextlib.suppress(SnapshotError):  # a damaged piece is reported when it is replayed
-        lowest, highest = revisions_at(chain.pieces, snapshot.last)
+        lowest, highest = revisions_at(chain.pieces, snapshot.index)
         if snapshot.revision and 0 < lowest <= highest and not lowest <= snapshot.revision <= highest:
             return True
         is_after_end = taken_at > max(piece.until for piece in chain.pieces) + 1
         if is_after_end and not is_in_future(taken_at, time.time()) and read_end(chain).revision > snapshot.revision:
             return True
         # A time after the end of the chain comes from a clock that has been corrected since then.
-        return taken_at + CLOCK_SKEW_SECONDS < _written_at(chain, snapshot.last) <= chain.pieces[-1].until + 1
+        return taken_at + CLOCK_SKEW_SECONDS < _written_at(chain, snapshot.index) <= chain.pieces[-1].until + 1
     return False
 
 

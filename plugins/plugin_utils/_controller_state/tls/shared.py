@@ -20,6 +20,7 @@ from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.identity import Identity
 from ..ownership import (
     assign_directory,
+    directory_of_copy,
     free_directory,
     is_default,
     own_directory,
@@ -66,6 +67,7 @@ def find_ca_directory(
     *,
     is_certified: t.Callable[[t.Sequence[x509.Certificate]], bool],
     restored: Identity | None = None,
+    is_copy: bool = False,
     check_mode: bool,
 ) -> ClusterCADirectory:
     """Return the CA directory of a cluster, whether it must rotate a shared CA, and a note about its applications.
@@ -85,6 +87,7 @@ def find_ca_directory(
     :param is_certified: returns whether any of the given CAs has signed a member's certificate for its inventory
         address.
     :param restored: the cluster whose snapshot is being restored, if any.
+    :param is_copy: whether the run restores a copy, which gets its own CAs unless the user names a directory.
     :raises InvalidInput: the owner of a directory is uncertain.
     :raises Refused: the copy cannot be written.
     """
@@ -121,6 +124,8 @@ def find_ca_directory(
             return any(certificates.is_generated(trust.authority) for trust in trusts.values())
         return True
 
+    if is_copy and not directory.is_chosen and not cluster.ids:
+        return ClusterCADirectory(directory_of_copy(path, cluster, is_used))
     target, shared = own_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
     if target == path:
         return ClusterCADirectory(path, note=note_on(path))

@@ -10,7 +10,6 @@ import dataclasses
 import math
 import typing as t
 
-from ....module_utils._backup.wal_archive.pieces import merge_spans
 from ....module_utils._cluster.health import combine_endpoints
 from ....module_utils._cluster.quorum import listed_members, quorum
 from ....module_utils._core.finding import Finding, ObservedPerformance
@@ -18,7 +17,14 @@ from ....module_utils._core.identity import Identity, known_ids
 from ....module_utils._core.model import ObservedHost, Space
 from ....module_utils._data_directory.catching_up import rejection_text, rejects_leader
 from ..._desired.variables import cluster_id_history, observed_cluster_id
-from ..._pipeline.restore_source import HostBackup, list_host_backups, newest_snapshot, own_backups
+from ..._pipeline.cluster_history import (
+    OwnBackups,
+    build_history,
+    describe_wanted,
+    find_current_id,
+    list_host_backups,
+    select_backups,
+)
 from ..._planner.connected import NameAddresses, name_no_addresses
 from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
 from ..._planner.split import label_clusters
@@ -110,7 +116,20 @@ class ClusterStatus:
     clients: str = ""
 
 
-def _newest_backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
+def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[str]) -> OwnBackups:
+    """Return the backups of the hosts' cluster, or no backups if the hosts have no data and several clusters fit."""
+    history = build_history(observed)
+    identity = Identity(known_ids(cluster_id_history(observed.values())), members=tuple(names))
+    if identity.ids:
+        chosen = [find_current_id(observed, history, identity.ids[0]) or identity.ids[0]]
+    else:
+        chosen = history.choose(describe_wanted(identity, history, ""))
+    if len(chosen) != 1:
+        return OwnBackups(history, {}, ())
+    return select_backups(history, chosen[0], list_host_backups(observed))
+
+
+def _newest_backup(own: OwnBackups, now: float) -> Backup | None:
     """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot.
 
     "Newest" refers to the cluster's state, so the revision counts before the time. The summary also counts the
@@ -118,11 +137,11 @@ def _newest_backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
 
     :param now: the current time in seconds since the epoch. A snapshot's time in the future counts as the oldest time.
     """
-    found = newest_snapshot(own, now)
+    found = own.newest_snapshot(now)
     if found is None:
         return None
     host, newest = found
-    count = sum(backup.count for _host, backup in own)
+    count = sum(backup.count for _host, backup in own.backups)
     return Backup(host, newest.path, newest.time, newest.revision, newest.proven, count)
 
 
@@ -313,9 +332,7 @@ def _single_cluster_status(
         unobserved_row(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids
     ]
     backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
-    kept = list(list_host_backups(observed))
-    identity = Identity(known_ids(cluster_id_history(observed.values())), members=tuple(names.values()))
-    own = own_backups(identity, kept)[1]
+    own = _find_own_backups(observed, names.values())
     servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
     fullest, free = max(_database_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
     lost = find_lost_members(observed.values())
@@ -326,13 +343,13 @@ def _single_cluster_status(
         rows=tuple(rows),
         alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
         backup=_newest_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
-        other_backups=sum(backup.count for pair in kept if pair not in own for backup in pair[1:]),
+        other_backups=sum(pair[1].count for pair in list_host_backups(observed) if pair not in own.backups),
         backup_failed=tuple(host for host, backup in backups.items() if backup.failed),
         backup_units=tuple(
             f"{observed[host].service.name}-backup" for host, backup in backups.items() if backup.failed
         ),
-        damaged=tuple(f"{path} on {host}" for host, backup in own for path in backup.damaged),
-        moments=merge_spans(span for _host, backup in own for span in backup.moments),
+        damaged=tuple(f"{path} on {host}" for host, backup in own.backups for path in backup.damaged),
+        moments=own.spans,
         scheduled=any(backup.scheduled for backup in backups.values()),
         stored=max((backup.stored for backup in backups.values()), default=0.0),
         not_stored=tuple(f"{host}: {backup.not_stored}" for host, backup in backups.items() if backup.not_stored),

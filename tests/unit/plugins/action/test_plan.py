@@ -711,11 +711,8 @@ def test_turns_of_all_clusters_are_taken_in_the_same_order() -> None:
 
 
 def test_an_operation_leaves_users_and_timers_alone() -> None:
-    """Only the plan after a restore schedules backups, which new machines lack."""
     due = dataclasses.replace(idle_plan(), users=True, schedule={"every": "1h"})
     assert is_idle(without_users_and_schedule(due))
-    continued = without_users_and_schedule(dataclasses.replace(due, round=1))
-    assert (continued.users, continued.schedule) == (False, {"every": "1h"})
 
 
 def test_a_broken_release_is_installed_again() -> None:

@@ -19,13 +19,14 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore as _restore
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.candidates import Candidate
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import parse_time_or_none
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
@@ -279,7 +280,7 @@ def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.Monk
         return Snapshot(file, cluster, "c1", "n1", "3.6.16", 7, 5.0, 0)
 
     monkeypatch.setattr(restore, "snapshot_from_repository", stored)
-    monkeypatch.setattr(OwnBackups, "verified_others", lambda _self: [])
+    monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
     tried(
         "modules/restore.py",
         "Set it to the value that it had when the backups were taken.",
@@ -293,6 +294,7 @@ def test_a_rehearsal_on_a_new_machine_ends_where_a_program_is_missing(
 ) -> None:
     """Only a restore installs them. Before it does, there is nothing to read a repository with."""
     monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(binaries, "_USUAL_PATH", "")
     warnings: list[str] = []
     params = {
         **{name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()},
@@ -336,14 +338,15 @@ def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(
     text = restore.list_backups(module)["progress"]
     assert re.search(told, text) if told else not text
     monkeypatch.setenv("PATH", "/nowhere")
+    monkeypatch.setattr(binaries, "_USUAL_PATH", "")
     assert "restic cannot be run" in restore.list_backups(module)["progress"]
 
 
 def test_a_lost_cluster_is_named_with_the_command_that_brings_it_back() -> None:
     now = time.time()
-    lost = Candidate("etcd", Identity(("2ae5f1",), (), ("etcd1",)), now - 90000, now - 7300, 53201)
+    lost = Trace(Identity(("2ae5f1",), (), ("etcd1",)), (), now - 90000, now - 7300, 53201, "etcd")
     text = restore.first_start_text("etcd", [lost])
     assert "etcd (2ae5f1, etcd1), 2 h old, revision 53,201" in text
     assert "quorum.etcd.restore -e etcd_restore=restic@2ae5f1" in text
-    renamed = restore.first_start_text("etcd", [dataclasses.replace(lost, cluster="events")])
+    renamed = restore.first_start_text("etcd", [dataclasses.replace(lost, name="events")])
     assert "-e etcd_restore=restic@2ae5f1 -e etcd_cluster_name=events" in renamed

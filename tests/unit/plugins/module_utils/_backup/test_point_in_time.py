@@ -57,7 +57,7 @@ def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
     repository: t.Any = Repository()
     made = Snapshot("", "etcd", "c", "n1", "3.6.16", 3, 2.0, 1)
     monkeypatch.setattr(repository, "fetch_logs", lambda *_arguments: [tempfile.mkdtemp(dir=tmp_path)])
-    monkeypatch.setattr(_moment, "_stored_replay", lambda *_arguments: types.SimpleNamespace(index=4))
+    monkeypatch.setattr(_moment, "_stored_replay", lambda *_arguments: types.SimpleNamespace(index=4, base=made))
     monkeypatch.setattr(_moment, "_write_snapshot", lambda *_arguments: made)
     restored = snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
     assert (restored.revision, restored.problem) == (7, "without the log since then: it ends before the snapshot")

@@ -6,12 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import (
-    Identity,
-    known_ids,
-    matching_identities,
-    peer_addresses,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity, known_ids, peer_addresses
 
 PRODUCTION = Identity(("c2", "c1"), ("10.0.0.1:2380", "10.0.0.2:2380"), ("etcd1", "etcd2"))
 STAGING = Identity(("c3",), ("10.0.1.1:2380", "10.0.1.2:2380"), ("etcd1", "etcd2"))
@@ -39,27 +34,3 @@ def test_what_many_clusters_share_identifies_none() -> None:
     assert known_ids(["", "c2", "cdf818194e3a8c32", "c1", "c2"]) == ("c2", "c1")
     urls = ["https://10.0.0.1:2380", "http://10.0.0.1:2380", "http://localhost:2380", "http://[2001:DB8::1]:2380"]
     assert peer_addresses(urls) == ("10.0.0.1:2380", "[2001:db8::1]:2380")
-
-
-@pytest.mark.parametrize(
-    ("cluster", "ids"),
-    [
-        pytest.param(Identity(("c3",)), [("c3", "c2", "c1")], id="some backups remember what it was before restores"),
-        pytest.param(Identity(("new",), ("10.0.0.1:2380",)), [("new",)], id="it was made anew on the same hosts"),
-        pytest.param(Identity((), ("10.0.0.1:2380",)), [("c3", "c2", "c1")], id="all data is lost"),
-        pytest.param(Identity((), ("10.0.9.1:2380",), ("db1",)), [("d1",)], id="and all hosts are new"),
-        pytest.param(
-            Identity((), ("10.0.9.1:2380",), ("n1",)), [("e1",), ("c3", "c2", "c1")], id="two have such names"
-        ),
-        pytest.param(Identity((), ("10.0.9.1:2380",), ("other",)), [], id="none has such names"),
-    ],
-)
-def test_the_backups_of_a_cluster_are_found_among_others(cluster: Identity, ids: list[tuple[str, ...]]) -> None:
-    kept = [
-        Identity(("c1",), (), ("n1",)),
-        Identity(("e1",), (), ("n1",)),
-        Identity(("d1",), (), ("db1",)),
-        Identity(("c3", "c2"), ("10.0.0.1:2380",), ("n1", "n2")),
-        Identity(("c2", "c1"), (), ("n1",)),
-    ]
-    assert sorted(sorted(one.ids) for one in matching_identities(cluster, kept)) == sorted(map(sorted, ids))

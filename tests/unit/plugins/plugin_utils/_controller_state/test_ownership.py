@@ -22,8 +22,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
     OWNER_FILE,
     claim,
     claim_copies,
+    directory_of_copy,
     directory_of_play,
     own_directory,
+    read_recorded_ids,
+    record_ids,
     snapshot_copy_directory,
     with_recorded_ids,
 )
@@ -403,3 +406,21 @@ def test_a_host_that_reports_another_clusters_id_gets_none_of_its_snapshots(cont
     claim_copies(path, staging)
     assert [file.name for file in Path(path).iterdir()] == [OWNER_FILE]
     assert snapshot_copy_directory(default, staging, pki) == path, "the next backup uses the same directory"
+
+
+def test_a_copy_gets_its_own_directory_even_with_the_same_inventory_file(tmp_path: Path) -> None:
+    path = f"{tmp_path}/.etcd/pki/etcd"
+    (tmp_path / "hosts.yml").touch()
+    claim(path, NamedCluster(("a1",), ("10.0.0.1:2380",), ("n1",), "etcd", ("hosts.yml",)))
+    copy = NamedCluster((), ("10.0.9.1:2380",), ("n1",), "etcd", ("hosts.yml",))
+    assert directory_of_copy(path, copy, lambda _path: True) == f"{path}-2"
+    claim(f"{path}-2", copy)
+    assert directory_of_copy(path, copy, lambda _path: True) == f"{path}-2", "the next drill uses it again"
+
+
+def test_ids_are_recorded_for_hosts_that_have_missed_them(tmp_path: Path) -> None:
+    path = f"{tmp_path}/.etcd/backups/etcd"
+    lost = NamedCluster(("a1",), ("10.0.0.1:2380",), ("fra1",), "etcd")
+    for ids in (("a2", "a1"), ("a3", "a2"), ("b1",)):
+        record_ids(path, NamedCluster(ids, ("10.0.1.1:2380",), ("ams1",), "etcd"))
+    assert read_recorded_ids(lost, path) == ("a3", "a2", "a1")

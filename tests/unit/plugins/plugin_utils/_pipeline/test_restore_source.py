@@ -37,7 +37,6 @@ def test_a_file_is_described_by_the_one_beside_it(tmp_path: Path) -> None:
     (tmp_path / "events.db.json").write_text(json.dumps(dataclasses.asdict(taken)))
     found = find_source(str(path), "etcd", observed, "", ids=("2",))
     assert (found.time, found.revision, found.version, found.foreign) == (5.0, 7, "3.6.16", "events (1, etcd1)")
-    assert found.former_ids == ("2",), "what a copy of another cluster was is not its own past"
 
 
 def test_the_latest_snapshot_is_not_guessed(tmp_path: Path) -> None:
@@ -110,14 +109,13 @@ def test_a_leader_that_was_cut_off_is_not_asked_for_a_moment() -> None:
 
 def test_a_member_that_was_away_during_a_restore_is_not_asked_for_later_moments() -> None:
     """It goes on archiving the log of the former cluster, which has far more entries."""
-    hosts = observed_with(etcd1=((1000.0, 9990.0),), etcd2=((1000.0, 9990.0),))
+    hosts = observed_with(etcd1=((1000.0, 9990.0),), etcd2=((5001.0, 9990.0),))
     for host, cluster_id, restored, reached in (("etcd1", "former", 0, 70_000), ("etcd2", "present", 5000, 9)):
         data = dataclasses.replace(hosts[host].data, cluster_id=cluster_id, restored=restored)
-        backup = dataclasses.replace(hosts[host].backup, reached=reached)
+        backup = dataclasses.replace(hosts[host].backup, reached=reached, identity=Identity((cluster_id,)))
         hosts[host] = dataclasses.replace(hosts[host], data=data, backup=backup)
-    assert find_source("1970-01-01 02:10 UTC", "etcd", hosts, "").host == "etcd2"
-    assert find_source("latest", "etcd", hosts, "").host == "etcd2"
-    assert find_source("1970-01-01 01:10 UTC", "etcd", hosts, "").host == "etcd1"
+    for setting, host in (("1970-01-01 02:10 UTC", "etcd2"), ("latest", "etcd2"), ("1970-01-01 01:10 UTC", "etcd1")):
+        assert find_source(setting, "etcd", hosts, "", ids=("former",), members=("etcd1",)).host == host
 
 
 def test_a_moment_that_is_not_kept_is_refused_with_those_that_are() -> None:
@@ -238,7 +236,7 @@ def test_the_latest_backup_is_one_of_the_cluster(
         ("controller", False) if newest else ("", True)
     )
     if newest == 4000.0 and "members" not in known:
-        assert source.former_ids == ("p2", "p1")
+        assert source.cluster.identity.ids == ("p2", "p1")
     chosen = find_source("latest@5a5a5a", "etcd", hosts, str(tmp_path), **known)
     assert chosen.time == 5000.0
     assert (chosen.foreign == "etcd (5a5a5a, shared)") >= ("ids" in known)
@@ -304,7 +302,7 @@ def test_the_longest_log_that_is_left_may_be_that_of_another_cluster() -> None:
     with pytest.raises(InvalidInput, match="several clusters: aaaaaa on etcd1, bbbbbb on etcd2"):
         find_source("survivors", "etcd", hosts, "", ids=("aaaaaa",))
     chosen = find_source("survivors@aaaaaa", "etcd", hosts, "", ids=("bbbbbb",))
-    assert (chosen.kind, chosen.host, chosen.former_ids) == ("data", "etcd1", ("aaaaaa",))
+    assert (chosen.kind, chosen.host, chosen.restore.hosts.identity.ids) == ("data", "etcd1", ("aaaaaa",))
 
 
 def test_the_last_restore_is_known_by_its_ids_and_not_by_its_time() -> None:
@@ -314,9 +312,9 @@ def test_the_last_restore_is_known_by_its_ids_and_not_by_its_time() -> None:
     assert find_source("survivors", "etcd", hosts_with(etcd1=first, etcd2=second), "").host == "etcd2"
     hosts = observed_with(etcd1=((1000.0, 9990.0),), etcd2=((1000.0, 9990.0),))
     for host, each in hosts_with(etcd1=first, etcd2=second).items():
-        backup = dataclasses.replace(hosts[host].backup, reached=each.data.last_index)
+        backup = dataclasses.replace(hosts[host].backup, reached=each.data.last_index, identity=Identity(each.data.ids))
         hosts[host] = dataclasses.replace(hosts[host], data=each.data, backup=backup)
-    assert find_source("latest", "etcd", hosts, "").host == "etcd2"
+    assert find_source("latest", "etcd", hosts, "", ids=("bbbbbb",), members=("etcd1",)).host == "etcd2"
 
 
 def test_what_a_killed_restore_has_only_prepared_is_not_what_survived() -> None:

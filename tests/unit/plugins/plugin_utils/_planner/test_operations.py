@@ -12,7 +12,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import encode_host_step
@@ -266,12 +266,12 @@ def test_survivors_are_for_a_cluster_without_quorum() -> None:
 def test_a_moment_is_made_on_the_host_with_its_log() -> None:
     """Revisions grow by enough, though that of the moment is not known yet."""
     moment = dataclasses.replace(
-        SNAPSHOT, kind="moment", place="/srv", revision=0, moment=1000.0, identity=Identity(("c1",))
+        SNAPSHOT, kind="moment", place="/srv", revision=0, moment=1000.0, origin=Position("c1")
     )
     assert "everything written since then would be lost" in str(Scene().refused(operation=RESTORE, source=moment))
     made = Scene().plan(operation=RESTORE, source=moment, allow_data_loss=True)
     (step,) = made.turns[0].steps
-    identity = {"ids": ["c1"], "addresses": [], "members": []}
+    identity = {"ids": ["c1"]}
     common = {"source": "moment", "backups": "/srv", "identity": identity, "keep": True, "copy_to": ""}
     assert (step.host, step.options) == ("etcd2", {**common, "moment": 1000.0})
     latest = Scene().plan(operation=RESTORE, source=dataclasses.replace(moment, moment=0.0), allow_data_loss=True)

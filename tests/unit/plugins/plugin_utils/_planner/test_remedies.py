@@ -19,11 +19,14 @@ from types import MappingProxyType
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import ObservedClient, ObservedClients
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import COPY, REPLACEMENT, Restore, Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     DataMove,
     Listener,
     ObservedBackup,
+    ObservedFence,
     ObservedPath,
     ObservedPolicy,
     ObservedRelease,
@@ -77,6 +80,9 @@ Options = t.Dict[str, t.Any]
 Follow = t.Callable[[t.Any], t.Any]
 SNAPSHOT = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db", time=1000.0, revision=5, version="3.6.16")
 SURVIVOR = Source("data", "what is left", "/tmp/x", "etcd2", "/var/lib/etcd")
+OWN_ID = Scene().observed["etcd1"].data.cluster_id
+OWN_CLUSTER = Trace(Identity((OWN_ID,)))
+COPY_OF_OWN = dataclasses.replace(SNAPSHOT, cluster=OWN_CLUSTER, restore=Restore(COPY, OWN_CLUSTER))
 FAILOVER: Options = {"operation": RESTORE, "source": SURVIVOR, "failover_to": "ams"}
 CHANGED = {"ETCD_SNAPSHOT_COUNT": "5"}
 TRUST = {"ETCD_PEER_TRUSTED_CA_FILE": "/ca"}
@@ -109,6 +115,11 @@ def site_then(operation: str) -> Follow:
         return {"operation": operation}
 
     return follow
+
+
+def as_source(**changes: t.Any) -> Follow:
+    """The command or the hosts change, so that the run finds another source."""
+    return lambda _scene: {"source": dataclasses.replace(COPY_OF_OWN, **changes)}
 
 
 def desired(number: int, **changes: t.Any) -> Follow:
@@ -393,6 +404,24 @@ CASES: dict[str, Case] = {
             "set etcd_restore to the path of a snapshot": lambda _scene: {"source": SNAPSHOT},
         },
         {"operation": RESTORE, "source": Source(text="etcd (a1)")},
+    ),
+    "copy-onto-original": Case(
+        Scene,
+        {
+            "Use an inventory with other hosts": as_source(restore=Restore(COPY)),
+            "run quorum.etcd.destroy": as_source(restore=Restore(COPY)),
+            "add its ID to etcd_restore": as_source(cluster=Trace(Identity(("abcdef",)))),
+            "leave out etcd_restore_as": as_source(restore=Restore("", OWN_CLUSTER)),
+        },
+        {"operation": RESTORE, "source": COPY_OF_OWN, "allow_data_loss": True},
+    ),
+    "cluster-serves-elsewhere": Case(
+        lambda: Scene().down(1, 2, 3).change(1, fence=ObservedFence(serving_peers=("ams1",))),
+        {
+            "run quorum.etcd.destroy": lambda scene: scene.wipe(1, 2, 3).change(1, fence=None),
+            "-e etcd_restore_as=replacement": as_source(restore=Restore(REPLACEMENT, OWN_CLUSTER)),
+        },
+        {"operation": RESTORE, "source": SNAPSHOT, "allow_data_loss": True},
     ),
     "snapshot-too-new": Case(
         lambda: Scene().down(1, 2, 3),
@@ -696,7 +725,7 @@ CASES: dict[str, Case] = {
         lambda: Scene().down(2).change(2, "data", member_id="abc"), {"-e etcd_replace_members=etcd2": again}
     ),
     "data-of-another-member/newer": Case(
-        lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f" * 16, former_ids=("1",), last_term=5),
+        lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f", former_ids=(OWN_ID,), last_term=5),
         {"-e etcd_replace_members=etcd2": again, "start its other members": reset},
     ),
     "data-of-another-member/unlisted": Case(

@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     snapshots,
     verify,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
 
@@ -99,7 +100,8 @@ def test_clusters_of_the_same_name_in_one_directory_remove_only_their_own(tmp_pa
     """A cluster knows its snapshots from before a restore, which gave it another ID."""
     events = [write(tmp_path, day * DAY + 5, cluster_id="e1") for day in (7, 8)]
     former = [write(tmp_path, day * DAY) for day in (7, 8)]
-    write(tmp_path, 9 * DAY, cluster_id="c2", former_ids=("c1",))
+    restored = Branch("c2", "c1", REPLACEMENT, 8.5 * DAY)
+    write(tmp_path, 9 * DAY, cluster_id="c2", former_ids=("c1",), branches=(str(restored),))
     newest = write(tmp_path, 9.5 * DAY, cluster_id="c2")
     assert prune(str(tmp_path), newest, DAY, 10 * DAY) == [snapshot.path for snapshot in reversed(former)]
     assert {snapshot.path for snapshot in events} <= {snapshot.path for snapshot in snapshots(str(tmp_path))}

@@ -20,7 +20,6 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.order import RaftState
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
@@ -36,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import store_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch, Position, Wanted
 from ansible_collections.quorum.etcd.plugins.modules.restore import later_backup_text
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
@@ -52,7 +51,7 @@ def restic(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> PlainRestic:
 
 
 def own_backups(**known: t.Any) -> OwnBackups:
-    return OwnBackups(Identity(**known), "etcd", ENVIRONMENT)
+    return OwnBackups(Wanted(**known), "etcd", ENVIRONMENT)
 
 
 def store(directory: Path, taken: float, revision: int, keep: float = 0, **values: t.Any) -> str | None:
@@ -99,7 +98,7 @@ def test_a_restored_cluster_is_newer_than_its_past(tmp_path: Path) -> None:
     store(tmp_path, FUTURE, 900)
     store(tmp_path, NOW, 5, cluster_id="c2", former_ids=["c1"])
     assert fetched(tmp_path, ids=("c2", "c1")).revision == 5
-    assert [snapshot.revision for snapshot in find_cluster_backups(str(tmp_path), "etcd", ["c1"]).snapshots] == [5, 900]
+    assert find_cluster_backups(str(tmp_path), "etcd", ["c2"]).snapshots[0].revision == 5
 
 
 def test_a_snapshot_without_a_revision_is_ordered_by_its_time(tmp_path: Path, restic: PlainRestic) -> None:
@@ -120,7 +119,7 @@ def test_a_cluster_with_a_clock_that_is_ahead_is_not_offered_first(tmp_path: Pat
 def test_the_only_cluster_is_restored_on_machines_with_other_names_and_addresses(tmp_path: Path) -> None:
     new_machine = {"addresses": ("10.0.5.5:2380",), "members": ("replacement",)}
     store(tmp_path, NOW - 10, 60)
-    assert own_backups(**new_machine).verified_others() == []
+    assert own_backups(**new_machine).others() == []
     assert fetched(tmp_path, **new_machine).revision == 60
     with pytest.raises(SnapshotError, match="has no snapshot of the cluster"):
         fetched(tmp_path, ids=("other",), **new_machine)
@@ -176,7 +175,7 @@ class Host:
 
 def ends_of_logs(directory: Path, moment: float | None = None) -> list[int]:
     """Return the last index of each archive that a restore would try, in that order."""
-    fetched_logs = own_backups().fetch_logs(tempfile.mkdtemp(dir=directory), ["c1"], moment)
+    fetched_logs = own_backups().fetch_logs(tempfile.mkdtemp(dir=directory), "c1", moment)
     return [chains(backups, "etcd")[-1].pieces[-1].last for backups in fetched_logs]
 
 
@@ -299,7 +298,7 @@ def test_a_snapshot_of_another_timeline_is_no_base(
     host = Host(tmp_path)
     for until, last in ((100, 10), (1000, 30), (1100, 60)):
         host.grow(until, last)
-    assert contradicts_snapshot(host.chain, RaftState(revision, 0, index), taken) == is_other
+    assert contradicts_snapshot(host.chain, Position("c1", revision, 0, index), taken) == is_other
 
 
 def test_a_restore_names_a_later_backup_with_fewer_writes(tmp_path: Path, restic: PlainRestic) -> None:
@@ -309,12 +308,33 @@ def test_a_restore_names_a_later_backup_with_fewer_writes(tmp_path: Path, restic
     restored = repository.fetch(tempfile.mkdtemp(dir=tmp_path))
     assert later_backup_text(restored, repository.compared) == ""
     store(tmp_path, 1000, 11)
+    repository = own_backups()
     repository.fetch(tempfile.mkdtemp(dir=tmp_path))
     text = later_backup_text(restored, repository.compared)
     assert "only has revision 11" in text
     assert f"`restic restore {restic.entries[1]['id']} --target DIR`" in text
     reset_host(tmp_path, restic)
-    for backups in repository.fetch_logs(str(tmp_path), ["c1"]):
+    repository = own_backups()
+    for backups in repository.fetch_logs(str(tmp_path), "c1"):
         shutil.rmtree(backups)
     assert later_backup_text(restored, repository.compared).endswith("-e etcd_restore=restic@1970-01-01T00:16:40Z")
     assert ends_of_logs(tmp_path, 1000)[0] == 12
+
+
+def test_the_archives_of_former_members_expire(tmp_path: Path, restic: PlainRestic) -> None:
+    """A member that was replaced or restored cannot forget its own entries."""
+    repository, directory = Restic("etcd", ENVIRONMENT), tmp_path / "gone"
+    directory.mkdir()
+    restic.clock = lambda: NOW - 9 * DAY
+    for member, cluster_id in (("replaced", "c1"), ("restored", "c0"), ("unrelated", "e1")):
+        repository.store_log(str(directory), member, [cluster_id])
+    restic.clock = lambda: NOW - DAY
+    repository.store_log(str(directory), "down", ["c1"])
+    host = Host(tmp_path / "backups")
+    host.grow(NOW, 5)
+    branch = str(Branch("c1", "c0", REPLACEMENT, NOW - 8.5 * DAY))
+    store_archive(
+        repository, str(directory), [host.chain], ["c1", "c0"], branches=[branch], expired_before=NOW - 7 * DAY
+    )
+    members = {entry["tags"][1] for entry in restic.entries}
+    assert members == {"unrelated", "down", host.chain.member_id}

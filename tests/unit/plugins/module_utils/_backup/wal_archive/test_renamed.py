@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
     list_cluster_backups,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import History
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
 HOUR = 3600.0
@@ -66,7 +67,9 @@ def test_clusters_of_the_same_name_are_told_apart(tmp_path: Path) -> None:
     events, main = list_cluster_backups(str(tmp_path), "etcd")
     assert [snapshot.time / HOUR for snapshot in events.snapshots] == [9, 1]
     assert [snapshot.time / HOUR for snapshot in main.snapshots] == [5, 3, 2.5, 2]
-    assert main.identity == Identity(("b", "a"), ("10.0.0.1:2380", "10.0.0.2:2380"), ("n1", "n2"))
+    assert History(main.traces).summarize("b").identity == Identity(
+        ("b", "a"), ("10.0.0.1:2380", "10.0.0.2:2380"), ("n1", "n2")
+    )
     assert find_cluster_backups(str(tmp_path), "etcd", ["b"]) == main
     with pytest.raises(SnapshotError, match="several clusters that are called etcd: e, b"):
         find_cluster_backups(str(tmp_path), "etcd", ())

@@ -332,13 +332,14 @@ from ..module_utils._backup.schedule import Schedule
 from ..module_utils._backup.snapshot.binaries import Binaries, instance_binaries, read_variables
 from ..module_utils._backup.snapshot.directory import locked, make_directory
 from ..module_utils._backup.snapshot.files import PARTIAL, SnapshotError
-from ..module_utils._backup.wal_archive.candidates import Candidate, clusters_text
+from ..module_utils._backup.wal_archive.candidates import clusters_text
 from ..module_utils._backup.wal_archive.own_backups import OwnBackups
 from ..module_utils._backup.wal_archive.pieces import Chain
 from ..module_utils._backup.wal_archive.stored import ClusterBackups, find_cluster_backups
 from ..module_utils._core.duration import parse_point_in_time
 from ..module_utils._core.errors import InvalidInput, Refused
-from ..module_utils._core.identity import Identity, known_ids
+from ..module_utils._core.identity import known_ids
+from ..module_utils._core.lineage import Trace, WantedCluster
 from ..module_utils._core.model import RunCommand
 from ..module_utils._data_directory.datadir import observe
 from ..module_utils._machine.unresponsive import require_responsive
@@ -440,7 +441,9 @@ def open_repository(params: t.Mapping[str, t.Any], ids: tuple[str, ...]) -> OwnB
     :param ids: the cluster's current and previous IDs, by which its backups are recognized.
     """
     option = "-e etcd_history_cluster_id=ID"
-    return OwnBackups(Identity(ids), params["cluster"], params["restic"], option=option) if params["restic"] else None
+    return (
+        OwnBackups(WantedCluster(ids), params["cluster"], params["restic"], option=option) if params["restic"] else None
+    )
 
 
 def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) -> list[str]:
@@ -451,7 +454,7 @@ def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple
 
     :param gaps: the uncovered time ranges as ``(since, until)``, in seconds since the epoch.
     """
-    others: list[Candidate] = []
+    others: list[Trace] = []
     with contextlib.suppress(SnapshotError):
         others = repository.others() if repository is not None else []
     older = [other for other in others if any(since <= other.last and other.first <= until for since, until in gaps)]
@@ -485,7 +488,7 @@ def iter_backup_sets(
         except SnapshotError:
             snapshot = repository.fetch(directory)
         chains: tuple[Chain, ...] = ()
-        for backups in repository.fetch_logs(directory, snapshot.ids):
+        for backups in repository.fetch_logs(directory, snapshot.trace.cluster_id):
             chains += find_cluster_backups(backups, params["cluster"], snapshot.ids).chains
             yield ClusterBackups(chains, (snapshot,))
 

@@ -265,7 +265,7 @@ from ..module_utils._core.lineage import (
     Position,
     Restore,
     Trace,
-    Wanted,
+    WantedCluster,
     is_in_future,
     parse_branches,
 )
@@ -525,9 +525,9 @@ def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str
     )
 
 
-def _identity(params: t.Mapping[str, t.Any]) -> Wanted:
+def _identity(params: t.Mapping[str, t.Any]) -> WantedCluster:
     """Return the option ``identity``, by which the cluster's backups are recognized."""
-    return decode(Wanted, params["identity"])
+    return decode(WantedCluster, params["identity"])
 
 
 def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:

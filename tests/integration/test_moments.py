@@ -44,7 +44,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import RunCommand
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import render_quoted
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
@@ -414,7 +414,7 @@ def test_the_repository_is_enough(
     for moment, values in ((None, moments.values), *moments.noted):
         directory = tmp_path / f"restored-{moment}"
         directory.mkdir()
-        repository = OwnBackups(Wanted(), "etcd", restic, debian_program("restic"))
+        repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
         file = str(directory / "restore.db")
         snapshot_from_repository(Binaries(str(release(version))), repository, "etcd", file, moment)
         assert content(file) == values

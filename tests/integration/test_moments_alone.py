@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import chains, read_content
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import (
@@ -161,7 +161,7 @@ def test_the_repository_is_enough_after_a_restore(
     eventually(lambda: stored(begun), why="the whole log in the repository")
     archiver.stop(signal.SIGKILL)
     shutil.rmtree(archiver.backups)
-    repository = OwnBackups(Wanted(), "etcd", restic, debian_program("restic"))
+    repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
     (tmp_path / "fetched").mkdir()
     file = str(tmp_path / "fetched" / "restored.db")
     snapshot_from_repository(Binaries(str(release("3.6.16"))), repository, "etcd", file)

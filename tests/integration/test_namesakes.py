@@ -21,7 +21,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch, WantedCluster
 from ansible_collections.quorum.etcd.plugins.modules.history_info import open_repository, other_cluster_warnings
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
@@ -61,19 +61,21 @@ def test_only_what_is_certainly_a_clusters_own_is_forgotten(tmp_path: Path, wher
         store_as_released(where, taken(tmp_path / name, now - age * DAY, cluster_id=cluster_id))
     repository.store(taken(tmp_path / "other, new", now - 10 * DAY, cluster_id="b1"), 0)
     repository.store(taken(tmp_path / "own, new", now - 9 * DAY, cluster_id="a1"), 0)
-    repository.store(taken(tmp_path / "restored", now, cluster_id="a2", former_ids=["a1"]), 2 * DAY)
+    branches = [str(Branch("a2", "a1", REPLACEMENT, now - 8 * DAY))]
+    repository.store(taken(tmp_path / "restored", now, cluster_id="a2", former_ids=["a1"], branches=branches), 2 * DAY)
     kept = {Path(entry["paths"][0]).parent.name for entry in json.loads(run(where, "snapshots", "--json"))}
     assert kept == {"other", "other, new", "restored"}
 
 
 def test_each_member_has_its_newest_log(tmp_path: Path, where: dict[str, str]) -> None:
-    repository = OwnBackups(Wanted(), "etcd", where, debian_program("restic"))
+    repository = OwnBackups(WantedCluster(), "etcd", where, debian_program("restic"))
     (tmp_path / "etcd.log").mkdir()
     for number, (member, cluster_id) in enumerate((("1f", "a1"), ("2f", "b1"), ("2f", "b1"), ("1f", "a1"))):
         (tmp_path / "etcd.log" / "newest").write_text(f"{number}")
         repository.store_log(str(tmp_path / "etcd.log"), member, [cluster_id])
     assert len(repository.list_logs("1f")) == 2, "a member only forgets its own entries"
     for cluster_id, newest in (("a1", "3"), ("b1", "2")):
+        repository = OwnBackups(WantedCluster((cluster_id,)), "etcd", where, debian_program("restic"))
         (backups,) = repository.fetch_logs(str(tmp_path / cluster_id), cluster_id)
         assert Path(backups, "etcd.log", "newest").read_text() == newest
 
@@ -95,7 +97,7 @@ def test_each_cluster_gets_back_its_own(tmp_path: Path, where: dict[str, str]) -
 
     def fetched(before: float | None = None, **cluster: t.Any) -> float:
         directory = tempfile.mkdtemp(dir=tmp_path)
-        return (now - OwnBackups(Wanted(**cluster), "etcd", where, restic).fetch(directory, before).time) / DAY
+        return (now - OwnBackups(WantedCluster(**cluster), "etcd", where, restic).fetch(directory, before).time) / DAY
 
     assert fetched(ids=("a2",)) == 1
     assert fetched(now - 2 * DAY, ids=("a2",)) == 9
@@ -123,16 +125,16 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     Restic("other", where, restic).store(taken(tmp_path / "other", now - DAY, **{**LOST, "cluster_id": "bbbb"}), 0)
 
     def backups(**cluster: t.Any) -> OwnBackups:
-        return OwnBackups(Wanted(**cluster), "etcd", where, restic)
+        return OwnBackups(WantedCluster(**cluster), "etcd", where, restic)
 
     found = backups(**HOSTS).like()
-    assert [(each.cluster, each.identity.ids, each.revision) for each in found] == [
+    assert [(each.name, each.identity.ids, each.revision) for each in found] == [
         ("etcd", ("10577",), 53201),
         ("events", ("5a5a",), 3),
     ]
     Restic("etcd", where, restic).store(taken(tmp_path / "new", now, **NEW), 0)
     with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\), 2 days old, revision 53,201.*=restic@ID"):
-        backups(ids=("e3e3e",), **HOSTS).others()
+        backups(ids=("e3e3e",), **HOSTS).own()
     with pytest.raises(SnapshotError, match=r"from before that time. It has snapshots of etcd \(10577, etcd1\)"):
         backups(ids=("e3e3e",), **HOSTS).fetch(str(tmp_path / "x"), now - DAY)
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")

@@ -26,13 +26,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, stored_numbers
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 
 DAY = 86400.0
 
 
-OWN = Wanted(("c1",))
+OWN = WantedCluster(("c1",))
 
 
 @pytest.fixture

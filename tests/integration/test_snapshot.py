@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import apply_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, NoSpace
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import (
@@ -138,7 +138,7 @@ def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., C
     program = debian_program("restic")
     where = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "secret"}
     with pytest.raises(SnapshotError, match="restic snapshots failed"):
-        OwnBackups(Wanted(found.ids), "etcd", where, program).fetch(str(tmp_path / "x"))
+        OwnBackups(WantedCluster(found.ids), "etcd", where, program).fetch(str(tmp_path / "x"))
     own, new = (note_path(str(tmp_path), "etcd", member) for member in ("own", "new"))
     for _time in range(2):
         with storing(Restic("etcd", where, program), programs(cluster, "3.6.16"), own):
@@ -148,10 +148,10 @@ def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., C
     with pytest.raises(SnapshotError, match="was not found at"), storing(Restic("etcd", where, program), *new_member):
         pass
     os.rename(tmp_path / "share", where["RESTIC_REPOSITORY"])  # nothing was created there
-    fetched = OwnBackups(Wanted(found.ids), "etcd", where, program).fetch(str(tmp_path / "fetched"))
+    fetched = OwnBackups(WantedCluster(found.ids), "etcd", where, program).fetch(str(tmp_path / "fetched"))
     assert Path(fetched.path).read_bytes() == Path(found.path).read_bytes()
     with pytest.raises(SnapshotError, match="no snapshot of the cluster other"):
-        OwnBackups(Wanted(found.ids), "other", where, program).fetch(str(tmp_path / "y"))
+        OwnBackups(WantedCluster(found.ids), "other", where, program).fetch(str(tmp_path / "y"))
     with pytest.raises(SnapshotError, match="restic"):
         Restic("etcd", {**where, "RESTIC_PASSWORD": "wrong"}, program).store(found, 86400)
 

@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.resti
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import back_up
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, timeline
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import SOAK, content
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
@@ -96,7 +96,7 @@ class Machine:
     def restored(self, moment: float | None = None) -> Values:
         """Return the keys that a new machine gets from the repository."""
         file = os.path.join(tempfile.mkdtemp(dir=self._directory), "restore.db")
-        snapshot_from_repository(self.programs, OwnBackups(Wanted(), "etcd", {}), "etcd", file, moment)
+        snapshot_from_repository(self.programs, OwnBackups(WantedCluster(), "etcd", {}), "etcd", file, moment)
         return content(file)
 
 

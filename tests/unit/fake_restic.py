@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 
 
 @dataclasses.dataclass
@@ -26,8 +26,8 @@ class Repository:
 class FakeRestic(OwnBackups):
     """A cluster's backups in the repository at ``place``. ``created`` says whether this object created it."""
 
-    def __init__(self, repositories: dict[str, Repository], place: str, wanted: Wanted | None = None) -> None:
-        super().__init__(wanted or Wanted(), "etcd", {"RESTIC_REPOSITORY": place})
+    def __init__(self, repositories: dict[str, Repository], place: str, wanted: WantedCluster | None = None) -> None:
+        super().__init__(wanted or WantedCluster(), "etcd", {"RESTIC_REPOSITORY": place})
         self._repositories = repositories
         self.created = False
 

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
     Position,
     Restore,
     Trace,
-    Wanted,
+    WantedCluster,
 )
 
 HOUR, DAY = 3600.0, 86400.0
@@ -43,8 +43,8 @@ class Cluster:
     def identity(self) -> Identity:
         return Identity(self.ids, (self.address,), NAMES)
 
-    def wanted(self, *, seeks_original: bool = False) -> Wanted:
-        return Wanted(self.ids, (self.address,), NAMES, self.branches, seeks_original=seeks_original)
+    def wanted(self, *, seeks_original: bool = False) -> WantedCluster:
+        return WantedCluster(self.ids, (self.address,), NAMES, self.branches, seeks_original=seeks_original)
 
 
 class World:
@@ -101,7 +101,7 @@ class World:
         self._lost_side = None
         self.now += 600.0
         address = self._random.choice((self.production.address, next(self._addresses)))
-        source_id = self._choose_production(Wanted((), (address,), NAMES))
+        source_id = self._choose_production(WantedCluster((), (address,), NAMES))
         declared = self._random.choice(("", REPLACEMENT))
         self._become_production(self._restore(None, source_id, address, declared))
         self._has_undeclared_restore |= not declared
@@ -110,7 +110,7 @@ class World:
         """Restore production on spare machines, at a former member's address, or at its own in another network."""
         address = self._random.choice((next(self._addresses), self.production.address, *self._old_addresses))
         declared = self._random.choice(("", COPY))
-        source_id = self._choose_production(Wanted((), (address,), NAMES, seeks_original=declared == COPY))
+        source_id = self._choose_production(WantedCluster((), (address,), NAMES, seeks_original=declared == COPY))
         self.copies.append(self._restore(None, source_id, address, declared))
         self._has_undeclared_restore |= not declared
 
@@ -140,17 +140,17 @@ class World:
             if trace.cluster_id in periods and trace.last < periods[trace.cluster_id]:
                 assert trace.cluster_id == served, "a time is restored from the cluster that served then"
 
-    def _choose_production(self, wanted: Wanted) -> str:
+    def _choose_production(self, wanted: WantedCluster) -> str:
         """Choose production's backups, as an operator who knows its ID if the model asks."""
         history, current_id = History(self.repository, self.now), self.production.ids[0]
         chosen = history.choose(wanted)
         assert current_id in chosen, "production is chosen or offered"
         if len(chosen) > 1:
             assert self._has_undeclared_restore or self._was_used_by_copy(wanted), "nothing else is a reason to ask"
-            assert history.choose(Wanted((current_id,))) == [current_id], "the answer ends the question"
+            assert history.choose(WantedCluster((current_id,))) == [current_id], "the answer ends the question"
         return current_id
 
-    def _was_used_by_copy(self, wanted: Wanted) -> bool:
+    def _was_used_by_copy(self, wanted: WantedCluster) -> bool:
         copies = [trace for trace in self.repository if trace.cluster_id not in self._served_since]
         return any(trace.identity.addresses == wanted.addresses for trace in copies)
 

@@ -133,7 +133,7 @@ class Trace:
 
 
 @dataclasses.dataclass(frozen=True)
-class Wanted(Identity):
+class WantedCluster(Identity):
     """The cluster whose backups are searched. IDs without addresses and members mean that the user has named it.
 
     :ivar is_recorded: whether the IDs come from a record on the controller, because the hosts have no data.
@@ -281,7 +281,7 @@ class History:
 
     # --- Which cluster does the user mean? ---
 
-    def choose(self, wanted: Wanted) -> list[str]:
+    def choose(self, wanted: WantedCluster) -> list[str]:
         """Return the clusters whose backups ``wanted`` can mean. The user has to choose unless there is exactly one."""
         if wanted.is_named:
             return sorted(self._heads(wanted.ids[0], only_certain=True))
@@ -308,7 +308,7 @@ class History:
         }
         return chosen | rivals
 
-    def _match(self, wanted: Wanted) -> set[str]:
+    def _match(self, wanted: WantedCluster) -> set[str]:
         """Return the clusters that match by recorded IDs, or else by addresses, or else by member names."""
         if wanted.ids:
             return {each for each in wanted.ids if each in self.family(self._traces)} or {wanted.ids[0]}

@@ -19,7 +19,7 @@ from ...module_utils._core.lineage import (
     Position,
     Restore,
     Trace,
-    Wanted,
+    WantedCluster,
     has_successor_id,
     is_in_future,
     sort_newest_first,
@@ -131,13 +131,15 @@ def _is_healthy(observed: ObservedHost) -> bool:
     return observed.local is not None and observed.local.healthy
 
 
-def describe_wanted(cluster: Identity, history: History, current_id: str, *, seeks_original: bool = False) -> Wanted:
+def describe_wanted(
+    cluster: Identity, history: History, current_id: str, *, seeks_original: bool = False
+) -> WantedCluster:
     """Return the search for the backups of the inventory's cluster.
 
     :param current_id: the cluster on the hosts. Without that ID, the IDs in ``cluster`` are from the controller.
     """
     current = history.summarize(current_id)
-    return Wanted(
+    return WantedCluster(
         current.identity.ids if current_id else cluster.ids,
         cluster.addresses,
         cluster.members,

@@ -29,7 +29,7 @@ from ...module_utils._core.lineage import (
     History,
     Position,
     Trace,
-    Wanted,
+    WantedCluster,
     sort_newest_first,
 )
 from ...module_utils._core.model import ObservedBackup
@@ -166,7 +166,7 @@ def find_source(
     elif word == RESTIC:
         source = _make_restic_source(when if at else None, passing, search.now)
         foreign = f"{cluster} ({named})" if named and named not in wanted.ids else ""
-        wanted = Wanted((named,)) if named else wanted
+        wanted = WantedCluster((named,)) if named else wanted
         source = dataclasses.replace(source, wanted=wanted, cluster=Trace(wanted), foreign=foreign)
     elif setting == LATEST or _parse_point_in_time(setting) is not None:
         source = _find_backup_source(search, setting, existing_path(directory), wanted, named)
@@ -176,7 +176,7 @@ def find_source(
     return dataclasses.replace(source, restore=restore)
 
 
-def _find_backup_source(search: _Search, setting: str, directory: str, wanted: Wanted, named: str) -> Source:
+def _find_backup_source(search: _Search, setting: str, directory: str, wanted: WantedCluster, named: str) -> Source:
     """Return the source for ``latest`` or a point in time, from the backups on the hosts and in ``directory``."""
     if setting == LATEST:
         _verify_readable(directory)
@@ -184,7 +184,7 @@ def _find_backup_source(search: _Search, setting: str, directory: str, wanted: W
     newest_copies = [("", _describe_copy(group.snapshots[0])) for group in copied if group.snapshots]
     traces = [snapshot.trace for group in copied for snapshot in group.snapshots]
     history = build_history(search.observed, [*traces, *wanted.traces], search.name)
-    chosen = history.choose(Wanted((named,)) if named else wanted)
+    chosen = history.choose(WantedCluster((named,)) if named else wanted)
     kept = [*list_host_backups(search.observed), *newest_copies]
     own = select_backups(history, chosen[0], kept) if len(chosen) == 1 else None
     if own is None or not own.backups:
@@ -202,7 +202,7 @@ def _find_backup_source(search: _Search, setting: str, directory: str, wanted: W
     return dataclasses.replace(source, text=source.text + note)
 
 
-def _find_file_source(search: _Search, setting: str, wanted: Wanted) -> Source:
+def _find_file_source(search: _Search, setting: str, wanted: WantedCluster) -> Source:
     """Return the source for the path of a snapshot on the controller."""
     if not setting:
         raise fatal("etcd_restore/empty")
@@ -252,13 +252,13 @@ def _others_text(others: t.Iterable[Trace], now: float, setting: str) -> str:
     return f"There are also backups of {clusters_text(others, now)}. To choose one: -e etcd_restore={setting}"
 
 
-def _with_cluster(source: Source, cluster: Trace, wanted: Wanted, history: History) -> Source:
+def _with_cluster(source: Source, cluster: Trace, wanted: WantedCluster, history: History) -> Source:
     """Return the source with the cluster that it belongs to, and name that cluster unless it is the inventory's."""
     is_own = wanted.is_same(cluster.identity)
     if wanted.ids and not wanted.is_recorded:
         end = history.own_periods(wanted.ids[0]).get(source.origin.cluster_id)
         is_past = end is not None and source.time < end + CLOCK_SKEW_SECONDS
-        is_own = is_past or cluster.cluster_id in history.choose(Wanted(wanted.ids[:1]))
+        is_own = is_past or cluster.cluster_id in history.choose(WantedCluster(wanted.ids[:1]))
     described = f"{cluster.name} ({cluster.identity.label})"
     return dataclasses.replace(
         source,

@@ -11,7 +11,7 @@ import typing as t
 
 from ...module_utils._cluster.quorum import initial_cluster
 from ...module_utils._core.identity import Identity
-from ...module_utils._core.lineage import Position, Restore, Trace, Wanted
+from ...module_utils._core.lineage import Position, Restore, Trace, WantedCluster
 from ...module_utils._core.model import (
     Change,
     Desired,
@@ -85,7 +85,7 @@ class Source:
     version: str = ""
     moment: float = 0.0
     size: int = 0
-    wanted: Wanted = dataclasses.field(default_factory=Wanted)
+    wanted: WantedCluster = dataclasses.field(default_factory=WantedCluster)
     cluster: Trace = dataclasses.field(default_factory=lambda: Trace(Identity()))
     origin: Position = dataclasses.field(default_factory=Position)
     restore: Restore = dataclasses.field(default_factory=Restore)

@@ -218,7 +218,7 @@ def _find_preceding_id(view: ClusterView) -> str:
     if view.options.datacenter:
         return find_latest_id(view.observed.values(), known_ids)
     on_hosts = [known_id for observed in view.observed.values() for known_id in observed.data.ids]
-    candidates = [known_id for known_id in (*(replaced_ids or known_ids), *on_hosts) if known_id]
+    candidates: list[str] = [known_id for known_id in (*(replaced_ids or known_ids), *on_hosts) if known_id]
     return max(candidates, key=lambda known_id: int(known_id, 16))
 
 

@@ -14,7 +14,7 @@ import time
 import typing as t
 
 from ..._core.identity import Identity
-from ..._core.lineage import Age, History, Position, Trace, Wanted, is_in_future, sort_newest_first
+from ..._core.lineage import Age, History, Position, Trace, WantedCluster, is_in_future, sort_newest_first
 from ..._machine.files import verify_free
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
 from ..snapshot.files import Snapshot, SnapshotError, required_space, snapshots
@@ -55,7 +55,7 @@ class OwnBackups(Restic):
 
     def __init__(
         self,
-        wanted: Wanted,
+        wanted: WantedCluster,
         cluster: str,
         environment: t.Mapping[str, t.Any],
         program: str = "restic",

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
     Position,
     Restore,
     Trace,
-    Wanted,
+    WantedCluster,
     parse_branches,
 )
 
@@ -40,8 +40,8 @@ def restored(kind: str, last: float = RESTORED_AT + HOUR, address: str = SPARE) 
     return Trace(Identity(ids, (address,), ("etcd1",)), branches, RESTORED_AT + 1, last)
 
 
-def empty_hosts(address: str) -> Wanted:
-    return Wanted((), (address,), ("etcd1",))
+def empty_hosts(address: str) -> WantedCluster:
+    return WantedCluster((), (address,), ("etcd1",))
 
 
 def test_positions_of_different_clusters_have_no_order() -> None:
@@ -75,14 +75,14 @@ def test_hosts_without_data_choose_or_ask(kind: str, last: float, address: str, 
 def test_the_original_never_follows_what_may_be_its_copy(kind: str) -> None:
     """The original has made no backup since the restore, so only its data or its ID shows that it is meant."""
     history = History([original(RESTORED_AT - HOUR), restored(kind)])
-    assert history.choose(Wanted(("original",), (HOME,))) == ["original"]
-    assert history.choose(Wanted(("original",))) == ["original"]
+    assert history.choose(WantedCluster(("original",), (HOME,))) == ["original"]
+    assert history.choose(WantedCluster(("original",))) == ["original"]
 
 
 def test_a_stale_record_on_the_controller_leads_to_a_question() -> None:
     history = History([original(RESTORED_AT - HOUR), restored(UNKNOWN)])
-    assert history.choose(Wanted(("original",), (NEW,), is_recorded=True)) == ["original", "restored"]
-    assert history.choose(Wanted(("restored", "original"), (NEW,), is_recorded=True)) == ["restored"]
+    assert history.choose(WantedCluster(("original",), (NEW,), is_recorded=True)) == ["original", "restored"]
+    assert history.choose(WantedCluster(("restored", "original"), (NEW,), is_recorded=True)) == ["restored"]
 
 
 def test_a_copy_that_has_become_production_is_offered() -> None:
@@ -103,7 +103,7 @@ def test_a_copy_that_has_become_production_is_offered() -> None:
     ],
 )
 def test_a_replaced_cluster_on_the_hosts(last: float, chosen: list[str]) -> None:
-    assert History([original(last), restored(REPLACEMENT)]).choose(Wanted(("original",), (HOME,))) == chosen
+    assert History([original(last), restored(REPLACEMENT)]).choose(WantedCluster(("original",), (HOME,))) == chosen
 
 
 @pytest.mark.parametrize(
@@ -144,4 +144,4 @@ def test_staging_keeps_its_own_past_when_it_receives_other_data() -> None:
 def test_records_with_a_cycle_do_not_hang() -> None:
     history = History(Trace(Identity(ids), (), 1.0, 2.0) for ids in (("first", "second"), ("second", "first")))
     assert set(history.own_periods("first")) == {"first", "second"}
-    assert history.choose(Wanted(("first",), (HOME,))) == ["first"]
+    assert history.choose(WantedCluster(("first",), (HOME,))) == ["first"]

@@ -18,11 +18,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.resti
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import format_timestamp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
-OWN = Wanted(("c1",))
+OWN = WantedCluster(("c1",))
 
 
 def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(

@@ -35,7 +35,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import store_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch, Position, Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
+    REPLACEMENT,
+    Branch,
+    Position,
+    WantedCluster,
+)
 from ansible_collections.quorum.etcd.plugins.modules.restore import later_backup_text
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
@@ -51,7 +56,7 @@ def restic(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> PlainRestic:
 
 
 def own_backups(**known: t.Any) -> OwnBackups:
-    return OwnBackups(Wanted(**known), "etcd", ENVIRONMENT)
+    return OwnBackups(WantedCluster(**known), "etcd", ENVIRONMENT)
 
 
 def store(directory: Path, taken: float, revision: int, keep: float = 0, **values: t.Any) -> str | None:

@@ -136,7 +136,7 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\), 2 days old, revision 53,201.*=restic@ID"):
         backups(ids=("e3e3e",), **HOSTS).own()
     with pytest.raises(SnapshotError, match=r"from before that time. It has snapshots of etcd \(10577, etcd1\)"):
-        backups(ids=("e3e3e",), **HOSTS).fetch(str(tmp_path / "x"), now - DAY)
+        backups(ids=("e3e3e",)).fetch(str(tmp_path / "x"), now - DAY)
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")
     history = open_repository({"restic": where, "cluster": "etcd"}, ("e3e3e",))
     (hint,) = other_cluster_warnings(history, [(now - 3 * DAY, now - DAY)])

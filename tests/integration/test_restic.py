@@ -181,7 +181,8 @@ def test_a_cluster_waits_for_one_that_has_locked_the_repository(
         assert not stored.done()
         other.unlink()
         stored.result()
-    assert repository.fetch(str(tmp_path / "again")).time == snapshots[1].time
+    again = OwnBackups(OWN, "etcd", where, debian_program("restic"))
+    assert again.fetch(str(tmp_path / "again")).time == snapshots[1].time
 
 
 def test_what_a_killed_restic_has_locked_is_free_at_once(tmp_path: Path, repository: OwnBackups) -> None:

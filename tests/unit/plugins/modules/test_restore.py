@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import parse_time_or_none
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Trace
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import COPY, Restore, Trace
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
@@ -286,6 +286,27 @@ def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.Monk
         "Set it to the value that it had when the backups were taken.",
         make,
         lambda: make(RESTIC_REPOSITORY="/mnt/nas"),
+    )
+
+
+def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only the host that reads the repository can tell that the hosts have the original's data."""
+
+    def make(on_hosts: str, wanted: str) -> t.Any:
+        planned = Restore(COPY, Trace(Identity((on_hosts,))), cluster_id="c9")
+        params = {"cluster": "etcd", "moment": 5.0, "restic": {"RESTIC_REPOSITORY": "/mnt/nas"}}
+        options = {**params, "identity": {"ids": [wanted]}, "restore": encode(planned)}
+        return restore._build_from_repository(options, Binaries("/nowhere"), str(tmp_path / "restore.db"))
+
+    snapshot = Snapshot("", "etcd", "c1", "n1", "3.6.16", 7, 5.0, 0)
+    monkeypatch.setattr(restore, "snapshot_from_repository", lambda *_arguments: snapshot)
+    monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
+    tried(
+        "modules/restore.py",
+        "Use an inventory with other hosts, or name another cluster: -e etcd_restore=restic@ID",
+        lambda: make(on_hosts="c1", wanted="c1"),
+        lambda: make(on_hosts="", wanted="c1"),
+        lambda: make(on_hosts="c1", wanted="c2"),
     )
 
 

@@ -152,7 +152,9 @@ def is_valid(log: str, position: Position) -> bool:
     return not position.end or last == [(position.end - position.start, position.checksum)]
 
 
-def read_new_records(log: str, position: Position, reached: int, raft: int) -> NewRecords:
+def read_new_records(
+    log: str, position: Position, reached: int, raft: int, limit: Position | None = None
+) -> NewRecords:
     """Read the next block of complete records after ``position`` from the WAL directory ``log``.
 
     At the end of a WAL file, reading continues in the next file. Raft snapshot records are replaced with fillers. The
@@ -160,6 +162,7 @@ def read_new_records(log: str, position: Position, reached: int, raft: int) -> N
 
     :param reached: the raft index of the last entry before ``position``.
     :param raft: the index of a raft snapshot. Entries up to this index may be missing.
+    :param limit: a later position in the WAL, beyond which nothing is read.
     :raises Gap: a record is damaged, or other records are missing. Either etcd deleted them before they were read, or
         the member received a snapshot from its leader.
     """
@@ -170,6 +173,8 @@ def read_new_records(log: str, position: Position, reached: int, raft: int) -> N
             block = _read_until_stable(stream, position.end)
     except FileNotFoundError:
         raise Gap(f"{position.segment} was deleted") from None
+    if limit is not None and limit.segment == position.segment:
+        block = block[: limit.end - position.end]
     frames = _written_frames(block, position.checksum)
     if frames:
         if not position.end and (frames[0].kind, frames[0].checksum) != (CHECKSUM, position.checksum):
@@ -179,7 +184,7 @@ def read_new_records(log: str, position: Position, reached: int, raft: int) -> N
         return NewRecords(b"", position)
     if any(block[:8]):
         raise Gap(f"{position.segment} ends with a damaged record")
-    return read_new_records(log, Position(following[0], 0, 0, position.checksum), reached, raft)
+    return read_new_records(log, Position(following[0], 0, 0, position.checksum), reached, raft, limit)
 
 
 def _read_until_stable(stream: t.BinaryIO, start: int) -> bytes:

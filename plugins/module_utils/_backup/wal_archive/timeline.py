@@ -81,12 +81,14 @@ def contradicts_snapshot(chain: Chain, snapshot: Position, taken_at: float) -> b
 def _written_at(chain: Chain, index: int) -> float:
     """Return when the member first wrote an entry with this index, or 0 if the archiver did not see that happen.
 
-    The result is 0 if the entry's time is before its piece's ``timed_from``. It is also 0 for an entry in the chain's
-    first piece if the entry is from that piece's first read, or if earlier pieces have been removed. The chain must
-    reach ``index``.
+    For an entry without an exact time, the result is the earliest possible time: the end of the previous piece. The
+    result is 0 for an entry in the chain's first piece if the entry has no exact time or is from that piece's first
+    read, or if earlier pieces have been removed. The chain must reach ``index``.
     """
     piece = next(piece for piece in chain.pieces if piece.last >= index)
     content = read_content(piece.path)
     seen = next((moment for moment, last in content.moments if last >= index), 0.0)
+    if seen < content.timed_from and piece is not chain.pieces[0]:
+        return min(seen, read_content(chain.pieces[chain.pieces.index(piece) - 1].path).until)
     existed_before = piece is chain.pieces[0] and (piece.number > 0 or not seen or seen == content.moments[0][0])
     return 0.0 if existed_before or seen < content.timed_from else seen

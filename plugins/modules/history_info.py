@@ -167,7 +167,8 @@ changes:
       sample: 1797821713.8
     exact:
       description:
-        - Whether RV(changes[].time) is accurate to a tenth of a second. If not, the change may have happened earlier.
+        - Whether RV(changes[].time) is accurate, usually to a tenth of a second, and to one second on a busy host.
+        - If not, the change may have happened earlier.
       type: bool
       sample: true
     entry:

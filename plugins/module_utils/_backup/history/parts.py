@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import math
 import typing as t
 
 from ..point_in_time import Replay, choose_intact_replay, choose_replay
 from ..snapshot.files import Snapshot, SnapshotError
-from ..wal_archive.pieces import Chain, read_content, restorable
+from ..wal_archive.pieces import PRECISION_SECONDS, Chain, find_untimed_period, read_content, restorable
 from ..wal_archive.stored import ClusterBackups, state_at
 
 _read_cached_content = functools.lru_cache(maxsize=8)(read_content)  # consecutive changes are in the same pieces
@@ -71,11 +72,13 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
     needs no snapshot. The replay ends with the first piece that reaches ``until`` and whose end can be restored, or
     else at the end of the chain.
 
-    The result is also ``None`` if ``since`` cannot be restored because a piece is damaged or no archiver was running.
+    The result is also ``None`` if ``since`` cannot be restored because a piece is damaged.
     """
     first = None
     with contextlib.suppress(SnapshotError):
-        first = choose_intact_replay([chain], taken, max(since, chain.pieces[0].until))
+        # A snapshot is saved slightly later than its timestamp, so a snapshot from just before can have wanted changes.
+        earlier, requested = (max(moment, chain.pieces[0].until) for moment in (since - PRECISION_SECONDS, since))
+        first = _first_replay(chain, taken, earlier) or _first_replay(chain, taken, requested)
     if first is None:
         return None
     bases = [first.base] if first.base.path else []
@@ -85,6 +88,20 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
             with contextlib.suppress(SnapshotError):
                 return choose_replay([chain], bases, piece.until)
     return choose_replay([chain], bases, None)
+
+
+def _first_replay(chain: Chain, taken: t.Sequence[Snapshot], since: float) -> Replay | None:
+    """Plan a replay to ``since``, or to an end of the period without exact times that contains ``since``.
+
+    The start of that period is preferred, because any change in the period may be later than ``since``.
+
+    :raises SnapshotError: a piece is damaged.
+    """
+    period = find_untimed_period(chain.pieces, since)
+    if period is None:
+        return choose_intact_replay([chain], taken, since)
+    start, end = period
+    return choose_intact_replay([chain], taken, math.floor(start)) or choose_intact_replay([chain], taken, end)
 
 
 def _first_read_time(chain: Chain) -> float:

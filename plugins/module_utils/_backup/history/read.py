@@ -30,7 +30,7 @@ from ..._data_directory.wal_tail import adapt_for_replay
 from ..point_in_time import Replay
 from ..snapshot.binaries import Binaries
 from ..snapshot.unprivileged import scratch_directory
-from ..wal_archive.pieces import Content, Piece, committed_index, raft_index
+from ..wal_archive.pieces import PRECISION_SECONDS, Content, Piece, committed_index, raft_index, read_content
 from ..wal_archive.replay import apply_wal, create_data_dir, write_next_portion
 from .applied import Access, Membership, State, find_applied, is_simulated
 from .join import Made, match_writes, previous_revisions, update_leases, writes
@@ -148,11 +148,15 @@ class _Event(t.NamedTuple):
 
 
 class _Time(t.NamedTuple):
-    """The time at which the WAL reached the index ``last``. ``exact`` means that it had been read shortly before."""
+    """The time at which the WAL reached the index ``last``. ``exact`` means that it had been read shortly before.
+
+    ``latest`` is after ``moment`` if the archiver read the entries late, so that they can be that much younger.
+    """
 
     last: int
     moment: float
     exact: bool
+    latest: float
 
 
 class _Portion:
@@ -176,9 +180,11 @@ class _Portion:
         """
         while content.first and self._times and self._times[-1].last >= content.first:
             self._times.pop()
-        for moment, last in content.moments:
+        for (moment, last), (next_moment, next_last) in zip(content.moments, [*content.moments[1:], (0.0, 0)]):
             exact = moment > self._begun and moment >= content.timed_from
-            self._times.append(_Time(last, max(moment, content.timed_from), exact))
+            dated = max(moment, content.timed_from)
+            read_at = min(next_moment, moment + PRECISION_SECONDS) if next_last == last else moment
+            self._times.append(_Time(last, dated, exact, max(dated, read_at)))
         return adapt_for_replay(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
 
     def _keeps(self, entry: Fields) -> bool:
@@ -269,6 +275,8 @@ class Reader:
         """
         since = self._wanted.since - _POLL_SECONDS - 1  # the names of pieces have whole seconds
         early = list(itertools.takewhile(lambda piece: piece.until < since, replay.pieces))
+        while early and read_content(early[-1].path).timed_from >= since:
+            early.pop()  # its entries have no exact times, and can be younger than its name says
         later = replay.pieces[len(early) :]
         last = committed_index(early[-1], later) if early and later else 0
         while reached + 3 < last < replay.index:
@@ -384,7 +392,8 @@ class Reader:
         wanted = self._wanted
         return (
             event.kind in wanted.kinds
-            and wanted.since - _POLL_SECONDS <= moment.moment <= wanted.until
+            and wanted.since - _POLL_SECONDS <= moment.latest
+            and moment.moment <= wanted.until
             and (event.write is None or event.write.total > 0)
             and (not wanted.user or any(wanted.user == request.by for request in event.requests))
         )

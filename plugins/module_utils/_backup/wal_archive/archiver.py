@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextlib
+import dataclasses
 import errno
 import itertools
 import json
@@ -54,7 +55,9 @@ from ..snapshot.scheduled import back_up, host_tool_command
 from ..snapshot.scheduled import main as take_snapshot
 from ..snapshot.stored_note import note_path
 from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
+from .journal import Journal, Observation, add_observation
 from .pieces import (
+    PRECISION_SECONDS,
     Chain,
     Content,
     Piece,
@@ -74,6 +77,8 @@ from .stored_logs import store_archive
 from .timeline import find_present_chain
 
 _POLL_SECONDS = 0.05  # how often the WAL is read; a restored point in time may be late by this much
+_LATE_READ_SECONDS = 0.1  # entries that are read this long after the previous read get the times of both reads
+_JOURNAL_SECONDS = 1.0  # how often the time journal is written; a power cut loses the times since then
 _PIECE_BYTES = 16 << 20  # a piece is written early once this much is buffered
 _RESERVE_BYTES = 256 << 20  # left free for etcd, which may share the disk
 _MAX_RETRY_SECONDS = 5.0  # the longest pause between attempts while the WAL cannot be archived
@@ -112,6 +117,15 @@ class Config(t.NamedTuple):
         return log, os.path.join(data, "member", "snap")
 
 
+@dataclasses.dataclass(frozen=True)
+class _FinishedPiece:
+    """A piece that takes no more records, and waits to be written."""
+
+    piece: Piece
+    content: Content
+    records: tuple[bytes, ...]
+
+
 class Archive:
     """A reader that buffers the new WAL records of one member, and writes them as pieces of a chain.
 
@@ -140,14 +154,18 @@ class Archive:
         ids = fields(metadata)
         self.member_id, self.cluster_id = (format(number(ids.get(field)), "x") for field in (1, 2))
         self._number, self._last, self._stored_raft = 0, self._raft, -1
-        self._is_timed = True
+        self._is_timed = True  # false from reading entries without exact times until the end of the WAL is reached
+        self._is_resuming = False  # true from continuing a chain until the end of the WAL is reached
         self._is_last_empty = False
-        self.until = clock()
+        self._finished: list[_FinishedPiece] = []
+        self._finished_until = 0.0
+        self._journal = Journal(archive_directory(backups, cluster), self.member_id)
+        self._observations: list[Observation] = []
+        self.until, self.size = clock(), 0
         own = [chain for chain in chains(backups, cluster) if chain.member_id == self.member_id]
         present = find_present_chain(own, log)
         if present is None or not self._continue(present):
             self._begin(archive_directory(backups, cluster))
-        self._clear()
 
     def is_writing(self, chain: Chain) -> bool:
         """Return whether new pieces are added to the directory of this chain."""
@@ -158,6 +176,7 @@ class Archive:
         names = (chain_name(self.until + later, self.member_id, self.cluster_id) for later in itertools.count())
         paths = (os.path.join(directory, name) for name in names)
         self._chain = next(path for path in paths if not os.path.exists(path))
+        self._clear()
 
     def _continue(self, chain: Chain) -> bool:
         """Resume ``chain`` where a previous process stopped, by adopting its directory, WAL position and piece number.
@@ -167,23 +186,43 @@ class Archive:
         """
         newest = chain.pieces[-1]
         try:
-            position = Position(*read_content(newest.path).position)
+            content = read_content(newest.path)
         except SnapshotError:
             return False
+        position = Position(*content.position)
         if chain.cluster_id != self.cluster_id or not can_begin(chain.pieces) or not is_valid(self._log, position):
             return False
         self._chain = os.path.dirname(os.path.dirname(newest.path))
         self._position, self._number, self._last = position, newest.number + 1, newest.last
-        self._is_timed = False  # until the end of the log is reached
         self._raft = self._stored_raft = max(piece.raft or 0 for piece in chain.pieces)
+        self.until = self._finished_until = max(content.until, newest.until)
+        self._clear()
+        with contextlib.suppress(Gap):  # the next call of read() raises the error again
+            self._recover_times()
+        self._is_resuming = True
         return True
+
+    def _recover_times(self) -> None:
+        """Repeat the reads that the time journal has recorded since the last piece, with their original times."""
+        for observation in self._journal.read():
+            end = observation.position
+            if observation.time <= self.until or end < self._position:
+                continue
+            if not is_valid(self._log, end):  # a crash has shortened the WAL
+                return
+            while self._position < end:
+                growth = read_new_records(self._log, self._position, self._last, self._raft, end)
+                if not growth.records:
+                    return
+                self._add(growth, observation.time)
+            self._reach_end(observation.time)
 
     def _clear(self) -> None:
         """Empty the buffer for the next piece."""
         self._before = self._position.checksum
         self._records: list[bytes] = []
         self._moments: list[tuple[float, int]] = []
-        self._first = self._term = self.size = 0
+        self._first = self._term = 0
         self._timed_from = 0.0
 
     def read_during(self, work: t.Callable[[], T]) -> T:
@@ -211,10 +250,6 @@ class Archive:
     def _read(self) -> None:
         """Read new WAL records into the buffer until the WAL ends or a piece is full. The caller must hold the lock.
 
-        ``until`` only advances to the current time when the end of the WAL is reached. If this is the first time since
-        a chain was resumed, the entries in the buffer are marked as having no exact times, and timestamps are exact
-        from then on.
-
         :raises Gap: the WAL does not continue, or the member's data was replaced.
         """
         while self.size < _PIECE_BYTES:
@@ -223,36 +258,79 @@ class Archive:
             if not is_valid(self._log, self._position):  # the first file has the same name in every WAL
                 raise Gap("the member's data was replaced")
             if not growth.records:
-                if not self._is_timed and self._first:
-                    self._timed_from = now
-                self.until, self._is_timed = now, True
+                self._reach_end(now)
+                self._observations = add_observation(self._observations, Observation(now, self._position))
                 return
-            self._add(growth)
+            self._add(growth, self._clock())
 
-    def _add(self, growth: NewRecords) -> None:
-        """Append newly read records to the buffer, advance the position, and record the time of their entries.
+    def _reach_end(self, now: float) -> None:
+        """Record that the WAL had no unread records at the time ``now``, so that later entries have exact times."""
+        if not self._is_timed:
+            self._timed_from = now
+        self.until, self._is_timed, self._is_resuming = now, True, False
 
-        The entries are dated to ``until``, when the WAL was last read to its end. If they replace entries of a previous
-        leader, the times recorded earlier are limited to the indexes before the new entries.
+    def _add(self, growth: NewRecords, now: float) -> None:
+        """Append the records that were read by the time ``now`` to the buffer, and record the time of their entries.
+
+        The entries are dated to ``until``, so that no restored point in time lacks an entry that existed then. If
+        ``until`` is too long ago, a period without exact times begins.
         """
+        delay = now - self.until
+        if growth.first and self._is_timed and (self._is_resuming or delay > PRECISION_SECONDS):
+            self._begin_untimed_period(now)
         self._records.append(growth.records)
         self.size += len(growth.records)
         self._position = growth.position
         if growth.first:
             # A new leader replaces entries that were not committed.
             self._moments = [(moment, min(index, growth.first - 1)) for moment, index in self._moments]
-            # Date the entries to the previous read, so that no restored point in time lacks an entry that existed then.
             self._moments.append((self.until, growth.last))
+            if self._is_timed and delay > _LATE_READ_SECONDS:
+                self._moments.append((now, growth.last))
             self._first = min(self._first or growth.first, growth.first)
             self._last, self._term = growth.last, growth.term
 
+    def _begin_untimed_period(self, now: float) -> None:
+        """Finish the buffered piece, because only the start of a piece can be marked as having no exact times.
+
+        The first piece of a chain stays open, because it needs a raft snapshot, and no earlier time can be restored.
+        """
+        if self._number and (self._records or self.until != self._finished_until):
+            self._finish_piece()
+        self.until = min(self.until, now)  # the clock may have been set back while no archiver was running
+        self._is_timed = False
+
+    def _finish_piece(self, raft_name: str = "", raft: int | None = None, raft_data: bytes = b"") -> None:
+        """Queue the buffer as the next piece, with a raft snapshot if one is given, and empty the buffer.
+
+        An empty piece that follows another empty piece reuses its number, and so replaces it.
+        """
+        content = Content(
+            checksum=self._before,
+            position=self._position,
+            first=self._first,
+            term=self._term,
+            moments=tuple(self._moments),
+            until=self.until,
+            timed_from=self._timed_from if self._is_timed else self._clock(),
+            metadata=self._metadata,
+            raft_name=raft_name,
+            raft_data=raft_data.hex(),
+        )
+        is_empty = not self._records and raft is None and not content.timed_from
+        piece = Piece("", self._number - (is_empty and self._is_last_empty), self.until, self._last, raft)
+        self._finished.append(_FinishedPiece(piece, content, tuple(self._records)))
+        if raft is not None:
+            self._stored_raft = raft
+        self._number, self._is_last_empty, self._finished_until = piece.number + 1, is_empty, self.until
+        self._clear()
+
     def write(self) -> None:
-        """Write the buffered records, and a new raft snapshot if there is one, as the next piece of the chain.
+        """Write the buffered records, and a new raft snapshot if there is one, as the next pieces of the chain.
 
-        The piece also records the database's applied index and revision, and the buffer is emptied. An empty piece that
-        follows another empty piece reuses its number, and so replaces it.
+        The pieces also record the database's applied index and revision. The buffer and the time journal are emptied.
 
-        :raises OSError: the piece could not be written. This object cannot be used afterwards.
+        :raises OSError: a piece could not be written. This object cannot be used afterwards.
         """
         applied = read_applied(os.path.join(self._data, "db"))
         with self._lock:
@@ -261,28 +339,23 @@ class Archive:
                 found = self._new_raft_snapshot()
                 if is_valid(self._log, self._position):  # otherwise the raft snapshot belongs to other data
                     name, raft, data = found
-            content = Content(
-                checksum=self._before,
-                position=self._position,
-                first=self._first,
-                term=self._term,
-                moments=tuple(self._moments),
-                until=self.until,
-                timed_from=self._timed_from if self._is_timed else self._clock(),
-                applied=applied,
-                metadata=self._metadata,
-                raft_name=name,
-                raft_data=data.hex(),
-            )
-            records = self._records
-            is_empty = not records and raft is None
-            piece = Piece("", self._number - (is_empty and self._is_last_empty), self.until, self._last, raft)
-            if raft is not None:
-                self._stored_raft = raft
-            self._number, self._is_last_empty = piece.number + 1, is_empty
-            self._clear()
+            self._finish_piece(name, raft, data)
+            finished, self._finished = self._finished, []
+            self._observations, self.size = [], 0
         os.makedirs(self._chain, mode=0o700, exist_ok=True)
-        write_piece(self._chain, piece, content, b"".join(records))
+        for each in finished:
+            content = dataclasses.replace(each.content, applied=applied)
+            write_piece(self._chain, each.piece, content, b"".join(each.records))
+        self._journal.clear()
+
+    def write_journal(self) -> None:
+        """Append the times of the reads since the last call, or since the last piece, to the time journal.
+
+        :raises OSError: the journal could not be written.
+        """
+        with self._lock:
+            observations, self._observations = self._observations, []
+        self._journal.append(observations)
 
     def _new_raft_snapshot(self) -> tuple[str, int | None, bytes]:
         """Return the file name, index and content of the newest raft snapshot, if the next piece should include it.
@@ -323,7 +396,8 @@ def archive(config: Config, stopping: threading.Event) -> None:
 
     First create the directories, and remove this member's partial files. In each period, write a piece and the metrics,
     and start the subcommand ``keep`` in the background if it has work to do and is not still running. A piece is also
-    written when the buffer is full, before stopping, and before a gap is reported.
+    written when the buffer is full, before stopping, and before a gap is reported. The period ends early once ``keep``
+    has taken the first base snapshot, because a chain can only be restored if it reaches past that snapshot.
 
     :raises Gap: the WAL does not continue or pieces are missing, so a new chain has to begin.
     :raises SnapshotError: there is no WAL yet or not enough disk space, or another user can change the backup
@@ -339,6 +413,8 @@ def archive(config: Config, stopping: threading.Event) -> None:
     report(config, current)  # otherwise no alert would fire if the first piece cannot be written
     helper: subprocess.Popen[bytes] | None = None
     due, every, running = 0.0, _INITIAL_PERIOD_SECONDS, True
+    journal_written = time.monotonic()
+    chain_without_base: Chain | None = None
 
     def write() -> list[Chain]:
         """Check the free space, write a piece and the metrics, and return the member's chains."""
@@ -355,7 +431,14 @@ def archive(config: Config, stopping: threading.Event) -> None:
                 _verify_space(backups)
                 current.write()
             raise
+        if time.monotonic() - journal_written >= _JOURNAL_SECONDS:
+            journal_written = time.monotonic()
+            current.read_during(current.write_journal)
         now = time.time()
+        if chain_without_base is not None and helper is not None and helper.poll() is not None:
+            if not _needs_base(config, chain_without_base):
+                due = min(due, now + 1)  # the names of pieces have whole seconds
+            chain_without_base = None
         is_due = not now < due <= now + every  # also true if the clock was set back
         own = current.read_during(write) if is_due or current.size >= _PIECE_BYTES or not running else []
         if is_due and running:
@@ -365,6 +448,12 @@ def archive(config: Config, stopping: threading.Event) -> None:
             due = next_period(now, every, config.values["offset"])
             if (helper is None or helper.poll() is not None) and _needs_maintenance(config, own[-1], now, every):
                 helper = subprocess.Popen(["nice", *host_tool_command("keep", config.path, current.member_id)])
+                chain_without_base = own[-1] if _needs_base(config, own[-1]) else None
+
+
+def _needs_base(config: Config, chain: Chain) -> bool:
+    """Return whether ``keep`` has to take a base snapshot, for the host or for the restic repository."""
+    return not has_base(config, chain, stored=is_repository_configured(os.environ))
 
 
 def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -> bool:
@@ -483,7 +572,7 @@ def maintain_archive(config: Config, member_id: str) -> str:
         present = find_present_chain(own, config.places[0])
         own.sort(key=lambda chain: chain is present)
     repository = Restic(cluster, os.environ) if is_repository_configured(os.environ) else None
-    needs_base = not has_base(config, own[-1], stored=repository is not None)
+    needs_base = _needs_base(config, own[-1])
     if not needs_base and not repository:
         return ""
     programs = scheduled_binaries(config.path, config.values)

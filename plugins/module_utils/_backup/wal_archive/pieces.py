@@ -40,6 +40,7 @@ from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, move_atomically, remove_file
 from ..snapshot.files import PARTIAL, Snapshot, SnapshotError, plain_name
 
+PRECISION_SECONDS = 1.0  # a restored point in time can include writes that are this much later
 _ARCHIVE_SUFFIX = ".log"
 _TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 _CHAIN = re.compile(r"(\d{8}T\d{6}Z)-([0-9a-f]+)-([0-9a-f]+)\Z")
@@ -87,8 +88,10 @@ class Content:
     * ``checksum``: the checksum of the WAL record before the piece's first record.
     * ``position``: the ``Position`` of the last record in the member's WAL.
     * ``first``, ``term``: the lowest index among the entries and the term of the last entry; 0 without entries.
-    * ``moments``: pairs of a time and the highest index that the WAL can have had at that time.
-    * ``timed_from``: the time from which ``moments`` is exact. Before that time, no archiver was reading the WAL.
+    * ``moments``: pairs of a time and the highest index that the WAL can have had at that time. If the next pair
+      has the same index, its time is when the archiver read these entries, later than usual.
+    * ``timed_from``: the time from which ``moments`` is exact. From the end of the previous piece until that time, the
+      archiver was stopped or stalled, and the entries have no exact times.
     * ``until``: the exact value of ``Piece.until``, which the file name has in whole seconds.
     * ``applied``: an applied raft index and its revision; zeros if unknown.
     * ``metadata``: the WAL's metadata record with the member ID and the cluster ID, in hexadecimal.
@@ -319,11 +322,14 @@ def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -
 def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
     """Return a sentence that tells the user which time spans can be restored.
 
-    The spans, ``(since, until)`` in seconds since the epoch, are merged. Without spans, the sentence says that there is
-    no usable WAL archive.
+    The spans, ``(since, until)`` in seconds since the epoch, are merged, and shortened to whole seconds so that the
+    named times can be restored. Periods without exact times are not known here, because only the pieces' headers have
+    them.
     """
-    kept = ", ".join(f"from {time_text(since)} to {time_text(until)}" for since, until in merge_spans(spans))
-    return f"Any point in time can be restored {kept}." if kept else "There is no usable WAL archive."
+    kept = ", ".join(f"from {time_text(math.ceil(since))} to {time_text(until)}" for since, until in merge_spans(spans))
+    if not kept:
+        return "No WAL archive was found that reaches past a base snapshot. A new archive needs such a snapshot first."
+    return f"Any point in time can be restored {kept}, unless the archiver was interrupted at that time."
 
 
 def merge_spans(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float], ...]:
@@ -481,42 +487,63 @@ def last_index_at(pieces: t.Sequence[Piece], moment: float) -> int:
     Entries that a new leader replaced later do not count. If a clock was set back, the time may have occurred twice.
     The last occurrence counts.
 
-    :raises SnapshotError: a piece is damaged, or no archiver was reading the WAL at that time.
+    :raises SnapshotError: a piece is damaged, or the entries around that time have no exact times.
     """
-    ends = [piece.until for piece in pieces]
-    spans = enumerate(zip([0.0, *ends], ends))
-    within = [position for position, (begin, end) in spans if moment <= end and (begin < moment or end < begin)]
-    containing = within[-1] if within else len(pieces) - 1
-    _verify_times(pieces[max(containing - 1, 0) : containing + 1], moment)
+    containing = _find_containing(pieces, moment)
+    latest = _verify_times(pieces, moment)
     kept = (
         min(_first_indexes(pieces[containing + 1 :], moment + _MAX_UNCOMMITTED_SECONDS), default=pieces[-1].last + 1)
         - 1
     )
     for piece in reversed(pieces[: containing + 1]):
         content = read_content(piece.path)
-        reached = [index for since, index in content.moments if since <= moment]
+        reached = [index for since, index in content.moments if since <= latest]
         if reached:
             return min(reached[-1], kept)
         kept = min(kept, content.first - 1) if content.first else kept
     return 0
 
 
-def _verify_times(pieces: t.Sequence[Piece], moment: float) -> None:
-    """Check that the archiver was running at the time ``moment``. With fewer than two pieces, nothing is checked.
+def _find_containing(pieces: t.Sequence[Piece], moment: float) -> int:
+    """Return the position of the last piece that covers the time ``moment``, or else of the last piece."""
+    ends = [piece.until for piece in pieces]
+    spans = enumerate(zip([0.0, *ends], ends))
+    within = [position for position, (begin, end) in spans if moment <= end and (begin < moment or end < begin)]
+    return within[-1] if within else len(pieces) - 1
 
-    :param pieces: the piece before that time, if there is one, and the piece that covers that time.
-    :raises SnapshotError: ``moment`` is after the end of the first piece and before the second piece's ``timed_from``.
-        The entries of that period have no timestamps, and may be from before or after ``moment``.
+
+def find_untimed_period(pieces: t.Sequence[Piece], moment: float) -> tuple[float, float] | None:
+    """Return the start and the end of the period without exact times around ``moment``, or ``None`` if there is none.
+
+    The entries of such a period may be from before or after ``moment``.
+
+    :raises SnapshotError: a piece is damaged.
     """
-    if len(pieces) < 2:
-        return
-    before, after = (read_content(piece.path) for piece in pieces)
-    if before.until < moment < after.timed_from:
-        stopped, started = time_text(before.until), time_text(math.ceil(after.timed_from))
+    containing = _find_containing(pieces, moment)
+    if not containing:
+        return None
+    before, after = (read_content(piece.path) for piece in pieces[containing - 1 : containing + 1])
+    return (before.until, after.timed_from) if before.until < moment < after.timed_from else None
+
+
+def _verify_times(pieces: t.Sequence[Piece], moment: float) -> float:
+    """Check that ``moment`` can be restored, and return the latest timestamp of the entries that belong to it.
+
+    The last ``PRECISION_SECONDS`` of a period without exact times can be restored, with all entries of that period.
+
+    :raises SnapshotError: ``moment`` is earlier in such a period, or a piece is damaged.
+    """
+    period = find_untimed_period(pieces, moment)
+    if period is None:
+        return moment
+    start, end = period
+    if moment < end - PRECISION_SECONDS:
         raise SnapshotError(
-            f"The WAL was not being archived from {stopped} to {started}, so the writes in that period have no "
-            "timestamps. Restore to the start or the end of that period."
+            f"The times of the writes between {time_text(start)} and {time_text(end)} are not known, because the host "
+            "was down, or its WAL archiver was stopped or stalled. Restore to one of these two times."
         )
+    moments = read_content(pieces[_find_containing(pieces, moment)].path).moments
+    return max([moment, *(since for since, _index in moments if since < end)])
 
 
 def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:

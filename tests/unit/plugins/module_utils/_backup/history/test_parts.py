@@ -65,6 +65,11 @@ def test_the_end_of_the_log_is_a_gap(kept: ClusterBackups) -> None:
     assert choose_parts((), (), 15.0, 60.0) == ([], [(15.0, 60.0)])
 
 
+def test_a_query_can_begin_in_a_period_without_exact_times(kept: ClusterBackups) -> None:
+    (part,), gaps = choose_parts(kept.chains, (), 22.0, 40.0)
+    assert (part.replay.index, gaps) == (12, [])
+
+
 def test_logs_of_different_hosts_can_be_compared(kept: ClusterBackups) -> None:
     assert measure_coverage(kept, 20.0, 60.0) == {"seconds": 20, "before": [1, 0, 12], "reached": [1, 0, 12]}
     assert measure_coverage(ClusterBackups((), ()), 20.0, 60.0) == {

@@ -58,7 +58,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 class Member:
-    """The data of a member, and the archive of its log. Time goes on by ten seconds with each look at the clock."""
+    """The data of a member, and the archive of its log. Each look at the clock takes a millisecond."""
 
     def __init__(self, directory: Path) -> None:
         self.log, self.raft, self.backups = (directory / name for name in ("wal", "snap", "backups"))
@@ -69,7 +69,7 @@ class Member:
         self.grow(3)
 
     def clock(self) -> float:
-        self.skip(10)
+        self.skip(0.001)
         return self._now
 
     def skip(self, seconds: float) -> None:
@@ -83,7 +83,10 @@ class Member:
         return Archive(str(self.backups), "etcd", str(self.log), str(self.raft), self.clock)
 
     def archive(self, own: Archive | None = None) -> None:
+        """Read the new entries, and write a piece after ten idle seconds."""
         own = own or self.open()
+        own.read()
+        self.skip(10)
         own.read()
         own.write()
 
@@ -126,7 +129,7 @@ def test_a_chain_from_the_future_is_not_the_present_one(member: Member, tmp_path
     own = member.open()
     member.archive(own)
     assert len(member.chains()) == 2
-    assert report(config(member, tmp_path), own)[-1].pieces[-1].until == own.until
+    assert report(config(member, tmp_path), own)[-1].pieces[-1].until == int(own.until)
 
 
 def test_what_was_written_while_nothing_read_the_log_has_no_time(member: Member) -> None:
@@ -142,15 +145,110 @@ def test_what_was_written_while_nothing_read_the_log_has_no_time(member: Member)
 
 
 def test_no_moment_lacks_what_was_written_before_it(member: Member) -> None:
-    """On a busy machine, there may be seconds between two looks. Each entry may be from their beginning."""
+    """On a busy machine, there may be a second between two looks. Each entry may be from their beginning."""
     own = member.open()
     member.archive(own)
     looked = own.until
     member.grow(2)
-    member.skip(2)
+    member.skip(0.9)
     member.archive(own)
     (chain,) = member.chains()
-    assert [last_index_at(chain.pieces, looked + later) for later in (0.0, 0.1, 5.0)] == [3, 5, 5]
+    assert [last_index_at(chain.pieces, looked + later) for later in (-0.001, 0.1, 5.0)] == [3, 5, 5]
+
+
+def test_only_the_times_during_a_stall_are_refused(member: Member) -> None:
+    own = member.open()
+    member.archive(own)
+    member.grow(1)
+    own.read()
+    member.skip(3)
+    own.read()
+    stalled = own.until
+    member.skip(6)
+    member.grow(1)
+    member.archive(own)
+    (chain,) = member.chains()
+    assert [last_index_at(chain.pieces, stalled + later) for later in (-4, -1, 5.5, 7)] == [3, 4, 5, 5]
+    with pytest.raises(SnapshotError):
+        last_index_at(chain.pieces, stalled + 3)
+
+
+def test_a_stall_without_writes_can_be_restored(member: Member) -> None:
+    own = member.open()
+    member.archive(own)
+    stalled = own.until
+    member.skip(6)
+    member.archive(own)
+    assert last_index_at(member.chains()[0].pieces, stalled + 3) == 3
+
+
+def read_until_power_cut(member: Member) -> list[float]:
+    """Archive 3 entries, and only journal the entries 4 to 6. Return a time after each of these entries."""
+    own = member.open()
+    member.archive(own)
+    times = []
+    for _entry in range(3):
+        member.grow(1)
+        for _read in range(4):
+            member.skip(0.5)
+            own.read()
+        times.append(own.until - 1)
+        own.write_journal()
+    member.skip(100)
+    return times
+
+
+def test_the_times_since_the_last_piece_survive_a_power_cut(member: Member) -> None:
+    times = read_until_power_cut(member)
+    member.grow(2)
+    member.archive()
+    (chain,) = member.chains()
+    assert [last_index_at(chain.pieces, moment) for moment in times] == [4, 5, 6]
+    with pytest.raises(SnapshotError):
+        last_index_at(chain.pieces, times[-1] + 50)
+    log = b"".join(read_piece(piece.path)[1] for piece in chain.pieces)
+    assert [record for record in records_in(log, 0) if record[0] == 2] == [entry(index) for index in range(1, 9)]
+
+
+def test_a_journal_that_was_cut_off_is_used_as_far_as_it_goes(member: Member) -> None:
+    times = read_until_power_cut(member)
+    (journal,) = member.backups.glob("etcd.log/times-*")
+    journal.write_bytes(b"".join(journal.read_bytes().splitlines(keepends=True)[:2]) + b"[10\0\0\xff")
+    member.archive()
+    (chain,) = member.chains()
+    assert last_index_at(chain.pieces, times[0]) == 4
+    with pytest.raises(SnapshotError):
+        last_index_at(chain.pieces, times[1])
+
+
+def test_the_journal_does_not_date_entries_that_a_power_cut_has_removed(member: Member) -> None:
+    times = read_until_power_cut(member)
+    member.grow(-1)
+    member.archive()
+    (chain,) = member.chains()
+    assert [last_index_at(chain.pieces, moment) for moment in times] == [4, 5, 5]
+
+
+def test_a_piece_follows_the_first_snapshot_at_once(
+    member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A chain cannot be restored before it reaches past its base snapshot."""
+    now, stopping = [1030.0], threading.Event()
+    ends: set[float] = set()
+    monkeypatch.setattr(
+        subprocess, "Popen", mock.Mock(return_value=mock.Mock(poll=lambda: 0 if now[0] > 1035 else None))
+    )
+    monkeypatch.setattr(archiver, "has_base", lambda *_arguments, **_options: now[0] > 1035)
+    monkeypatch.setattr("time.time", lambda: now[0])
+
+    def wait(_seconds: float) -> bool:
+        ends.update(chain.pieces[-1].until for chain in member.chains())
+        now[0] += 0.5
+        return now[0] > 1050
+
+    monkeypatch.setattr(stopping, "wait", wait)
+    archive(config(member, tmp_path), stopping)
+    assert ends == {1030, 1036}
 
 
 def test_the_log_is_read_while_a_piece_is_written(member: Member) -> None:
@@ -184,7 +282,7 @@ def test_a_cluster_without_writes_has_few_pieces(member: Member) -> None:
     for _period in range(9):
         member.archive(own)
     (chain,) = member.chains()
-    assert [(piece.number, piece.until) for piece in chain.pieces] == [(0, 1030.0), (1, own.until)]
+    assert [(piece.number, piece.until) for piece in chain.pieces] == [(0, 1010.0), (1, int(own.until))]
     member.grow(1)
     member.archive(own)
     (chain,) = member.chains()
@@ -275,7 +373,7 @@ def test_old_pieces_are_looked_for_once_an_hour(
     """An archive may have a hundred thousand."""
     helpers, now, stopping = mock.Mock(), [1000.0], threading.Event()
     monkeypatch.setattr(subprocess, "Popen", helpers)
-    monkeypatch.setattr(f"{archive.__module__}.has_base", lambda _config, _chain: True)
+    monkeypatch.setattr(f"{archive.__module__}.has_base", lambda *_arguments, **_options: True)
     monkeypatch.setattr("time.time", lambda: now[0])
 
     def wait(_seconds: float) -> bool:

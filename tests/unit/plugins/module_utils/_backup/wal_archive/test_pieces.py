@@ -33,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     read_content,
     read_piece,
     restorable,
+    restorable_text,
     revisions_at,
     write_piece,
 )
@@ -204,8 +205,25 @@ def test_a_moment_at_which_nothing_read_the_log_is_refused(tmp_path: Path) -> No
         write_piece(directory, Piece("", number, until, 10 * number + 10), content, b"x")
     (found,) = chains(str(tmp_path), CLUSTER)
     assert [last_index_at(found.pieces, moment) for moment in (60.7, 3600.0, 3665.0, 3720.0)] == [10, 10, 20, 30]
-    with pytest.raises(SnapshotError, match=r"not being archived from 1970-01-01 00:01:00 UTC to .* 01:00:00 UTC"):
+    with pytest.raises(SnapshotError, match=r"1970-01-01 00:01:00 UTC .* 01:00:00 UTC"):
         last_index_at(found.pieces, 1800.0)
+
+
+def test_both_times_that_a_refusal_names_can_be_restored(tmp_path: Path) -> None:
+    """The refusal has whole seconds, and the archive may end in the second in which the archiver resumed."""
+    directory = write(tmp_path, [])
+    before = dataclasses.replace(CONTENT, first=1, moments=((50.0, 10),), until=60.7)
+    after = dataclasses.replace(CONTENT, first=11, moments=((90.4, 20), (90.5, 21)), until=90.8, timed_from=90.5)
+    write_piece(directory, Piece("", 0, before.until, 10), before, b"x")
+    write_piece(directory, Piece("", 1, after.until, 21), after, b"x")
+    (found,) = chains(str(tmp_path), CLUSTER)
+    with pytest.raises(SnapshotError, match=r"00:01:00 UTC .* 00:01:30 UTC"):
+        last_index_at(found.pieces, 80.0)
+    assert [last_index_at(found.pieces, moment) for moment in (60.0, 90.0)] == [10, 20]
+
+
+def test_the_named_start_of_an_archive_is_not_before_its_snapshot() -> None:
+    assert "00:00:13 UTC" in restorable_text([(12.4, 50.0)])
 
 
 def test_a_host_with_a_damaged_piece_has_the_moments_around_it(tmp_path: Path) -> None:

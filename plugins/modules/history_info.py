@@ -294,6 +294,11 @@ log:
       description: The number of seconds of the time range that the archive covers.
       type: int
       sample: 3600
+    cluster_id:
+      description: The ID of the cluster that RV(log.reached) and RV(log.before) refer to. Empty without an archive.
+      type: str
+      version_added: 1.2.0
+      sample: 2ae5f1c40c3ad4e5
     reached:
       description:
         - The position of the archive at the end of the time range. The list contains the number of IDs that the cluster

@@ -14,7 +14,7 @@ import typing as t
 from ..point_in_time import Replay, choose_intact_replay, choose_replay
 from ..snapshot.files import Snapshot, SnapshotError
 from ..wal_archive.pieces import PRECISION_SECONDS, Chain, find_untimed_period, read_content, restorable
-from ..wal_archive.stored import ClusterBackups, state_at
+from ..wal_archive.stored import ClusterBackups, State, state_at
 
 _read_cached_content = functools.lru_cache(maxsize=8)(read_content)  # consecutive changes are in the same pieces
 _MAX_READ_LAG_SECONDS = 10.0  # the WAL archives of different hosts may be read this far apart
@@ -122,13 +122,15 @@ def measure_coverage(kept: ClusterBackups, since: float, until: float) -> dict[s
     """Measure how well a host's WAL archive covers a time span, for comparison with the archives of other hosts.
 
     The result has the covered ``seconds``, and the positions ``reached`` at ``until`` and ``before``, which is
-    ``_MAX_READ_LAG_SECONDS`` before ``until``. A position is a list of the number of IDs that the cluster has had (each
-    restore adds an ID), the raft term and the raft index. ``reached`` is never less than ``before``.
+    ``_MAX_READ_LAG_SECONDS`` before ``until``. Both positions are in the cluster ``cluster_id``. A position is a list
+    of the number of IDs that the cluster has had, the raft term and the raft index.
     """
     seconds = sum(max(0.0, min(end, until) - max(begin, since)) for begin, end in restorable(*kept))
-    states = (state_at(kept.chains, moment) for moment in (until - _MAX_READ_LAG_SECONDS, until))
+    earlier, last = (state_at(kept.chains, moment) for moment in (until - _MAX_READ_LAG_SECONDS, until))
+    cluster_id = last.cluster_id or earlier.cluster_id
+    states = (state if state.cluster_id == cluster_id else State() for state in (earlier, last))
     before, reached = ([len(kept.ids), state.term, state.index] for state in states)
-    return {"seconds": round(seconds), "before": before, "reached": max(before, reached)}
+    return {"seconds": round(seconds), "cluster_id": cluster_id, "before": before, "reached": max(before, reached)}
 
 
 def find_entry_time(all_chains: t.Iterable[Chain], entry: str) -> float | None:

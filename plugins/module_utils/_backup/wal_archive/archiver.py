@@ -586,7 +586,9 @@ def maintain_archive(config: Config, member_id: str) -> str:
         note = note_path(backups, cluster, config.values["config_dir"])
         expired_before = _expired_before(config, now) if turn % _FORGET_INTERVAL_PERIODS == 0 else None
         with storing(repository, programs, note, metrics=config.values):
-            message = store_archive(repository, directory, own, seen.ids, expired_before=expired_before)
+            message = store_archive(
+                repository, directory, own, seen.ids, branches=seen.branches, expired_before=expired_before
+            )
         done = "\n".join(filter(None, (done, message)))
         write_atomically(
             os.path.join(directory, _STORED_MARKER_PREFIX + member_id), "", 0o644

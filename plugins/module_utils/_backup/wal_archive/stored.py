@@ -159,6 +159,7 @@ class State:
     term: int = 0
     index: int = 0
     revisions: tuple[int, int] = (0, 0)
+    cluster_id: str = ""
 
 
 def state_at(all_chains: t.Sequence[Chain], moment: float) -> State:
@@ -171,15 +172,16 @@ def state_at(all_chains: t.Sequence[Chain], moment: float) -> State:
     The state is all zeros if no chain had begun by then, a piece is damaged, or no archiver was reading the WAL at that
     time.
     """
-    begun = [chain.pieces for chain in all_chains if chain.pieces[0].until <= moment]
+    begun = [chain for chain in all_chains if chain.pieces[0].until <= moment]
     with contextlib.suppress(SnapshotError):
         if begun:
-            pieces = next((each for each in reversed(begun) if moment <= each[-1].until), begun[-1])
+            chain = next((each for each in reversed(begun) if moment <= each.pieces[-1].until), begun[-1])
+            pieces = chain.pieces
             index = last_index_at(pieces, moment)
             lowest, highest = revisions_at(pieces, index)
             highest = highest if moment <= pieces[-1].until else 0  # later entries may not be archived yet
             archived = sum(piece.until < moment for piece in pieces) + 1
-            return State(_entry_term(pieces[:archived], index), index, (lowest, highest))
+            return State(_entry_term(pieces[:archived], index), index, (lowest, highest), chain.cluster_id)
     return State()
 
 

@@ -8,6 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.identity import Identity
+from ....module_utils._core.lineage import History, Position, Trace
+
 Log = t.Mapping[str, t.Any]
 
 
@@ -41,10 +44,21 @@ def _is_same_cluster(one: Log, other: Log) -> bool:
 
 
 def _best_reader(hosts: t.Sequence[str], logs: t.Mapping[str, Log]) -> str:
-    """Return the host whose WAL covers the most seconds, among the hosts whose members were not lagging.
+    """Return the host whose WAL covers the most seconds, among the members of the newest cluster that were not lagging.
 
     A member was lagging if its position at the end of the period (``reached``) is lower than the position that any of
-    the hosts had ten seconds earlier (``before``).
+    the members had ten seconds earlier (``before``).
     """
-    newest = max(logs[host]["before"] for host in hosts)
-    return max((host for host in hosts if logs[host]["reached"] >= newest), key=lambda host: logs[host]["seconds"])
+    history = History(Trace(Identity(tuple(logs[host]["ids"]))) for host in hosts)
+    seconds = {logs[host]["cluster_id"]: logs[host]["seconds"] for host in hosts if logs[host]["cluster_id"]}
+    newest_id = next(iter(history.newest_first(seconds)), "")
+    members = [host for host in hosts if logs[host]["cluster_id"] == newest_id]
+    newest = max(_read_position(logs[host], "before") for host in members)
+    current = [host for host in members if _read_position(logs[host], "reached") >= newest]
+    return max(current, key=lambda host: logs[host]["seconds"])
+
+
+def _read_position(log: Log, name: str) -> Position:
+    """Return the position with this name in a host's ``log``."""
+    _id_count, term, index = log[name]
+    return Position(log["cluster_id"], term=term, index=index)

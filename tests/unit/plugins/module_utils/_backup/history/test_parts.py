@@ -71,9 +71,15 @@ def test_a_query_can_begin_in_a_period_without_exact_times(kept: ClusterBackups)
 
 
 def test_logs_of_different_hosts_can_be_compared(kept: ClusterBackups) -> None:
-    assert measure_coverage(kept, 20.0, 60.0) == {"seconds": 20, "before": [1, 0, 12], "reached": [1, 0, 12]}
+    assert measure_coverage(kept, 20.0, 60.0) == {
+        "seconds": 20,
+        "cluster_id": "c1",
+        "before": [1, 0, 12],
+        "reached": [1, 0, 12],
+    }
     assert measure_coverage(ClusterBackups((), ()), 20.0, 60.0) == {
         "seconds": 0,
+        "cluster_id": "",
         "before": [0, 0, 0],
         "reached": [0, 0, 0],
     }

@@ -13,6 +13,7 @@ def log(cluster: str, seconds: int, before: int, reached: int, *ids: str) -> dic
     return {
         "cluster": cluster,
         "ids": ids,
+        "cluster_id": ids[-1] if ids else "",
         "seconds": seconds,
         "before": [1, 2, before],
         "reached": [1, 2, reached],
@@ -38,3 +39,12 @@ def test_clusters_with_one_name_are_read_one_by_one() -> None:
 
 def test_all_machines_are_new() -> None:
     assert set(choose_readers({f"n{number}": log("a", 0, 0, 0) for number in range(3)}).values()) == {"n0"}
+
+
+def test_the_lost_data_center_is_not_read_after_a_failover() -> None:
+    """Its raft log is longer, but positions in different clusters have no order."""
+    logs = {
+        "fra1": log("a", 3600, 900, 900, "old"),
+        "ams1": {**log("a", 60, 5, 9, "new", "old"), "cluster_id": "new"},
+    }
+    assert choose_readers(logs) == {"fra1": "ams1", "ams1": "ams1"}

@@ -231,7 +231,22 @@ def ssh_options(lab: str) -> list[str]:
 
 @contextlib.contextmanager
 def lab(names: t.Sequence[str], suite: str = "latest") -> t.Iterator[dict[str, Host]]:
-    """Start hosts in their own network, yield them by name, and remove them on exit.
+    """Start hosts in their own network, yield them by name, and remove them on exit."""
+    with lab_network(names, suite) as network:
+        yield network.hosts
+
+
+class LabNetwork(t.NamedTuple):
+    """A running lab. ``prefix`` is the first three numbers of its addresses, and ``hosts`` are its initial hosts."""
+
+    name: str
+    prefix: str
+    hosts: dict[str, Host]
+
+
+@contextlib.contextmanager
+def lab_network(names: t.Sequence[str] = (), suite: str = "latest") -> t.Iterator[LabNetwork]:
+    """Start a network with a mirror and the named hosts, and remove the network with all its hosts on exit.
 
     A later run removes the hosts of a killed run. All runs on a machine share the lab numbers, so this process holds a
     lock on its number while the lab exists.
@@ -248,7 +263,7 @@ def lab(names: t.Sequence[str], suite: str = "latest") -> t.Iterator[dict[str, H
         environment = {**os.environ, "QUORUM_ETCD_LAB_OWNED": name}
         command = [str(LAB / "hosts"), "up", f"--suite={suite}", name, f"{network}.0/24", *pairs]
         subprocess.run(command, env=environment, check=True)
-        yield hosts
+        yield LabNetwork(name, network, hosts)
 
 
 def _claimed(stack: contextlib.ExitStack, number: int) -> bool:
@@ -423,7 +438,8 @@ class Cluster:
 
     ``hosts`` has all hosts of the lab: the hosts in the group ``etcd``, and the spare hosts. Playbooks come from the
     collections path ``collections``, which is this checkout unless a test changes it. They run with the ansible-core of
-    ``python``, and with the environment variables in ``ansible_settings``.
+    ``python``, and with the environment variables in ``ansible_settings``. Each run gets its own inventory file,
+    unless ``inventory_file`` is set. Set it if runs must share the files that they keep next to the inventory.
     """
 
     def __init__(
@@ -435,6 +451,7 @@ class Cluster:
         self.python = sys.executable
         self.has_hostile_host = False
         self.ansible_settings: dict[str, str] = {}
+        self.inventory_file: Path | None = None
         self.is_rolled_out = False
         self._runs = 0
         mirror = next(iter(hosts.values())).address.rpartition(".")[0] + ".2"
@@ -476,7 +493,7 @@ class Cluster:
         self._runs += 1
         directory = self.directory / f"run{self._runs}"
         directory.mkdir(parents=True)
-        inventory = directory / "inventory.json"
+        inventory = self.inventory_file or directory / "inventory.json"
         inventory.write_text(json.dumps(self.inventory, indent=1))
         if not isinstance(playbook, str):
             plays = json.dumps(playbook, indent=1)

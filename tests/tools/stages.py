@@ -147,6 +147,10 @@ _BETWEEN = ("2.17", "2.18", "2.19", "2.20", "2.21")
 # The only test with ansible-rulebook.
 _ALERTS = "tests/system/test_alerts.py"
 
+_LIFE_CYCLE = "tests/system/test_life_cycle.py"
+
+_IN_OWN_STAGES = (f"--ignore={_ALERTS}", f"--ignore={_LIFE_CYCLE}")
+
 _SIMULATION = "tests/unit/test_simulation.py"
 
 # What is the same with every ansible-core: the packages of module_utils, and what is decided without Ansible.
@@ -204,8 +208,14 @@ STAGES = (
         (
             ("env", "SOAK=1", "HYPOTHESIS_PROFILE=search", *_PYTEST, "-n2", _SIMULATION),
             ("env", "SOAK=1", *_PYTEST, "-n2", "--dist=worksteal", "tests/integration"),
-            ("env", "SOAK=1", *_PYTEST, "-n2", "--dist=loadfile", "tests/system", f"--ignore={_ALERTS}"),
+            ("env", "SOAK=1", *_PYTEST, "-n2", "--dist=loadfile", "tests/system", *_IN_OWN_STAGES),
         ),
+        needs=("releases", "lab"),
+    ),
+    # Sequences spend much of their time waiting for uploads, so there are more workers than in other stages.
+    Stage(
+        "life-cycle",
+        (("env", "SOAK=1", *_PYTEST, "-n4", "--dist=worksteal", _LIFE_CYCLE),),
         needs=("releases", "lab"),
     ),
     Stage("failures", _on_machines("failures", "env", "SOAK=1"), needs=("releases", "lab")),
@@ -221,7 +231,7 @@ STAGES = (
 )
 
 _SOAK = (
-    *("long", "failures", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16", "unit-newest"),
+    *("long", "life-cycle", "failures", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16", "unit-newest"),
     *(stage.name for stage in STAGES if stage.name.endswith(_BETWEEN)),
 )
 

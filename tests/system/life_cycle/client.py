@@ -1,0 +1,93 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads and writes keys through etcd's HTTP gateway, as an application would."""
+
+from __future__ import annotations
+
+import base64
+import http.client
+import json
+import ssl
+import time
+import typing as t
+
+from ..harness import Cluster, Host
+
+_CLIENT_PORT = 2379
+_REQUEST_TIMEOUT_SECONDS = 10.0
+_OUTAGE_LIMIT_SECONDS = 120.0
+
+T = t.TypeVar("T")
+
+
+class Unavailable(Exception):
+    """A server did not answer a request with success. A write may still have been applied."""
+
+
+class Client:
+    """A client of the server on one host, with the operator's current certificate if the cluster uses TLS.
+
+    All methods raise ``Unavailable`` if the request fails.
+    """
+
+    def __init__(self, cluster: Cluster, host: Host) -> None:
+        self._cluster = cluster
+        self._address = host.address
+
+    def put(self, key: str, value: str) -> None:
+        self._call("kv/put", key=key, value=value)
+
+    def delete(self, key: str) -> None:
+        self._call("kv/deleterange", key=key)
+
+    def read(self, prefix: str) -> dict[str, str]:
+        """Return the keys with a prefix, by a linearizable read."""
+        end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
+        pairs = self._call("kv/range", key=prefix, range_end=end).get("kvs", [])
+        return {base64.b64decode(pair["key"]).decode(): base64.b64decode(pair["value"]).decode() for pair in pairs}
+
+    def cluster_id(self) -> str:
+        """Return the cluster ID in hexadecimal, as etcdctl prints it."""
+        return format(int(self._call("maintenance/status")["header"]["cluster_id"]), "x")
+
+    def _call(self, method: str, **fields: str) -> dict[str, t.Any]:
+        body = json.dumps({name: base64.b64encode(value.encode()).decode() for name, value in fields.items()})
+        connection = self._connection()
+        try:
+            connection.request("POST", f"/v3/{method}", body)
+            response = connection.getresponse()
+            answer = response.read()
+        except (OSError, http.client.HTTPException) as error:
+            raise Unavailable(f"{self._address}: {error}") from error
+        finally:
+            connection.close()
+        if response.status != http.client.OK:
+            raise Unavailable(f"{self._address}: {answer.decode(errors='replace')}")
+        return t.cast("t.Dict[str, t.Any]", json.loads(answer))
+
+    def _connection(self) -> http.client.HTTPConnection:
+        if not self._cluster.has_tls:
+            return http.client.HTTPConnection(self._address, _CLIENT_PORT, timeout=_REQUEST_TIMEOUT_SECONDS)
+        files = self._cluster.client_environment
+        context = ssl.create_default_context(cafile=files["ETCDCTL_CACERT"])
+        context.load_cert_chain(files["ETCDCTL_CERT"], files["ETCDCTL_KEY"])
+        return http.client.HTTPSConnection(
+            self._address, _CLIENT_PORT, timeout=_REQUEST_TIMEOUT_SECONDS, context=context
+        )
+
+
+def until_available(request: t.Callable[[], T]) -> T:
+    """Repeat an idempotent request until it succeeds, and return its result.
+
+    :raises Unavailable: the request has kept failing.
+    """
+    deadline = time.monotonic() + _OUTAGE_LIMIT_SECONDS
+    while True:
+        try:
+            return request()
+        except Unavailable:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)

@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Creates and destroys the machines of a life cycle, and switches their power."""
+
+from __future__ import annotations
+
+import itertools
+import subprocess
+import typing as t
+
+from ..harness import LAB, Host, LabNetwork, eventually, ssh_directory
+
+ANSIBLE_SETTINGS = {"ANSIBLE_SSH_CONTROL_PATH": "%(directory)s/ansible-%%h"}
+"""Names Ansible's SSH control sockets by address, so that they can be closed when a machine loses power."""
+
+
+class Machines:
+    """The machines of a lab. Each new machine has a blank disk and a new name, even at a previously used address.
+
+    ``volumes`` are mounted in every machine, and have the format of podman's option ``--volume``.
+    """
+
+    def __init__(self, network: LabNetwork, volumes: t.Sequence[str]) -> None:
+        self.running: list[Host] = []
+        self._lab = network.name
+        self._volumes = volumes
+        self._names = (f"machine{number}" for number in itertools.count(1))
+        self._addresses = (f"{network.prefix}.{number}" for number in range(11, 255))
+
+    def unused_address(self) -> str:
+        """Return an address that no machine has had."""
+        return next(self._addresses)
+
+    def create(self, addresses: t.Iterable[str]) -> list[Host]:
+        """Boot a new machine at each address."""
+        hosts = [Host(self._lab, next(self._names), address) for address in addresses]
+        options = [f"--volume={volume}" for volume in self._volumes]
+        pairs = [f"{host.name}={host.address}" for host in hosts]
+        subprocess.run([LAB / "hosts", "add", *options, self._lab, *pairs], check=True)
+        self.running += hosts
+        return hosts
+
+    def destroy(self, hosts: t.Sequence[Host]) -> None:
+        """Remove machines with their disks, without a shutdown."""
+        self.power_off([host for host in hosts if host in self.running])
+        _podman("rm", "--force", "--time=0", "--volumes", *map(_container, hosts))
+
+    def power_off(self, hosts: t.Sequence[Host]) -> None:
+        """Kill all processes of the machines, and wait until the machines have stopped."""
+        if not hosts:
+            return
+        for host in hosts:
+            self.running.remove(host)
+            # A shared SSH connection to a dead machine would hang.
+            for control in ssh_directory(self._lab).glob(f"*-{host.address}"):
+                subprocess.run(["ssh", f"-oControlPath={control}", "-Oexit", "host"], capture_output=True, check=False)
+        _podman("stop", "--time=0", *map(_container, hosts))
+
+    def power_on(self, hosts: t.Sequence[Host]) -> None:
+        """Start machines, and wait until they have booted."""
+        _podman("start", *map(_container, hosts))
+        for host in hosts:
+            _wait_until_booted(host)
+        self.running += hosts
+
+
+def _wait_until_booted(host: Host) -> None:
+    def has_booted() -> bool:
+        return host.run("systemctl is-system-running --wait", check=False).strip() in ("running", "degraded")
+
+    eventually(has_booted, f"{host.name} has booted")
+
+
+def _container(host: Host) -> str:
+    return f"quorum-etcd-{host.lab}.{host.name}"
+
+
+def _podman(*arguments: str) -> None:
+    subprocess.run([LAB / "podman", *arguments], stdout=subprocess.DEVNULL, check=True)

@@ -29,7 +29,7 @@ _FULL_RESTORES = (
 )
 _RESTORES = (*_FULL_RESTORES, Step.RESTORE_KEYS)
 _SIDE_CHANGES = (Step.SWITCHOVER, Step.FAILOVER, Step.RETURN_LOST_SIDE)
-_DRILLS = (Step.DECLARED_DRILL, Step.UNDECLARED_DRILL)
+_DRILLS = (Step.DECLARED_DRILL, Step.UNDECLARED_DRILL, Step.UNDECLARED_DRILL_BY_ID)
 ROUTINE_STEPS = (Step.UPGRADE, Step.ROTATE_CA, Step.POWER_CUT, Step.REPLACE_MEMBER, Step.CHANGE_SETTING, Step.BACKUP)
 
 REQUIRED_PAIRS: tuple[Pair, ...] = (
@@ -37,9 +37,13 @@ REQUIRED_PAIRS: tuple[Pair, ...] = (
     (Step.FAILOVER, Step.LOSE_ALL_NEW_ADDRESSES),
     (Step.SWITCHOVER, Step.LOSE_ALL_SAME_ADDRESSES),
     # A drill shares only the repository with its original.
-    *itertools.product(_DRILLS, (Step.RESTORE_RESTIC, Step.RESTORE_RESTIC_TIME, *LOSSES)),
+    *itertools.product(_DRILLS, LOSSES),
+    (Step.DECLARED_DRILL, Step.RESTORE_RESTIC_TIME),
+    (Step.UNDECLARED_DRILL_BY_ID, Step.RESTORE_RESTIC_TIME),
+    (Step.UNDECLARED_DRILL_BY_ID, Step.RESTORE_RESTIC),
     # These steps free an address, which the drill then uses.
-    *itertools.product((Step.LOSE_ALL_NEW_ADDRESSES, Step.REBUILD_LOST_SIDE), (Step.UNDECLARED_DRILL,)),
+    (Step.LOSE_ALL_NEW_ADDRESSES, Step.UNDECLARED_DRILL),
+    (Step.REBUILD_LOST_SIDE, Step.UNDECLARED_DRILL_BY_ID),
 )
 """The pairs of steps that directly follow each other in at least one of the covering sequences."""
 
@@ -109,7 +113,7 @@ def _initial_plans(chance: random.Random) -> list[tuple[Step, ...]]:
         (Step.FAILOVER, first, Step.RETURN_LOST_SIDE, second, Step.SWITCHOVER, third)
         for first, second, third in restores
     ]
-    beginnings.append((Step.FAILOVER, Step.REBUILD_LOST_SIDE, Step.UNDECLARED_DRILL))
+    beginnings.append((Step.FAILOVER, Step.REBUILD_LOST_SIDE, Step.UNDECLARED_DRILL_BY_ID))
     remaining = iter(beginnings)
     return [
         _completed(topology, next(remaining, ()) if topology is Topology.TWO_DATACENTERS else (), chance)

@@ -20,6 +20,8 @@ from pathlib import Path
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
+from ...integration.support import debian_program
+
 _MOUNT_POINT = "/srv/restic"
 _PASSWORD = "secret"
 _SCRYPT_COST = 2
@@ -28,15 +30,13 @@ _SCRYPT_COST = 2
 class Repository:
     """A new repository in a directory of this machine.
 
-    ``volumes`` give a test host the repository and this machine's restic binary. ``variables`` is the value for
+    ``volumes`` give a test host the repository and a restic binary. ``variables`` is the value for
     ``etcd_backup_restic``.
     """
 
     def __init__(self, directory: Path) -> None:
-        binary = shutil.which("restic")
-        if binary is None:
-            raise RuntimeError("restic is missing: run tests/lab/up")
-        self.volumes = [f"{directory}:{_MOUNT_POINT}", f"{binary}:/usr/local/bin/restic:ro"]
+        self._binary = shutil.copy(debian_program("restic"), directory.with_name("restic"))
+        self.volumes = [f"{directory}:{_MOUNT_POINT}", f"{self._binary}:/usr/local/bin/restic:ro"]
         self.variables = {"RESTIC_REPOSITORY": _MOUNT_POINT, "RESTIC_PASSWORD": _PASSWORD}
         self._directory = directory
         self._seen_entries: set[str] = set()
@@ -89,6 +89,6 @@ class Repository:
         key_file.unlink()
 
     def _restic(self, *arguments: str) -> subprocess.CompletedProcess[bytes]:
-        command = ["restic", "--no-cache", f"--repo={self._directory}", *arguments]
+        command = [self._binary, "--no-cache", f"--repo={self._directory}", *arguments]
         environment = {**os.environ, "RESTIC_PASSWORD": _PASSWORD}
         return subprocess.run(command, env=environment, capture_output=True, check=False)

@@ -36,6 +36,7 @@ class Step(str, enum.Enum):
     RESTORE_KEYS = "restore-keys"
     DECLARED_DRILL = "declared-drill"
     UNDECLARED_DRILL = "undeclared-drill"
+    UNDECLARED_DRILL_BY_ID = "undeclared-drill-by-id"
     LOSE_ALL_SAME_ADDRESSES = "lose-all-same-addresses"
     LOSE_ALL_NEW_ADDRESSES = "lose-all-new-addresses"
     SWITCHOVER = "switchover"

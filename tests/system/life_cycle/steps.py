@@ -152,7 +152,7 @@ def _lose_all_machines(world: World, *, keep_addresses: bool) -> None:
         world.voters = serving[:1]
 
 
-def _drill(world: World, *, is_declared: bool) -> None:
+def _drill(world: World, *, is_declared: bool, by_id: bool = False) -> None:
     """Restore production's backup on a spare machine, and write to the copy. The copy keeps running."""
     copy = _copy_project(world)
     if is_declared:
@@ -160,7 +160,7 @@ def _drill(world: World, *, is_declared: bool) -> None:
     else:
         if world.chance.random() < 0.5:
             copy.variables["etcd_backup_keep"] = "1m"
-        if world.chance.random() < 0.5:
+        if by_id:
             copy.play(_RESTORE, etcd_restore=f"restic@{world.cluster_id}")
         else:
             _restore_on_blank_machines(world, copy, may_ask=world.had_undeclared_drill)
@@ -261,6 +261,7 @@ _ACTIONS: dict[Step, t.Callable[[World], None]] = {
     Step.RESTORE_KEYS: _restore_keys,
     Step.DECLARED_DRILL: functools.partial(_drill, is_declared=True),
     Step.UNDECLARED_DRILL: functools.partial(_drill, is_declared=False),
+    Step.UNDECLARED_DRILL_BY_ID: functools.partial(_drill, is_declared=False, by_id=True),
     Step.LOSE_ALL_SAME_ADDRESSES: functools.partial(_lose_all_machines, keep_addresses=True),
     Step.LOSE_ALL_NEW_ADDRESSES: functools.partial(_lose_all_machines, keep_addresses=False),
     Step.SWITCHOVER: _switch_over,

@@ -44,10 +44,9 @@ class TestSoak:
         changes = [*full_restores, *LOSSES, Step.SWITCHOVER, Step.FAILOVER, Step.RETURN_LOST_SIDE]
         assert set(itertools.product(changes, RESTORES)) - adjacent_pairs(soak) == set()
 
-    def test_every_restore_from_the_repository_follows_every_drill(self, soak: list[Sequence]) -> None:
-        drills = [Step.DECLARED_DRILL, Step.UNDECLARED_DRILL]
-        restores = [Step.RESTORE_RESTIC, Step.RESTORE_RESTIC_TIME, *LOSSES]
-        assert set(itertools.product(drills, restores)) - adjacent_pairs(soak) == set()
+    def test_every_loss_of_all_machines_follows_every_drill(self, soak: list[Sequence]) -> None:
+        drills = [step for step in Step if "drill" in step.value]
+        assert set(itertools.product(drills, LOSSES)) - adjacent_pairs(soak) == set()
 
     def test_every_step_has_a_step_after_it(self, soak: list[Sequence]) -> None:
         counts = collections.Counter(step for sequence in soak for step in sequence.steps[:-1])

@@ -31,7 +31,7 @@ _LOST_HOST_TIMEOUT_SECONDS = 1
 _UNREACHABLE_EXIT_STATUS = 4
 
 # Each voter starts several processes in each period, so a shorter period saves waiting but costs CPU time.
-_ARCHIVE_PERIOD_SECONDS = {Topology.ONE_MEMBER: 8, Topology.THREE_MEMBERS: 15, Topology.TWO_DATACENTERS: 8}
+_ARCHIVE_PERIOD_SECONDS = {Topology.ONE_MEMBER: 10, Topology.THREE_MEMBERS: 24, Topology.TWO_DATACENTERS: 10}
 
 MEMBERS: dict[Topology, dict[str, dict[str, str]]] = {
     Topology.ONE_MEMBER: {"etcd1": {}},

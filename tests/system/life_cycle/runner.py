@@ -35,6 +35,7 @@ class Runner:
         """Run the steps until one cannot be completed, and return a description of each failure."""
         shutil.rmtree(self._directory, ignore_errors=True)
         self._directory.mkdir(parents=True)
+        self._report(str(self._sequence))
         with lab_network() as network:
             world = World(self._sequence, network, self._directory)
             try:
@@ -43,6 +44,7 @@ class Runner:
                 traceback.print_exc()
                 self._record(error)
                 _save_journals(world)
+        self._report(f"finished with {len(self._failures)} failures")
         return self._failures
 
     def _run_steps(self, world: World) -> None:
@@ -50,7 +52,7 @@ class Runner:
         self._check(world)
         for number, step in enumerate(self._sequence.steps, 1):
             self._position = f"step {number}, {step.value}"
-            print(f"\n=== {time.strftime('%H:%M:%S')} {self._position}", flush=True)
+            self._report(self._position)
             earlier_drills, world.drills = world.drills, []
             steps.perform(world, step)
             self._check(world)
@@ -92,7 +94,14 @@ class Runner:
 
     def _record(self, error: Exception) -> None:
         self._failures.append(f"{self._position}: {type(error).__name__}: {error}")
-        print(f"=== FAILED: {self._failures[-1]}", flush=True)
+        self._report(f"FAILED: {self._failures[-1]}")
+
+    def _report(self, text: str) -> None:
+        """Print the progress, and append it to a file, because parallel workers show no output until a test ends."""
+        line = f"=== {time.strftime('%H:%M:%S')} {text}"
+        print(line, flush=True)
+        with (self._directory / "progress").open("a") as progress:
+            progress.write(f"{line}\n")
 
 
 def _save_journals(world: World) -> None:

@@ -23,7 +23,7 @@ from .environment import CACHE, COLLECTION, ROOT
 
 RECORDS = ROOT / "tests" / "unit" / "fixtures" / "released"
 
-RELEASES = ("e451198", "e87c250", "36571ff", "84f0d71", "3b8250f9")
+RELEASES = ("e451198", "e87c250", "36571ff", "84f0d71", "3b8250f9", "31ba77ca")
 """Commits or tags, the newest last."""
 
 # How the modules say it that only the roles use. The results of status are also written to files.

@@ -309,6 +309,13 @@ server:
           elements: str
           version_added: 1.1.0
           sample: [network-online.target, systemd-networkd-wait-online.service]
+        fenced:
+          description:
+            - The reason why fencing keeps the queued start waiting. The server starts by itself when that reason ends.
+            - Empty unless the start is waiting for fencing.
+          type: str
+          version_added: 1.1.0
+          sample: ""
         error:
           description:
             - The fatal error with which the server has exited.
@@ -888,8 +895,8 @@ server:
           sample: []
         serving_peers:
           description:
-            - The names of the members that answer for a cluster in RV(server.fence.related_ids), if that cluster has a
-              quorum.
+            - The names of the other members that answer with a quorum, for the member's own cluster or for a cluster in
+              RV(server.fence.related_ids).
           type: list
           elements: str
           sample: []

@@ -265,6 +265,7 @@ class ObservedService:
     queued: bool = False
     queued_behind: t.Tuple[str, ...] = ()
     error: str = ""
+    fenced: str = ""
 
 
 @dataclasses.dataclass(frozen=True)

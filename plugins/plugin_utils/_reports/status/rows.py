@@ -206,12 +206,14 @@ def _describe_disk_problems(data: ObservedData) -> t.Iterator[str]:
 def _why_down(observed: ObservedHost) -> str:
     """Explain why a server is not running, with the first reason that applies.
 
-    The server is drained for a reboot, its start is queued behind other systemd jobs, or its data is damaged or
+    The server is drained for a reboot, its start waits for fencing or for other systemd jobs, or its data is damaged or
     outdated. Otherwise, the text only says that the server is not running, with the error that etcd logged, if any.
     """
     service = observed.service
     if service.away:
         return "stopped for a reboot of its machine"
+    if service.fenced:
+        return "its server has not started yet: fencing cannot rule out a failover"
     if service.queued:
         return f"its server has not started yet: systemd waits for {queued_text(service.queued_behind)}"
     if observed.data.damage:

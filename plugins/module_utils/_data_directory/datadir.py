@@ -18,6 +18,7 @@ import time
 import typing as t
 
 from .._core.errors import DataError
+from .._core.former_members import combine_members
 from .._core.model import ObservedData
 from .._machine.files import list_directory_strict, remove_path, reporting_os_errors, sync, write_atomically
 from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
@@ -134,16 +135,14 @@ def read_members(path: str) -> dict[str, dict[str, t.Any]]:
 def known_members(path: str) -> dict[str, str]:
     """Return one peer URL by member name for the current members and for the members from before a restore.
 
-    ``path`` is the data directory. Its fence record and its database are read, and the database wins if both have a
-    name. An unreadable database is ignored.
+    ``path`` is the data directory. Its fence record and its database are read, and no address of either is lost. An
+    unreadable database is ignored.
     """
-    members = dict(read_record(path).members)
+    members = list(read_record(path).members.items())
     # the database is missing or changing
     with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):
-        members.update(
-            {member["name"]: member["peerURLs"][0] for member in read_members(path).values() if "name" in member}
-        )
-    return members
+        members += [(entry["name"], entry["peerURLs"][0]) for entry in read_members(path).values() if "name" in entry]
+    return combine_members(members)
 
 
 def _v2_store_members(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:

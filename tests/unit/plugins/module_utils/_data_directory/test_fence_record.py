@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import known_members, mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import (
     FILE_NAME,
@@ -37,3 +38,12 @@ def test_a_damaged_record_is_ignored(tmp_path: Path, text: str) -> None:
 def test_only_peer_urls_and_cluster_ids_are_read(tmp_path: Path) -> None:
     write_record(str(tmp_path), FenceRecord({"a": "file:///etc/shadow", "b": "http://b:1/path", **MEMBERS}, ("x", "9")))
     assert read_record(str(tmp_path)) == FenceRecord(MEMBERS, ("9",))
+
+
+def test_the_next_restore_keeps_a_lost_address_whose_name_is_in_use(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    rebuilt = "https://10.0.0.9:2380"
+    write_record(str(tmp_path), FenceRecord(MEMBERS))
+    monkeypatch.setattr(datadir, "read_members", lambda _path: {"a1": {"name": "fra1", "peerURLs": [rebuilt]}})
+    assert set(known_members(str(tmp_path)).values()) == {*MEMBERS.values(), rebuilt}

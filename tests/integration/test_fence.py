@@ -19,7 +19,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import Answer, LocalMember, Peer
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import check
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, survey
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
@@ -46,7 +47,7 @@ def start_alone(cluster: Cluster, server: Server, token: str = "token") -> None:
 
 def ask(url: str, settings: t.Mapping[str, str], seconds: float = TIMEOUT_SECONDS) -> Answer:
     context = build_context(peer_connection(peer_pki.as_environment(settings), str))
-    return survey(LocalMember("1"), [Peer("other", url, is_listed=True)], context, seconds)[0]
+    return next(survey(LocalMember("1"), [Peer("other", url, is_listed=True)], context, seconds))
 
 
 def check_member(server: Server) -> ObservedFence:
@@ -74,6 +75,33 @@ def test_a_member_recognizes_its_successor(
 
     lost.environment["ETCD_PEER_TRUSTED_CA_FILE"] = str(tmp_path / "missing")
     assert "cannot be read" in check_member(lost).problems[0]
+
+
+def test_a_stopped_member_sees_that_its_own_cluster_serves(clusters: Clusters) -> None:
+    cluster = clusters("3.6.16").bootstrap(3)
+    stopped, *others = cluster.servers.values()
+    stopped.stop()
+    names = {server.name for server in others}
+    eventually(lambda: set(check_member(stopped).serving_peers) == names)
+    assert not check_member(stopped).related_ids
+
+
+def test_a_successor_without_a_certificate_does_not_stop_a_member_with_tls(
+    clusters: Clusters, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(lineage, "STEP", COARSE_STEP)
+    cluster = clusters("3.6.16")
+    secure = configure(cluster.add_server("secure"), peer_pki.PeerCa(tmp_path, "ca").issue("secure"))
+    plain = configure(cluster.add_server("plain"), {})
+    old_id = cluster_id([member_id([secure.peer_url], "token")])
+    start_alone(cluster, secure)
+    start_alone(
+        cluster, plain, lineage.choose_token("new", [[plain.peer_url]], old_id, is_fenced=True, is_first_failover=True)
+    )
+    secure.stop()
+    write_record(str(secure.data), FenceRecord({"plain": plain.peer_url}))
+    observed = check_member(secure)
+    assert (observed.stop, observed.doubt, len(observed.problems)) == ("", "", 1)
 
 
 def test_a_server_that_does_not_accept_the_member_is_not_silence(clusters: Clusters, tmp_path: Path) -> None:

@@ -8,7 +8,7 @@
    for their cluster ID.
 2. The member stops, or does not start, if a verified answer comes from a later restore of its cluster that has quorum.
 3. While its own cluster is down, a voter also does not start if it finds another restore of its cluster that may still
-   be in use, or an unknown server at the address of a current member.
+   be in use, or an unknown server at the address of a current member. It keeps asking, and starts when that doubt ends.
 
 Only rule 2 can take down a cluster that serves, and it needs a certificate from the peer CA. Rule 3 covers the cases in
 which the two data centers no longer accept each other's certificates.
@@ -19,10 +19,14 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .._core.former_members import address_of
 from .._core.lineage import is_related, is_successor
 
 # The states of the watcher, the unit that checks a running member.
 RUNNING, OUTDATED, MISSING, FAILING = "running", "outdated", "missing", "failing"
+
+STRANGER_MEMORY_SECONDS = 60.0
+"""How long an unknown server must be silent to count as gone. It may be the other data center, which only restarts."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -71,6 +75,36 @@ class LocalMember:
     has_served: bool = True
 
 
+@dataclasses.dataclass(frozen=True)
+class Doubt:
+    """An answer that has kept a voter from starting, and when it was last received, in seconds of a monotonic clock."""
+
+    answer: Answer
+    received: float
+
+
+def choose_peers(
+    listed: t.Sequence[Peer], recorded: t.Mapping[str, str], own_urls: t.Collection[str]
+) -> tuple[Peer, ...]:
+    """Return the peers to ask: the listed members, and the recorded members at other addresses.
+
+    A record may be older than the cluster's TLS. A cluster with TLS therefore asks all recorded members with TLS, so
+    that a server without a certificate cannot stop the cluster.
+
+    :param recorded: the peer URLs in the fence record, by name.
+    :param own_urls: the peer URLs of the member that asks.
+    """
+    current_urls = [*own_urls, *(peer.url for peer in listed)]
+    uses_tls = any(url.startswith("https:") for url in current_urls)
+    current_addresses = set(map(address_of, current_urls))
+    former = [
+        Peer(name, url.replace("http:", "https:", 1) if uses_tls else url, is_listed=False)
+        for name, url in recorded.items()
+        if address_of(url) not in current_addresses
+    ]
+    return (*former, *listed)
+
+
 def override_path(service: str) -> str:
     """Return ``/run/SERVICE-fence.override``, which lets a voter start although a failover cannot be ruled out."""
     return f"/run/{service}-fence.override"
@@ -82,8 +116,6 @@ def is_suspicious(member: LocalMember, answer: Answer) -> bool:
     An answer with the member's own cluster ID is never suspicious. An answer with a related cluster ID, from another
     restore of the member's cluster, always is. Any other answer is suspicious if it comes from the address of a current
     member, and has an unrelated cluster ID or a rejection. A peer that did not answer is not suspicious.
-
-    If no answer is suspicious, the peers need not be asked whether they have quorum.
     """
     if answer.cluster_id == member.cluster_id:
         return False
@@ -129,6 +161,43 @@ def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str
         elif member.has_served:  # during a restore, other members still run with their previous data
             return f"{_describe_stranger(answer)}, so the other data center may have taken over"
     return ""
+
+
+def update_doubts(
+    member: LocalMember, doubts: t.Iterable[Doubt], answers: t.Sequence[Answer], now: float
+) -> tuple[Doubt, ...]:
+    """Return the doubts of a waiting voter after another round of answers, at most one doubt for each peer.
+
+    Silence does not show that the other data center has not served, so a doubt can outlast the answer that caused it.
+    """
+    earlier = {doubt.answer.peer: doubt for doubt in doubts}
+    updated = []
+    for answer in answers:
+        doubt = earlier.get(answer.peer)
+        if doubt is not None and _outlasts(member, doubt, answer, now):
+            updated.append(doubt)
+        elif reason_to_stay_down(member, [answer]):
+            updated.append(Doubt(answer, now))
+    return tuple(updated)
+
+
+def _outlasts(member: LocalMember, doubt: Doubt, answer: Answer, now: float) -> bool:
+    """Return whether a doubt still holds after a later answer from the same peer."""
+    doubted_id = doubt.answer.cluster_id
+    if doubted_id and is_related(member.cluster_id, doubted_id):
+        # That cluster has accepted writes, whatever has happened to it since.
+        return answer.cluster_id in ("", doubted_id)
+    is_silent = not answer.cluster_id and not answer.rejection
+    return is_silent and now - doubt.received < STRANGER_MEMORY_SECONDS
+
+
+def reason_to_keep_waiting(member: LocalMember, doubts: t.Iterable[Doubt], answers: t.Sequence[Answer]) -> str:
+    """Return why a voter must not start yet, given its doubts and the latest answers, or an empty string."""
+    current = reason_to_stay_down(member, answers)
+    if current:
+        return current
+    earlier = reason_to_stay_down(member, [*answers, *(doubt.answer for doubt in doubts)])
+    return f"an earlier check has found that {earlier}" if earlier else ""
 
 
 def find_problems(member: LocalMember, answers: t.Iterable[Answer]) -> t.Iterator[str]:

@@ -25,6 +25,7 @@ from .._machine.systemd_jobs import awaited_units, blocking_units, start_jobs
 from . import containers as _containers
 from .dependents import PROPERTIES as DEPENDENT_PROPERTIES
 from .dependents import Dependents
+from .host_tool.doubt_note import read_doubt
 from .service import Service, write_text
 
 _EXEC_START_ARGV = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
@@ -43,6 +44,7 @@ class SystemdService(Service):
         "SubState",
         "MainPID",
         "Job",
+        "InvocationID",
         "NRestarts",
         "UnitFileState",
         "NeedDaemonReload",
@@ -83,6 +85,7 @@ class SystemdService(Service):
         shown = self._show()
         main_pid, state = int(shown.get("MainPID") or 0), shown.get("ActiveState", "inactive")
         queued_behind = self._queued_behind(shown)
+        is_checking = shown.get("SubState") == "condition"
         engine = self._engine(main_pid)
         if engine is not None:
             # A container takes a while to start. It has certainly exited only if systemd is waiting to restart it.
@@ -102,6 +105,7 @@ class SystemdService(Service):
             away=drained_until(self.name, self._root),
             queued=queued_behind is not None,
             queued_behind=queued_behind or (),
+            fenced=read_doubt(self.name, shown.get("InvocationID", ""), self._root) if is_checking else "",
         )
 
     def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:

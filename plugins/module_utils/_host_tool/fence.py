@@ -9,34 +9,47 @@ Messages go to the journal.
 
 from __future__ import annotations
 
+import concurrent.futures
+import contextlib
 import functools
 import os
 import sys
 import time
 import typing as t
 
-from .._cluster.fencing import override_path
+from .._cluster.fencing import (
+    Doubt,
+    find_problems,
+    override_path,
+    reason_to_keep_waiting,
+    reason_to_stop,
+    update_doubts,
+)
+from .._core.errors import DataError
 from .._core.model import ObservedFence
 from .._core.settings.environment import QUOTED, RAW
 from .._core.settings.unit import path_on_host
 from .._core.text import printable
+from .._deployment.host_tool.doubt_note import write_doubt
 from .._deployment.host_tool.launcher import COMMAND, read_options
 from .._deployment.relocation import DataDirectories
-from .._instance.fencing.check import check
+from .._instance.fencing.check import Inquiry, prepare_inquiry
 from .._machine.files import read_text
+from .._machine.waiting import start_in_thread
 from .commands import run_command
 
 EXIT_FENCED = 69
 """The only exit status that keeps a member from starting. A check that cannot run must not take a cluster down."""
 
 _START_TIMEOUT_SECONDS = 2.0
+_DOUBT_PAUSE_SECONDS = 2.0
 _WATCH_TIMEOUT_SECONDS = 40.0  # longer than a resolver needs to fall back to its third server
 _WATCH_INTERVAL_SECONDS = 10.0
 _RESTART_SECONDS = 60.0
 
 
 def main(config_dir: str, arguments: t.Sequence[str]) -> int:
-    """Check whether a member may start, or with ``--watch`` keep checking the member until it has to be stopped.
+    """Decide whether a member may start, or with ``--watch`` keep checking the member until it has to be stopped.
 
     Return the exit status, which is ``EXIT_FENCED`` if the member must not start. With ``--watch``, this function stops
     the member's service itself, and returns the exit status of ``systemctl``.
@@ -46,74 +59,124 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 
 
 def _check_start(options: t.Mapping[str, str]) -> int:
-    """Run one fencing check, and return 0 if the member may start. Otherwise log why, and return ``EXIT_FENCED``.
-
-    The member may not start if a later restore of its cluster has quorum, or if a failover cannot be ruled out. The
-    second rule does not apply to a member that stopped within the last minute, or that has an override file. If systemd
-    is restarting a member that may not start, its unit is also stopped.
-    """
+    """Return 0 once the member may start, or ``EXIT_FENCED`` once a later restore of its cluster has quorum."""
     service = options["service"]
     output = run_command(["systemctl", "show", "--property=ActiveExitTimestampMonotonic,NRestarts", service])[1]
     shown = dict(line.partition("=")[::2] for line in output.splitlines())
     stopped_at = int(shown.get("ActiveExitTimestampMonotonic") or 0) / 1e6
     # A member that stopped only recently counts as running, so that a restart cannot take down a working cluster.
     is_restart = stopped_at > 0 and time.monotonic() - stopped_at < _RESTART_SECONDS
-    observed = _check(options, is_running=is_restart, seconds=_START_TIMEOUT_SECONDS)
-    if observed.stop:
-        _log(f"{service} is not started, because {observed.stop}. Run quorum.etcd.site for both data centers.")
-    elif observed.doubt:
-        _log(
-            f"{service} is not started, because {observed.doubt}. Run quorum.etcd.site for both data centers. If you "
-            f"are sure that no failover has happened, run `touch {override_path(service)}` and start it again."
-        )
-    else:
+    stop = _wait_for_decision(options, is_restart=is_restart)
+    _publish_doubt(service, "")
+    if not stop:
         return 0  # the watcher logs the problems
+    _log(f"{service} is not started, because {stop}. Run quorum.etcd.site for both data centers.")
     # systemd 243 to 245 restarts a unit whose condition has failed. Only a stop job ends that loop.
     if int(shown.get("NRestarts") or 0):
         _stop(service)
     return EXIT_FENCED
 
 
-def _watch(options: t.Mapping[str, str]) -> int:
-    """Check the running member periodically. Once it is fenced, stop it and return the exit status of ``systemctl``.
+def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str:
+    """Ask the peers until a failover is certain or ruled out. Return why the member must not start, if it must not.
 
-    Log each new problem, and log when all problems have ended. If a run replaces the host tool, execute the new
-    version.
+    The wait has no limit, because systemd does not repeat a start whose condition has failed.
     """
-    tool = _identify_tool()
-    reported: tuple[str, ...] = ()
-    # The first check has the short timeout, because systemd before 243 does not run the check before the start.
-    seconds = _START_TIMEOUT_SECONDS
+    service = options["service"]
+    doubts: tuple[Doubt, ...] = ()
+    reason = ""
     while True:
-        observed = _check(options, is_running=True, seconds=seconds)
+        may_doubt = not is_restart and not os.path.exists(override_path(service))
+        previous_reason = reason
+        # An unreadable file neither causes a doubt nor ends a doubt.
+        with contextlib.suppress(DataError):
+            inquiry = _prepare(options)
+            if inquiry is None:
+                return ""
+            answers = inquiry.ask_until_fenced(_START_TIMEOUT_SECONDS, asks_own_quorum=may_doubt)
+            stop = reason_to_stop(inquiry.member, answers)
+            if stop:
+                return stop
+            doubts = update_doubts(inquiry.member, doubts, answers, time.monotonic())
+            reason = reason_to_keep_waiting(inquiry.member, doubts, answers)
+        if not may_doubt or not reason:
+            return ""
+        if reason != previous_reason:
+            _publish_doubt(service, reason)
+            _log(
+                f"{service} is not started yet, because {reason}. The check is repeated until that changes. If it does "
+                "not, run quorum.etcd.site for both data centers. If you are sure that no failover has happened, run "
+                f"`touch {override_path(service)}`."
+            )
+        time.sleep(_DOUBT_PAUSE_SECONDS)
+
+
+def _publish_doubt(service: str, reason: str) -> None:
+    """Let runs see why the start waits, unless systemd has not started this process. A failure only costs a message."""
+    invocation_id = os.environ.get("INVOCATION_ID")
+    if invocation_id:
+        with contextlib.suppress(OSError):
+            write_doubt(service, invocation_id, reason)
+
+
+def _watch(options: t.Mapping[str, str]) -> int:
+    """Check the running member periodically. Once it is fenced, stop it and return the exit status of ``systemctl``."""
+    reported: tuple[str, ...] = ()
+    for observed in _check_periodically(options):
         if observed.stop:
             _log(f"Stopping {options['service']}, because {observed.stop}. Run quorum.etcd.site for both data centers.")
-            return _stop(options["service"])
+            break
         for problem in observed.problems:
             if problem not in reported:
                 _log(f"Fencing is incomplete: {problem}.")
         if reported and not observed.problems:
             _log("Fencing works again.")
-        reported, seconds = observed.problems, _WATCH_TIMEOUT_SECONDS
-        time.sleep(_WATCH_INTERVAL_SECONDS)
-        if _identify_tool() != tool:
-            launcher = os.path.join(options["config_dir"], COMMAND)
-            os.execv(launcher, [launcher, "--fence", "--watch"])  # noqa: S606 - root's own script
+        reported = observed.problems
+    return _stop(options["service"])
 
 
-def _check(options: t.Mapping[str, str], *, is_running: bool, seconds: float) -> ObservedFence:
-    """Probe the member's peers once, with the settings in its ``etcd.env`` and a timeout of ``seconds``.
+def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFence]:
+    """Begin a check at each interval, without end, and yield the results as they arrive.
 
-    In the result, ``stop`` says why the member must not run, and ``doubt`` why a failover cannot be ruled out.
-    ``doubt`` is always empty with ``is_running``. ``options`` is the content of the instance's ``away.json``.
+    Checks overlap, so that a silent peer does not delay the next question to the other peers. If a run replaces the
+    host tool, this process becomes the new tool, which begins a check at once.
     """
+    tool = _identify_tool()
+    pending: list[concurrent.futures.Future[ObservedFence]] = []
+    while _identify_tool() == tool:
+        next_check = time.monotonic() + _WATCH_INTERVAL_SECONDS
+        try:
+            pending.append(start_in_thread(functools.partial(_check_running, _prepare(options))))
+        except DataError as error:
+            yield ObservedFence(problems=(error.message,))
+        with contextlib.suppress(concurrent.futures.TimeoutError):
+            for future in concurrent.futures.as_completed(tuple(pending), next_check - time.monotonic()):
+                pending.remove(future)
+                yield future.result()
+        time.sleep(max(0.0, next_check - time.monotonic()))
+    launcher = os.path.join(options["config_dir"], COMMAND)
+    os.execv(launcher, [launcher, "--fence", "--watch"])  # noqa: S606 - root's own script
+
+
+def _check_running(inquiry: Inquiry | None) -> ObservedFence:
+    """Ask the peers of a running member, and return why it must stop and what keeps fencing from working."""
+    if inquiry is None:
+        return ObservedFence()
+    answers = inquiry.ask_until_fenced(_WATCH_TIMEOUT_SECONDS, asks_own_quorum=False)
+    return ObservedFence(
+        stop=reason_to_stop(inquiry.member, answers), problems=tuple(find_problems(inquiry.member, answers))
+    )
+
+
+def _prepare(options: t.Mapping[str, str]) -> Inquiry | None:
+    """Call ``prepare_inquiry`` with the settings in the member's ``etcd.env``. ``options`` is its ``away.json``."""
     text = read_text(os.path.join(options["config_dir"], "etcd.env"))
     environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
     places = DataDirectories.of(
         environment.get("ETCD_DATA_DIR") or options["data_dir"], environment.get("ETCD_WAL_DIR")
     )
     convert = functools.partial(path_on_host, read_text(f"/etc/systemd/system/{options['service']}.service"))
-    return check(options["service"], *places, environment, convert, is_running=is_running, seconds=seconds)
+    return prepare_inquiry(*places, environment, convert)
 
 
 def _identify_tool() -> int:

@@ -14,6 +14,7 @@ import typing as t
 from .._client.client import Client
 from .._client.cluster import request_from_any
 from .._client.transport import local_url
+from .._cluster.fencing import override_path
 from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
 from .._core.model import Change, ObservedProcess, ObservedService, size_text
@@ -115,6 +116,22 @@ class StartQueued(NotHealthy):
         return f"{service} has not started yet: {self.reason}. The start stays queued."
 
 
+class StartFenced(StartQueued):
+    """Fencing keeps the start waiting, because it cannot rule out a failover. It keeps checking after the run."""
+
+    def __init__(self, doubt: str, seconds: float) -> None:
+        """Store why fencing is in doubt, and for how many seconds the run has waited."""
+        super().__init__("fencing", seconds)
+        self._doubt = doubt
+
+    def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - the server has not run
+        """Return sentences that say why the service is fenced, and what lets it start."""
+        return (
+            f"{service} is fenced, because {self._doubt}. It starts by itself when fencing can rule out a failover. If "
+            f"you are sure that no failover has happened, run `touch {override_path(service)}` on the host."
+        )
+
+
 class RejectsLeader(NotHealthy):
     """The server runs, but cannot catch up with the leader. Its data may have writes that the cluster has lost."""
 
@@ -197,11 +214,13 @@ class Wait:
             clock.sleep(pause)
             # check often while the old process ends and when the new one has just started
             pid, previous_pid = process.pid if process is not None else 0, pid
-            longest = QUEUE_PAUSE_SECONDS if watch.queued_behind else MAX_PAUSE_SECONDS
+            longest = QUEUE_PAUSE_SECONDS if watch.queued_behind or watch.fenced else MAX_PAUSE_SECONDS
             pause = FIRST_PAUSE_SECONDS if watch.stopping or pid != previous_pid else min(pause * 1.5, longest)
 
     def until_startable(self, *, restarts: bool) -> None:
         """Wait until systemd has run a start that is already queued, if there is such a start.
+
+        A start that fencing keeps waiting is not awaited, because the update may be what ends the doubt.
 
         :param restarts: also wait until no systemd job would delay a start with the desired unit.
         :raises Refused: systemd is still waiting after ``start_timeout``. Its jobs were not touched.
@@ -211,7 +230,7 @@ class Wait:
         while True:
             service = context.service.observed()
             units = context.blocking_units(self.request.unit) if restarts else service.queued_behind
-            if not units and not service.queued:
+            if not units and (service.fenced or not service.queued):
                 return
             if waiting.is_over(context.clock.monotonic()):
                 break
@@ -244,8 +263,11 @@ class Wait:
         if there are any, ``RejectsLeader`` if a running server has a ``rejected_term`` (a raft term, or 0), and
         otherwise ``NotHealthy`` for the timeout, with ``reason``.
         """
+        waited_seconds = self.context.clock.monotonic() - waiting.since
+        if watch.fenced:
+            return StartFenced(watch.fenced, waited_seconds)
         if watch.queued_behind is not None:
-            return StartQueued(queued_text(watch.queued_behind), self.context.clock.monotonic() - waiting.since)
+            return StartQueued(queued_text(watch.queued_behind), waited_seconds)
         alive = process is not None
         if self.request.failed_peers:
             names = ", ".join(self.request.failed_peers)
@@ -363,7 +385,7 @@ class _Watch:
 
     ``failed`` is the reason once a failure is certain. ``old`` is the PID of the previous process, which must exit
     first, and ``since`` is the time of that exit. ``queued_behind`` are the units that systemd waits for before it
-    starts the service, or ``None`` if no start is queued.
+    starts the service, or ``None`` if no start is queued. ``fenced`` is why fencing keeps that start waiting.
     """
 
     def __init__(self, context: Context, *, old: int) -> None:
@@ -379,6 +401,7 @@ class _Watch:
         self.failed = ""
         self.since = 0.0
         self.queued_behind: tuple[str, ...] | None = None
+        self.fenced = ""
 
     @property
     def stopping(self) -> bool:
@@ -402,6 +425,7 @@ class _Watch:
         observed = self._context.service.observed()
         self._count_restarts(observed.restarts)
         self.queued_behind = observed.queued_behind if observed.queued else None
+        self.fenced = observed.fenced
         if observed.main_pid and observed.main_pid != self._old:
             if self._pid and observed.main_pid != self._pid:
                 self._exited()

@@ -8,11 +8,21 @@ from __future__ import annotations
 
 import dataclasses
 import os
+import ssl
 import struct
 import time
 import typing as t
 
-from ..._cluster.fencing import LocalMember, Peer, find_problems, override_path, reason_to_stay_down, reason_to_stop
+from ..._cluster.fencing import (
+    Answer,
+    LocalMember,
+    Peer,
+    choose_peers,
+    find_problems,
+    override_path,
+    reason_to_stay_down,
+    reason_to_stop,
+)
 from ..._core.errors import DataError, QuorumError
 from ..._core.lineage import is_related
 from ..._core.model import ObservedFence
@@ -27,6 +37,51 @@ _READ_PAUSE_SECONDS = 0.1
 _READ_ERRORS = (DataError, IndexError, OSError, ValueError, struct.error)
 
 
+@dataclasses.dataclass(frozen=True)
+class Inquiry:
+    """The member on this host, the peers that it has to ask, and the TLS context with which it asks them."""
+
+    member: LocalMember
+    peers: tuple[Peer, ...]
+    context: ssl.SSLContext
+
+    def ask_all(self, seconds: float) -> list[Answer]:
+        """Return the answers of all peers, in the order of the peers. ``seconds`` limits each request."""
+        return self._in_order(survey(self.member, self.peers, self.context, seconds))
+
+    def ask_until_fenced(self, seconds: float, *, asks_own_quorum: bool) -> list[Answer]:
+        """Ask like ``ask_all``, but do not wait for the remaining peers once an answer fences the member."""
+        answers = []
+        for answer in survey(self.member, self.peers, self.context, seconds, asks_own_quorum=asks_own_quorum):
+            answers.append(answer)
+            if reason_to_stop(self.member, [answer]):
+                break
+        return self._in_order(answers)
+
+    def _in_order(self, answers: t.Iterable[Answer]) -> list[Answer]:
+        """Sort answers like the peers, so that messages do not depend on which peer is faster."""
+        return sorted(answers, key=lambda answer: self.peers.index(answer.peer))
+
+
+def prepare_inquiry(
+    data_dir: str, wal_dir: str, environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
+) -> Inquiry | None:
+    """Read the member's data and TLS files. Return ``None`` if the member has no data, and so nothing to fence.
+
+    :param environment: the server's settings, which name its peer TLS files.
+    :param on_host: converts a path of the server to a path on this host.
+    :raises DataError: a file is unreadable. The message is a clause that describes this problem of fencing.
+    """
+    try:
+        if not segments(wal_dir):
+            return None
+        member, peers = _read_membership(data_dir, wal_dir, environment)
+        return Inquiry(member, peers, build_context(peer_connection(environment, on_host)))
+    except (QuorumError, *_READ_ERRORS) as error:
+        reason = error.message if isinstance(error, QuorumError) else str(error)
+        raise DataError(f"the other members cannot be checked: {reason.rstrip('.')}") from error
+
+
 def check(
     service: str,
     data_dir: str,
@@ -37,68 +92,56 @@ def check(
     is_running: bool,
     seconds: float,
 ) -> ObservedFence:
-    """Probe the other members, and return whether this member may run.
+    """Ask the other members once, and return the state of fencing that a run observes, except for the watcher.
 
-    The member may run, and nothing is probed, if it has no WAL segments or if its data or TLS files are unreadable. A
-    read error is reported in ``problems``.
+    A member whose data or TLS files are unreadable is not fenced. The read error is reported in ``problems``.
 
-    In the result, ``stop`` is the reason why the member must not run (a later restore of its cluster has quorum), and
-    ``doubt`` is the reason why a stopped member should stay down for now (a failover cannot be ruled out). Both are
-    empty if the member may run. ``doubt`` is always empty if ``stop`` is set, if the member ``is_running``, or if
-    ``/run/SERVICE-fence.override`` exists.
-
-    The result also has the fencing record, any problems with the peers, the cluster IDs of other restores of the
-    member's cluster, and the names of the peers that have quorum in such a cluster.
-
-    :param environment: the server's settings, which name its peer TLS files.
-    :param on_host: converts a path of the server to a path on this host.
-    :param seconds: how long to wait for the answers, in each of up to two rounds of requests.
+    :param is_running: a running member never has a ``doubt``, and neither has a member with an override file.
+    :param seconds: the time limit of each of the two requests to a peer.
     """
-    observed = ObservedFence(read_record(data_dir))
+    record = read_record(data_dir)
     try:
-        if not segments(wal_dir):
-            return observed
-        member, peers = _read_membership(data_dir, wal_dir, observed)
-        context = build_context(peer_connection(environment, on_host))
-    except (QuorumError, *_READ_ERRORS) as error:
-        reason = error.message if isinstance(error, QuorumError) else str(error)
-        return dataclasses.replace(observed, problems=(f"the other members cannot be checked: {reason.rstrip('.')}",))
-    answers = survey(member, peers, context, seconds)
+        inquiry = prepare_inquiry(data_dir, wal_dir, environment, on_host)
+    except DataError as error:
+        return ObservedFence(record, problems=(error.message,))
+    if inquiry is None:
+        return ObservedFence(record)
+    member, answers = inquiry.member, inquiry.ask_all(seconds)
     related = [answer for answer in answers if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id)]
-    rivals = [answer for answer in related if answer.cluster_id != member.cluster_id]
     stop = reason_to_stop(member, answers)
     may_doubt = not stop and not is_running and not os.path.exists(override_path(service))
-    return dataclasses.replace(
-        observed,
+    return ObservedFence(
+        record,
         stop=stop,
         doubt=reason_to_stay_down(member, answers) if may_doubt else "",
         problems=tuple(find_problems(member, answers)),
-        related_ids=tuple(sorted({answer.cluster_id for answer in rivals})),
-        serving_peers=tuple(answer.peer.name for answer in rivals if answer.has_quorum),
+        related_ids=tuple(sorted({answer.cluster_id for answer in related} - {member.cluster_id})),
+        serving_peers=tuple(answer.peer.name for answer in related if answer.has_quorum),
     )
 
 
-def _read_membership(data_dir: str, wal_dir: str, observed: ObservedFence) -> tuple[LocalMember, list[Peer]]:
-    """Return the local member and its peers, from the member's data and the fencing record in ``observed``.
-
-    There is one peer for each URL in the record, and for each valid peer URL in the database's member list, except for
-    the member's own URLs. For a URL that is in both, the member list wins, and the peer is marked ``is_listed``. The
-    member ``has_served`` if any listed member has client URLs.
-    """
+def _read_membership(
+    data_dir: str, wal_dir: str, environment: t.Mapping[str, str]
+) -> tuple[LocalMember, tuple[Peer, ...]]:
+    """Return the local member and its peers, from the member list in its database and from its fence record."""
     member_id, cluster_id = identity(wal_dir)
-    listed = _read_members(data_dir)
+    record, entries = read_record(data_dir), _read_members(data_dir)
+    own_entry = entries.get(member_id, {})
     member = LocalMember(
         cluster_id,
-        observed.record.former_ids,
-        is_learner=bool(listed.get(member_id, {}).get("isLearner")),
-        has_served=any(entry.get("clientURLs") for entry in listed.values()),
+        record.former_ids,
+        is_learner=bool(own_entry.get("isLearner")),
+        has_served=any(entry.get("clientURLs") for entry in entries.values()),
     )
-    peers = {url: Peer(name, url, is_listed=False) for name, url in observed.record.members.items()}
-    for identifier, entry in listed.items():
-        for url in filter(PEER_URL.fullmatch, entry.get("peerURLs") or ()):
-            peers[url] = Peer(entry.get("name") or identifier, url, is_listed=True)
-    own_urls = listed.get(member_id, {}).get("peerURLs") or ()
-    return member, [peer for url, peer in peers.items() if url not in own_urls]
+    listed = [
+        Peer(entry.get("name") or identifier, url, is_listed=True)
+        for identifier, entry in entries.items()
+        if identifier != member_id
+        for url in filter(PEER_URL.fullmatch, entry.get("peerURLs") or ())
+    ]
+    # A member that has just joined is not in its own database yet.
+    own_urls = own_entry.get("peerURLs") or environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(",")
+    return member, choose_peers(listed, record.members, own_urls)
 
 
 def _read_members(data_dir: str) -> dict[str, dict[str, t.Any]]:

@@ -21,7 +21,7 @@ from ..._client.gateway import tls_context
 from ..._client.transport import Connection
 from ..._cluster.fencing import Answer, LocalMember, Peer, is_suspicious
 from ..._core.lineage import CLUSTER_ID
-from ..._machine.waiting import start_in_thread
+from ..._machine.waiting import call_with_timeout, start_in_thread
 
 _MEMBERS_PATH = "/members"
 # etcd answers this request only after a linearizable read, so the answer proves that the cluster has quorum.
@@ -43,25 +43,32 @@ def build_context(connection: Connection) -> ssl.SSLContext:
     return context
 
 
-def survey(member: LocalMember, peers: t.Sequence[Peer], context: ssl.SSLContext, seconds: float) -> list[Answer]:
-    """Ask all peers for their cluster ID in parallel, and return one answer for each peer.
+def survey(
+    member: LocalMember,
+    peers: t.Sequence[Peer],
+    context: ssl.SSLContext,
+    seconds: float,
+    *,
+    asks_own_quorum: bool = True,
+) -> t.Iterator[Answer]:
+    """Ask all peers in parallel, and yield one answer for each peer as soon as that answer is complete.
 
-    A second round asks whether the peers have quorum if a peer belongs to another restore of the cluster, or if a
-    current member's address answers with another cluster ID or a rejection. Each round ends after ``seconds``, even if
-    DNS hangs.
+    :param seconds: the time limit of each of the two requests to a peer, which also applies if DNS hangs.
+    :param asks_own_quorum: also ask the member's own cluster whether it has quorum. Without quorum, that request takes
+        the full time.
     """
-    unanswered = [Answer(peer) for peer in peers]
-    answers = _ask_all(functools.partial(_identify, context, seconds), unanswered, seconds)
-    if not any(is_suspicious(member, answer) for answer in answers):
-        return answers
-    return _ask_all(functools.partial(_check_quorum, context, seconds), answers, seconds)
 
+    def ask(peer: Peer) -> Answer:
+        """Ask one peer for its cluster ID, and then for its quorum if that matters."""
+        answer = Answer(peer)
+        with contextlib.suppress(socket.timeout):
+            answer = call_with_timeout(seconds, functools.partial(_identify, context, seconds, answer))
+            if is_suspicious(member, answer) or (asks_own_quorum and answer.cluster_id == member.cluster_id):
+                answer = call_with_timeout(seconds, functools.partial(_check_quorum, context, seconds, answer))
+        return answer
 
-def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], seconds: float) -> list[Answer]:
-    """Update the answers in parallel. Keep the previous answer of a peer that takes longer than ``seconds``."""
-    futures = [start_in_thread(functools.partial(ask, answer)) for answer in answers]
-    concurrent.futures.wait(futures, seconds)
-    return [future.result() if future.done() else answer for future, answer in zip(futures, answers)]
+    futures = [start_in_thread(functools.partial(ask, peer)) for peer in peers]
+    return (future.result() for future in concurrent.futures.as_completed(futures))
 
 
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:

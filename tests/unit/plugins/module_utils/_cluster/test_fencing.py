@@ -9,12 +9,17 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import (
+    STRANGER_MEMORY_SECONDS,
     Answer,
+    Doubt,
     LocalMember,
     Peer,
+    choose_peers,
     find_problems,
+    reason_to_keep_waiting,
     reason_to_stay_down,
     reason_to_stop,
+    update_doubts,
 )
 
 ANCESTOR, SIBLING, OWN, SUCCESSOR, UNRELATED = "a100", "a200", "a300", "a400", "7000000000000000"
@@ -73,3 +78,38 @@ def test_restored_members_start_while_others_still_run_something_else() -> None:
     restored = dataclasses.replace(MEMBER, has_served=False)
     assert outcome(restored, serving(LISTED, UNRELATED)) == RUNS
     assert outcome(restored, serving(FORMER, SIBLING)) == STAYS_DOWN
+
+
+REJECTED, SILENT, REPLACED = Answer(LISTED, rejection="TLS"), Answer(LISTED), Answer(LISTED, SUCCESSOR, has_served=True)
+LONG_SECONDS = STRANGER_MEMORY_SECONDS + 1
+
+
+@pytest.mark.parametrize(
+    ("first", "later", "seconds", "keeps_waiting"),
+    [
+        pytest.param(REJECTED, [Answer(LISTED, OWN)], 1, False, id="the peer accepts the certificate again"),
+        pytest.param(REJECTED, [REJECTED], LONG_SECONDS, True, id="the rejection lasts"),
+        pytest.param(REJECTED, [SILENT], 1, True, id="the unknown server may only be restarting"),
+        pytest.param(REJECTED, [SILENT], LONG_SECONDS, False, id="the unknown server is gone"),
+        pytest.param(REPLACED, [SILENT], LONG_SECONDS, True, id="a successor becomes unreachable"),
+        pytest.param(serving(LISTED, SIBLING), [Answer(LISTED, SIBLING)], 1, True, id="another restore loses quorum"),
+        pytest.param(REPLACED, [Answer(LISTED, OWN)], 1, False, id="the peer has returned to this cluster"),
+        pytest.param(REPLACED, [SILENT, serving(FORMER, OWN)], 1, False, id="this cluster serves"),
+    ],
+)
+def test_what_ends_a_doubt(first: Answer, later: list[Answer], seconds: float, keeps_waiting: bool) -> None:
+    doubts = update_doubts(MEMBER, (), [first], 100.0)
+    assert doubts == (Doubt(first, 100.0),)
+    doubts = update_doubts(MEMBER, doubts, later, 100.0 + seconds)
+    assert bool(reason_to_keep_waiting(MEMBER, doubts, later)) == keeps_waiting
+
+
+def test_a_cluster_with_tls_asks_each_recorded_address_once_and_with_tls() -> None:
+    recorded = {"ams1": "http://AMS1:2380", "fra1": "http://fra1:2380", "fra2": "http://fra2:2380"}
+    assert choose_peers([LISTED], recorded, ["https://fra1:2380"]) == (FORMER, LISTED)
+    assert choose_peers([], {"fra2": "http://fra2:2380"}, ["https://fra1:2380"]) == (FORMER,)
+
+
+def test_a_cluster_without_tls_asks_as_recorded() -> None:
+    (peer,) = choose_peers([], {"fra2": "http://fra2:2380"}, ["http://fra1:2380"])
+    assert peer.url == "http://fra2:2380"

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     RunCommand,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import unit_drift
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.doubt_note import write_doubt
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
@@ -437,3 +438,16 @@ def test_a_queued_start_names_what_it_waits_for(
     assert (observed.queued, observed.queued_behind) == (behind is not None, behind or ())
     assert "time-sync.target" not in unit(root, run).blocking_units("")
     assert "time-sync.target" in unit(root, run).blocking_units("[Unit]\nAfter=time-sync.target\n")
+
+
+@pytest.mark.parametrize(
+    ("shown", "fenced"),
+    [
+        ("ActiveState=activating\nSubState=condition\nJob=7\nInvocationID=first", "a doubt"),
+        ("ActiveState=activating\nSubState=condition\nJob=8\nInvocationID=second", ""),
+        ("ActiveState=failed\nSubState=failed\nJob=\nInvocationID=first", ""),
+    ],
+)
+def test_a_doubt_of_fencing_only_applies_to_the_start_that_waits(root: Path, shown: str, fenced: str) -> None:
+    write_doubt("etcd", "first", "a doubt", str(root))
+    assert unit(root, lambda _args, **_options: (0, shown, "")).observed().fenced == fenced

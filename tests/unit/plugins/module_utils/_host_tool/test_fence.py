@@ -1,0 +1,149 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The subcommand ``fence`` asks mock peer ports on the loopback interface, with short intervals."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import http.server
+import socket
+import ssl
+import threading
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import LocalMember, Peer
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import fence
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import Inquiry
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until, start_in_thread
+
+OWN, SUCCESSOR, UNRELATED = "a300", "a400", "7000000000000000"
+LIMIT_SECONDS = 20.0  # only reached if a test fails
+SILENCE_SECONDS = 10 * LIMIT_SECONDS
+
+
+class PeerPort(http.server.BaseHTTPRequestHandler):
+    """A member of the cluster ``Machine.answer``, which has quorum."""
+
+    server: Machine
+
+    def do_GET(self) -> None:
+        self.send_response(200)
+        self.send_header("X-Etcd-Cluster-ID", self.server.answer)
+        self.end_headers()
+        self.wfile.write(b"[]")
+
+    def log_message(self, *_arguments: t.Any) -> None:
+        """Keep the output of the tests clean."""
+
+
+class Machine(http.server.ThreadingHTTPServer):
+    """The mock peer, and what the subcommand finds and does on its own host."""
+
+    def __init__(self, override: Path) -> None:
+        super().__init__(("127.0.0.1", 0), PeerPort)
+        self.override = override
+        self.answer = UNRELATED
+        self.peers = [Peer("ams1", f"http://127.0.0.1:{self.server_port}", is_listed=True)]
+        self.is_readable = True
+        self.checks = 0
+        self.doubt = ""
+        self.commands: list[list[str]] = []
+
+    def prepare(self, _options: t.Mapping[str, str]) -> Inquiry:
+        self.checks += 1
+        if not self.is_readable:
+            raise DataError("unreadable")
+        return Inquiry(LocalMember(OWN), tuple(self.peers), ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+
+    def run_command(self, command: list[str]) -> tuple[int, str, str]:
+        self.commands.append(command)
+        return 0, "", ""
+
+    def wait_for_checks(self) -> None:
+        """Wait until a whole check has seen the present state."""
+        wanted = self.checks + 2
+        assert poll_until(lambda: self.checks >= wanted, bool, LIMIT_SECONDS, 0.005)
+
+
+@pytest.fixture
+def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machine]:
+    with Machine(tmp_path / "override") as machine:
+        replacements = {
+            "read_options": lambda _config_dir: {"service": "etcd"},
+            "run_command": machine.run_command,
+            "override_path": lambda _service: str(machine.override),
+            "write_doubt": lambda _service, _invocation_id, reason: setattr(machine, "doubt", reason),
+            "_prepare": machine.prepare,
+            "_identify_tool": lambda: 1,
+            "_DOUBT_PAUSE_SECONDS": 0.01,
+            "_WATCH_INTERVAL_SECONDS": 0.05,
+            "_START_TIMEOUT_SECONDS": SILENCE_SECONDS,
+            "_WATCH_TIMEOUT_SECONDS": SILENCE_SECONDS,
+        }
+        for name, replacement in replacements.items():
+            monkeypatch.setattr(fence, name, replacement)
+        monkeypatch.setenv("INVOCATION_ID", "1")
+        threading.Thread(target=machine.serve_forever, args=(0.01,), daemon=True).start()
+        yield machine
+        machine.shutdown()
+
+
+@contextlib.contextmanager
+def silent_peer(machine: Machine) -> t.Iterator[None]:
+    """Add a peer that never answers, as behind a firewall that drops packets."""
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        machine.peers.insert(0, Peer("ams2", f"http://127.0.0.1:{listener.getsockname()[1]}", is_listed=True))
+        yield
+
+
+def start_in_doubt(machine: Machine) -> concurrent.futures.Future[int]:
+    start = start_in_thread(lambda: fence.main("", []))
+    machine.wait_for_checks()
+    assert machine.doubt
+    return start
+
+
+@pytest.mark.parametrize(("answer", "status"), [(OWN, 0), (SUCCESSOR, fence.EXIT_FENCED)])
+def test_a_start_in_doubt_waits_for_a_decisive_answer(machine: Machine, answer: str, status: int) -> None:
+    start = start_in_doubt(machine)
+    machine.answer = answer
+    assert start.result(LIMIT_SECONDS) == status
+    assert not machine.doubt
+
+
+def test_the_override_ends_a_doubt_but_an_unreadable_file_does_not(machine: Machine) -> None:
+    start = start_in_doubt(machine)
+    machine.is_readable = False
+    machine.wait_for_checks()
+    assert not start.done()
+    machine.override.touch()
+    assert start.result(LIMIT_SECONDS) == 0
+
+
+def test_an_unreadable_file_does_not_keep_a_member_down(machine: Machine) -> None:
+    machine.is_readable = False
+    assert fence.main("", []) == 0
+
+
+def test_a_silent_peer_does_not_delay_the_refusal_of_a_start(machine: Machine) -> None:
+    machine.answer = SUCCESSOR
+    with silent_peer(machine):
+        assert start_in_thread(lambda: fence.main("", [])).result(LIMIT_SECONDS) == fence.EXIT_FENCED
+
+
+def test_a_silent_peer_does_not_delay_the_watcher(machine: Machine) -> None:
+    machine.answer = OWN
+    with silent_peer(machine):
+        watcher = start_in_thread(lambda: fence.main("", ["--watch"]))
+        machine.wait_for_checks()
+        assert not machine.commands
+        machine.answer = SUCCESSOR
+        assert watcher.result(LIMIT_SECONDS) == 0
+    assert machine.commands == [["systemctl", "stop", "--no-block", "etcd.service"]]

@@ -139,7 +139,7 @@ class Fencing:
         return cluster_id(member_id(member_urls, token) for member_urls in urls)
 
     def check(self, world: World, machine: Machine, *, is_running: bool) -> ObservedFence:
-        """Do what ``_instance/fence.check`` does, with the simulated data and network."""
+        """Do what ``_instance/fencing/check`` does, with the simulated data and network."""
         listed = machine.cluster.members
         member = fencing.LocalMember(machine.cluster.id, machine.record.former_ids, not listed[machine.name])
         names = {*listed, *machine.record.members} - {machine.name}
@@ -152,7 +152,7 @@ class Fencing:
         )
 
     def find_lost(self, record: FenceRecord, members: t.Sequence[Member]) -> list[str]:
-        return planning.find_lost(record, members)
+        return [member.label for member in planning.find_lost(record, members)]
 
 
 class World:
@@ -235,7 +235,9 @@ class World:
         Return the record and the names of the lost members.
         """
         machines = self.machines_of(self.new)
-        record = planning.merge_records(map(self.observe, machines), self.new.id, remove)
+        merged = planning.merge_records(map(self.observe, machines), self.new.id)
+        staying = [member for member in self.new.listing if member.name not in remove]
+        record = planning.prune_record(merged, self.new.listing, staying, remove)
         lost = self.product.find_lost(record, self.new.listing)
         self.plan_has_warned = self.plan_has_warned or bool(lost)
         for machine in machines:

@@ -16,7 +16,15 @@ from ...module_utils._core.model import Desired, FenceRecord, Member
 from ...module_utils._core.text import printable
 from .._desired.datacenters import STANDS_BY
 from .draft import Draft
-from .fencing import changes_peer_tls, describe_lost, find_lost, find_witnesses, forget_option, merge_records
+from .fencing import (
+    changes_peer_tls,
+    describe_lost,
+    find_lost,
+    find_witnesses,
+    forget_option,
+    merge_records,
+    prune_record,
+)
 from .matching import match_members
 from .messages import Message, PlanWarning, raise_if_refused
 from .plan import Step, Turn
@@ -81,42 +89,50 @@ def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
 def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
     """Return the view with the same merged fence record on all desired members, and that record.
 
-    The record is the union of the records on the hosts with this cluster's data, without the members that
-    etcd_remove_members names. A cluster without data centers has no fencing: the view is unchanged, and the record is
+    The record is the union of the records on the hosts with this cluster's data, without the addresses that
+    ``prune_record`` drops. A cluster without data centers has no fencing: the view is unchanged, and the record is
     ``None``.
     """
     if not view.options.datacenter:
         return view, None
-    record = merge_records(view.observed.values(), view.cluster_id, view.options.remove)
+    merged = merge_records(view.observed.values(), view.cluster_id)
+    record = prune_record(merged, view.members or (), _find_staying(view), view.options.remove)
     return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
+
+
+def _find_staying(view: ClusterView) -> list[Member | Desired]:
+    """Return the members as they are after the run: the desired members, and the listed members without a host."""
+    members = view.members or ()
+    on_hosts, named = match_members(view, members).values(), set(view.options.remove)
+    staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
+    staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
+    return staying
 
 
 def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
     """Yield warnings and refusals about the members in the fence record that have not rejoined.
 
-    Nothing is yielded without a record, or if each recorded member matches a listed or desired member. Otherwise:
+    Nothing is yielded without a record, or if a listed or desired member has each recorded address. Otherwise:
 
     * Warn that these members are lost.
     * Refuse the plan if a current member has an address that the lost members know, but no member will have such an
       address after the moves and removals. Lost members learn at these addresses that they are fenced.
     * Warn if the TLS settings for peers change on any member.
     """
-    members = view.members or ()
-    lost = find_lost(record, [*members, *view.desired]) if record is not None else []
+    members, staying = view.members or (), _find_staying(view)
+    lost = find_lost(record, [*members, *staying]) if record is not None else []
     if not lost:
         return
     yield PlanWarning(describe_lost(lost))
-    on_hosts, named = match_members(view, members).values(), set(view.options.remove)
-    staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
-    staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
+    labels = [member.label for member in lost]
     known_to_lost = merge_records(view.observed.values(), view.cluster_id)
     witnesses = find_witnesses(known_to_lost, members)
     if witnesses and not find_witnesses(known_to_lost, staying):
-        option = forget_option([*view.options.remove, *lost])
-        yield Refusal.of("lost-members-unfenced", ", ".join(lost), witnesses=", ".join(witnesses), option=option)
+        option = forget_option([*view.options.remove, *labels])
+        yield Refusal.of("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
     if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
         yield PlanWarning(
-            f"the TLS settings for peers change. If {', '.join(lost)} and this cluster no longer accept each "
+            f"the TLS settings for peers change. If {', '.join(labels)} and this cluster no longer accept each "
             "other's certificates, fencing keeps the lost members from starting, but cannot stop them if they run"
         )
 

@@ -27,11 +27,11 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import peer_url
 RECORD = FenceRecord({"etcd1": peer_url(1), "fra1": "http://10.9.0.1:2380"}, ("9",))
 
 
-def after_failover() -> Scene:
+def after_failover(record: FenceRecord = RECORD) -> Scene:
     """Return a cluster in which etcd1 has taken over from fra1, and two members have joined since."""
     scene = Scene()
     for number in (1, 2, 3):
-        scene.change(number, fence=ObservedFence(RECORD, watcher="running"))
+        scene.change(number, fence=ObservedFence(record, watcher="running"))
     return scene
 
 
@@ -45,11 +45,58 @@ def test_lost_members_are_named_until_they_are_removed() -> None:
     assert not plan.turns
     assert "-e etcd_remove_members=fra1" in warned(plan)
     assert "fra1 did not rejoin" in status_of(scene)
-    assert find_lost_members(scene.observed.values()) == ["fra1"]
+    assert [lost.label for lost in find_lost_members(scene.observed.values())] == ["fra1"]
     plan = scene.plan(datacenter="ams", remove=("fra1",))
     assert "did not rejoin" not in warned(plan)
     assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
     assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
+
+
+def after_rebuild() -> Scene:
+    """Return a cluster whose member etcd2 was lost in a failover, and has been rebuilt at another address."""
+    return after_failover(FenceRecord({"etcd1": peer_url(1), "etcd2": "http://10.9.0.2:2380"}, ("9",)))
+
+
+def test_a_lost_address_is_reported_although_its_name_is_back() -> None:
+    scene = after_rebuild()
+    plan = scene.plan(datacenter="ams")
+    assert not plan.turns
+    for text in (warned(plan), status_of(scene)):
+        assert "-e etcd_remove_members=10.9.0.2:2380" in text
+    assert scene.refusal(datacenter="ams", remove=("etcd1",)) == {"lost-members-unfenced": ["10.9.0.2:2380"]}
+
+
+def test_dropping_a_lost_address_removes_no_member() -> None:
+    scene = after_rebuild()
+    plan = scene.plan(datacenter="ams", remove=("10.9.0.2:2380",))
+    assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
+    assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
+    assert not find_lost_members(scene.observed.values(), forgotten=["10.9.0.2:2380"])
+
+
+def test_removing_a_member_does_not_drop_its_lost_namesake() -> None:
+    record = after_rebuild().plan(datacenter="ams", remove=("etcd2",)).fence_record
+    assert record is not None
+    assert "http://10.9.0.2:2380" in record.members.values()
+
+
+def test_an_address_that_a_current_member_leaves_is_dropped() -> None:
+    record = FenceRecord({"etcd1": peer_url(1), "etcd2": peer_url(2)}, ("9",))
+    remaining = FenceRecord({"etcd1": peer_url(1)}, ("9",))
+    moved = after_failover(record).set_desired(2, peer_urls=("http://10.0.7.2:2380",))
+    assert moved.plan(datacenter="ams").fence_record == remaining
+    scene = after_failover(record)
+    scene.leave_out(2)
+    assert scene.plan(datacenter="ams").fence_record == record, "an absent host has not left"
+    assert scene.plan(datacenter="ams", remove=(scene.ids[2],)).fence_record == remaining
+
+
+def test_the_status_says_why_a_start_waits() -> None:
+    """The run's own check finds nothing, because the server that has caused the doubt is silent now."""
+    scene = Scene().down(1).change(1, fence=ObservedFence())
+    scene.change(1, "service", state="activating", queued=True, fenced="ams1 cannot be identified")
+    assert "ams1 cannot be identified" in status_of(scene)
+    assert "ExecStartPre" not in status_of(scene)
 
 
 def test_a_member_without_the_record_gets_it() -> None:

@@ -496,6 +496,8 @@ argument_specs:
         description:
           - The names or IDs of members to remove. Their servers are stopped and disabled, and their data is moved
             aside.
+          - With two data centers, also the names or peer addresses (C(HOST:PORT)) of members that were lost in a
+            failover, and that fencing may forget.
           - Names that match no member are ignored.
         type: list
         elements: str

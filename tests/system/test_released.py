@@ -13,10 +13,11 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import VERSION
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually, role_play, soak
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
-FIRST, WITH_TLS, WITH_FENCING = RELEASES[0], RELEASES[1], RELEASES[4]
+FIRST, WITH_TLS, WITH_FENCING, WITH_HOST_TOOL = RELEASES[0], RELEASES[1], RELEASES[4], RELEASES[5]
 DOMAIN = "one.test"
 RUNNER = """#!/bin/sh
 exec /bin/sh -c "$(sed -n "s/^$2: *//p" Procfile)"
@@ -161,6 +162,50 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
     later = eventually(lambda: [span for span in archived_spans(cluster) if span["until"] > moment], "the next piece")
     assert [span["since"] for span in later] == [before["since"]]
     assert hosts[1].run("etcd-away && etcd-away --back").split("\n") == ["stop etcd", "start etcd", ""]
+
+
+@soak
+@pytest.mark.parametrize("release", [WITH_FENCING, WITH_HOST_TOOL])
+def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: str) -> None:
+    """The release has written the fence record, and its watcher is running when this version arrives."""
+    del cluster.members["etcd3"]
+    cluster.members["etcd1"]["etcd_datacenter"], cluster.members["etcd2"]["etcd_datacenter"] = "fra", "ams"
+    lost, primary = cluster.hosts["etcd1"], cluster.hosts["etcd2"]
+    create(cluster, release, etcd_tls=True)
+    lost.run("systemctl stop etcd")
+    cluster.collections = checkout(release)
+    cluster.play("quorum.etcd.failover", etcd_failover_to="ams")
+    cluster.collections = ROOT / ".cache"
+    fra = cluster.members.pop("etcd1")
+    show_watcher = "systemctl show etcd-fence --property=MainPID,ActiveState,InvocationID"
+    watcher = primary.run(show_watcher)
+    assert "ActiveState=active" in watcher
+    # Executing another program keeps the PID, but changes the random addresses of the process.
+    show_stack = "grep -F [stack] /proc/$(systemctl show etcd-fence --property=MainPID --value)/maps"
+    stack = primary.run(show_stack)
+
+    hand_over(cluster)
+
+    assert primary.run("python3 -m zipfile -e /opt/etcd/quorum-etcd.pyz /run/tool; cat /run/tool/VERSION").split() == [
+        str(VERSION)
+    ]
+    eventually(lambda: primary.run(show_stack) != stack, "the watcher runs the new host tool")
+    assert "quorum-etcd.pyz" in primary.run("cat /proc/$(systemctl show etcd-fence --property=MainPID --value)/cmdline")
+    if release == WITH_HOST_TOOL:
+        assert primary.run(show_watcher) == watcher, "the watcher has never ended"
+    run = cluster.play([{"hosts": "etcd2", "gather_facts": False, "tasks": [{"quorum.etcd.server_info": {}}]}])
+    fence = run.results[-1].result["server"]["fence"]
+    assert (sorted(fence["record"]["members"]), fence["watcher"]) == (["etcd1", "etcd2"], "running")
+    assert len(fence["record"]["former_ids"]) == 1
+
+    # The lost host still has the unit and the files of the release.
+    lost.run("systemctl start etcd")
+    assert not lost.run("pidof etcd || true")
+    cluster.members["etcd1"] = fra
+    pid = primary.server().pid
+    cluster.site()
+    assert primary.server().pid == pid
+    assert not cluster.site().changes
 
 
 @soak

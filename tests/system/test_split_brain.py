@@ -72,8 +72,13 @@ def journal(host: Host) -> str:
     return shell(host, "journalctl --no-pager --boot --output=cat --unit=etcd --unit=etcd-fence | grep -v '^{' || :")
 
 
+def waits_in_doubt(host: Host) -> bool:
+    is_checking = shell(host, "systemctl show etcd --property=SubState --value") == "condition"
+    return is_checking and bool(shell(host, "cat /run/etcd-fence.waiting 2>/dev/null || :"))
+
+
 def power_on(host: Host) -> None:
-    """Start a machine, and wait until fencing has made its decision."""
+    """Start a machine, and wait until fencing has made its decision, or is in doubt."""
     podman(host, "start")
     wait_for_decision(host)
 
@@ -84,7 +89,7 @@ def wait_for_decision(host: Host) -> None:
     def is_decided() -> bool:
         shown = dict(line.split("=", 1) for line in shell(host, show).splitlines())
         has_begun = shown.get("InactiveExitTimestampMonotonic", "0") != "0"
-        return has_begun and (shown["MainPID"] != "0" or not shown["Job"])
+        return has_begun and (shown["MainPID"] != "0" or not shown["Job"] or waits_in_doubt(host))
 
     eventually(is_decided, f"{host} has started its member, or has decided not to")
 
@@ -223,7 +228,7 @@ def test_the_ca_is_rotated_without_the_lost_hosts(make_sides: MakeSides) -> None
     assert not mentions_fencing(again)
     assert primary.run(". /etc/etcd/etcd.env; grep -c BEGIN $ETCD_PEER_TRUSTED_CA_FILE").strip() == "1"
     power_on(lost)
-    assert state(lost) == "inactive"
+    assert waits_in_doubt(lost)
     assert "cannot be identified" in journal(lost)
 
     cluster.members["etcd1"] = fra
@@ -273,10 +278,16 @@ def test_an_unknown_server_in_place_of_a_standby(make_sides: MakeSides, tmp_path
 
     podman(primary, "kill")
     power_on(primary)
-    assert state(primary) == "inactive"
+    assert waits_in_doubt(primary)
     assert "touch /run/etcd-fence.override" in journal(primary)
-    assert "touch /run/etcd-fence.override" in cluster.site(fails=True).output
+    assert "touch /run/etcd-fence.override" in cluster.play(STATUS, fails=None).output
+    cluster.play("quorum.etcd.stop", etcd_stop=True)
+    assert state(primary) in ("inactive", "failed")
+    for _run in ("starts the member", "finds the start waiting"):
+        assert "touch /run/etcd-fence.override" in cluster.site(etcd_start_timeout=10, fails=True).messages
+        assert waits_in_doubt(primary)
     primary.run("touch /run/etcd-fence.override")
+    eventually(lambda: state(primary) == "active", "the member starts by itself")
     cluster.site(etcd_remove_members=["etcd2"])
     assert not mentions_fencing(cluster.play(STATUS))
 

@@ -12,10 +12,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+# The mount also applies to ExecStartPre if the copy exists, so the copy is in a directory that each stop removes.
 _DROP_IN = """\
 [Service]
-ExecStartPre=+/bin/sh -c "sed -E 's/(.log_every.: )[0-9]+/\\\\1{seconds}/' /etc/etcd/backup.json >/run/period.json"
-BindReadOnlyPaths=-/run/period.json:/etc/etcd/backup.json
+RuntimeDirectory=period
+ExecStartPre=+/bin/sh -c "sed -E 's/(.log_every.: )[0-9]+/\\\\1{seconds}/' /etc/etcd/backup.json >/run/period/copy"
+BindReadOnlyPaths=-/run/period/copy:/etc/etcd/backup.json
 """
 
 

@@ -109,7 +109,7 @@ def covering_sequences(seed: int) -> list[Sequence]:
 def _initial_plans(chance: random.Random) -> list[tuple[Step, ...]]:
     """Generate the steps for each of ``_TOPOLOGIES``, including ``_RARE_PAIRS``, which the search rarely finds."""
     restores = zip(*(chance.sample(_RESTORES, len(_RESTORES)) for _change in _SIDE_CHANGES))
-    beginnings = [
+    beginnings: list[tuple[Step, ...]] = [
         (Step.FAILOVER, first, Step.RETURN_LOST_SIDE, second, Step.SWITCHOVER, third)
         for first, second, third in restores
     ]

@@ -12,6 +12,7 @@ import itertools
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.life_cycle.generator import (
+    ROUTINE_STEPS,
     SOAK_SEED,
     covering_sequences,
     parse_sequence,
@@ -51,7 +52,7 @@ class TestSoak:
     def test_every_step_has_a_step_after_it(self, soak: list[Sequence]) -> None:
         counts = collections.Counter(step for sequence in soak for step in sequence.steps[:-1])
         assert set(counts) == set(Step)
-        assert min(counts[step] for step in Step if step is not Step.REBUILD_LOST_SIDE) >= 3
+        assert min(counts[step] for step in ROUTINE_STEPS) >= 3
 
 
 @pytest.mark.parametrize("topology", Topology)

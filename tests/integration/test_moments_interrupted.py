@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import chains
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import parse_log
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import newest_raft_snapshot
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_history import history
@@ -98,7 +98,7 @@ def test_a_new_archive_in_a_repository_reaches_past_its_first_snapshot(
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", restic=restic, every=PERIOD_SECONDS)
     eventually(lambda: any(archiver.backups.glob("etcd.log/stored-*")), why="the first upload")
     (snapshot,), (chain,) = snapshots(str(archiver.backups)), chains(str(archiver.backups), "etcd")
-    repository = OwnBackups(Identity(), "etcd", restic, debian_program("restic"))
+    repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
 
     def stored_until() -> float:
         return max(parse_log(entry).until for entry in repository.list_logs(chain.member_id))

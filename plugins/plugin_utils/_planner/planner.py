@@ -127,7 +127,7 @@ def plan(
         return _plan_failover(view, messages)
     if options.operation == RESTORE:
         view, found = leave_out_standbys(view)
-        messages += found
+        messages += [] if options.keys else found  # a restore of keys changes no member
     return finish_plan(_draft_operation(view), messages)
 
 

@@ -34,6 +34,10 @@ class SnapshotError(QuorumError):
     """A snapshot could not be taken, or cannot be used."""
 
 
+class DamagedBackup(SnapshotError):
+    """A backup is certainly damaged, as opposed to unreadable or in an unsupported format."""
+
+
 class RepositoryMissing(SnapshotError):
     """The restic repository does not exist. The message is restic's reason.
 
@@ -103,7 +107,7 @@ def verify(path: str) -> None:
     except OSError as error:
         raise SnapshotError(f"{path} cannot be read: {error.strerror}.") from None
     if not whole:
-        raise SnapshotError(DAMAGED.format(path))
+        raise DamagedBackup(DAMAGED.format(path))
 
 
 def required_space(size: int) -> int:

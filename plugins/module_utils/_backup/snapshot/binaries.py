@@ -163,7 +163,12 @@ class Binaries:
                     code, _out, problem = self._run_unprivileged(*call, *known, shared=(source, target))
             if not code:
                 os.rename(os.path.join(output, "data"), data_dir)
-        if code and re.search("sha256|missing hash", problem):
+        if code and "missing hash" in problem:
+            raise SnapshotError(
+                f"{path} does not end with a checksum. Either it is damaged, or it is a backup in another format, "
+                "which the playbook quorum.etcd.restore converts."
+            )
+        if code and "sha256" in problem:
             raise SnapshotError(DAMAGED.format(path))
         if code:
             raise SnapshotError(f"{path} cannot be restored: {failure_reason(problem, code)}")

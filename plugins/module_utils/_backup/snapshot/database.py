@@ -2,15 +2,23 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Open the database in a snapshot."""
+"""Open and examine the database in a snapshot, or in a copy of a member's database file."""
 
 from __future__ import annotations
 
 import contextlib
+import os
+import struct
 import typing as t
 
+from ..._core.errors import DataError
+from ..._core.version import Version
 from ..._data_directory.bolt import Database
-from .files import verify
+from ..._data_directory.revisions import revisions
+from .files import DamagedBackup, verify
+
+# What reading a damaged database raises. A page can refer to itself, or claim any size.
+_READ_ERRORS = (DataError, IndexError, MemoryError, OverflowError, RecursionError, ValueError, struct.error)
 
 
 @contextlib.contextmanager
@@ -22,3 +30,38 @@ def open_database(path: str) -> t.Iterator[Database]:
     verify(path)
     with contextlib.closing(Database(path)) as database:
         yield database
+
+
+def verify_structure(path: str, shown_name: str) -> int:
+    """Read all pages and keys of a database that has no checksum, and return the database's size in bytes.
+
+    A changed byte within a key or a value cannot be detected.
+
+    :param shown_name: what the error calls the file.
+    :raises DamagedBackup: the file is incomplete, or a page or a key is not valid.
+    """
+    problem = "not all of its pages are valid"
+    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
+        size = os.path.getsize(path)
+        if size < database.size:
+            problem = f"it ends after {size:,} of {database.size:,} bytes"
+        elif database.free() >= 0 and all(each.revision > 0 for each in revisions(database)):
+            return database.size
+    raise DamagedBackup(f"{shown_name} is damaged: {problem}.", remedy="Use another backup.")
+
+
+def is_of_other_program(path: str) -> bool:
+    """Return whether a bbolt database is certainly not etcd's. Other programs, such as containerd, use bbolt too."""
+    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
+        has_members = any(database.entries(b"members"))
+        return not has_members and all(entry.key != b"consistent_index" for entry in database.entries(b"meta"))
+    return False
+
+
+def read_cluster_version(path: str) -> Version | None:
+    """Return the version of the cluster that wrote a database, or ``None`` if it is unknown."""
+    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
+        for entry in database.entries(b"cluster"):
+            if entry.key == b"clusterVersion":
+                return Version.parse_or_none(entry.value.decode())
+    return None

@@ -26,7 +26,7 @@ import subprocess
 import tempfile
 import typing as t
 
-from ..._machine.files import file_lock, list_directory, verify_free
+from ..._machine.files import file_lock, list_directory, reporting_os_errors, verify_free
 from ..._machine.owner_files import change_tree_owner, copy_stream, open_directory, open_file
 from ..._machine.pinned_paths import descriptor_path
 from .files import PARTIAL, SnapshotError, required_space
@@ -88,8 +88,7 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
     It is created in ``directory``, or in /var/tmp if ``directory`` is on a share on which root cannot change the owner
     of files.
 
-    Without ``owner``, ``directory`` is always used. Before /var/tmp is used, the directories that killed processes have
-    left there are removed.
+    Without ``owner``, ``directory`` is always used.
 
     :raises SnapshotError: /var/tmp is needed, and has less than ``needed_bytes`` free.
     """
@@ -97,11 +96,25 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
         if owner is None or _can_lend(temporary, owner):
             yield temporary
             return
-    _remove_abandoned_scratch()
-    verify_free(_LOCAL_SCRATCH, needed_bytes, f"a temporary copy of the data in {directory}", SnapshotError)
-    with tempfile.TemporaryDirectory(prefix=_LOCAL_PREFIX, dir=_LOCAL_SCRATCH) as temporary, file_lock(
-        temporary, limit=1
-    ):
+    with local_scratch_directory() as temporary:
+        verify_free(_LOCAL_SCRATCH, needed_bytes, f"a temporary copy of the data in {directory}", SnapshotError)
+        yield temporary
+
+
+@contextlib.contextmanager
+def local_scratch_directory(parent: str = "") -> t.Iterator[str]:
+    """Create a private temporary directory in ``parent`` for a ``with`` block.
+
+    The default is /var/tmp, because /tmp is often in memory. The directories that killed processes have left in
+    ``parent`` are removed first.
+
+    :raises SnapshotError: the directory cannot be created.
+    """
+    parent = parent or _LOCAL_SCRATCH
+    _remove_abandoned_scratch(parent)
+    with reporting_os_errors(parent, "written", SnapshotError):
+        directory = tempfile.TemporaryDirectory(prefix=_LOCAL_PREFIX, dir=parent)
+    with directory as temporary, file_lock(temporary, limit=1):
         yield temporary
 
 
@@ -245,13 +258,13 @@ def _set_acl(descriptor: int, entries: t.Iterable[tuple[int, int, int]]) -> None
     os.setxattr(descriptor, _ACL_ATTRIBUTE, struct.pack("<I", _ACL_VERSION) + packed)
 
 
-def _remove_abandoned_scratch() -> None:
-    """Remove the scratch directories that killed processes of this user have left in /var/tmp, ignoring errors.
+def _remove_abandoned_scratch(parent: str) -> None:
+    """Remove the scratch directories that killed processes of this user have left in ``parent``, ignoring errors.
 
     A directory is kept if it is locked, which means that it is in use, or if it is empty.
     """
-    for name in list_directory(_LOCAL_SCRATCH):
-        path = os.path.join(_LOCAL_SCRATCH, name)
+    for name in list_directory(parent):
+        path = os.path.join(parent, name)
         with contextlib.suppress(OSError):
             if name.startswith(_LOCAL_PREFIX) and os.lstat(path).st_uid == os.geteuid() and list_directory(path):
                 with file_lock(path, limit=0):

@@ -1,0 +1,318 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Backups in other formats become snapshots. Real data is converted in ``tests/integration/test_formats.py``."""
+
+from __future__ import annotations
+
+import bz2
+import contextlib
+import functools
+import gzip
+import io
+import lzma
+import os
+import shutil
+import tarfile
+import types
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats import convert as conversion
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.convert import convert, open_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.recognize import needs_conversion
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DamagedBackup, SnapshotError
+from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
+    PAGE_BYTES,
+    WAL_FILE,
+    bolt,
+    database,
+    tar_of,
+    with_checksum,
+    zip_of,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+DATABASE, OTHER = database(), database(b"other")
+SNAPSHOT = with_checksum(DATABASE)
+REPLAYED = with_checksum(database(b"replayed"))
+DATA = {"member/snap/db": DATABASE, f"member/wal/{WAL_FILE}": b"entries"}
+Convert = t.Callable[..., bytes]
+
+
+def below(directory: str, files: t.Mapping[str, bytes]) -> dict[str, bytes]:
+    return {f"{directory}/{name}": content for name, content in files.items()}
+
+
+def xz(content: bytes) -> bytes:
+    return lzma.compress(content, preset=0)
+
+
+def changed(content: bytes, offset: int) -> bytes:
+    return content[:offset] + bytes([content[offset] ^ 0xFF]) + content[offset:][1:]
+
+
+@pytest.fixture
+def converted(tmp_path: Path) -> Convert:
+    """Return a function that converts a file's content, or a directory's files, to the content of a snapshot.
+
+    The function also asserts that the backup is unchanged, and that no other file is left, even after an error.
+    """
+
+    def files() -> dict[Path, bytes]:
+        return {path: path.read_bytes() for path in tmp_path.rglob("*") if path.is_file()}
+
+    def run(backup: bytes | t.Mapping[str, bytes], etcd: str = "") -> bytes:
+        for old in tmp_path.iterdir():
+            shutil.rmtree(old)
+        path, file = tmp_path / "user" / "backup", tmp_path / "work" / "snapshot.db"
+        file.parent.mkdir()
+        for name, content in ({"": backup} if isinstance(backup, bytes) else backup).items():
+            (path / name).parent.mkdir(parents=True, exist_ok=True)
+            (path / name).write_bytes(content)
+        before, programs = files(), t.cast("t.Any", types.SimpleNamespace(version=etcd))
+        try:
+            convert(str(path), str(file), (lambda: programs) if etcd else None)
+            snapshot = file.read_bytes()
+            file.unlink()
+            return snapshot
+        finally:
+            assert files() == before
+            assert not list(file.parent.iterdir())
+
+    return run
+
+
+@pytest.fixture
+def replay(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Replace the replay of a WAL with a fake that only accepts etcd 3.6, and the WAL in ``DATA``."""
+
+    def snapshot_of_data(programs: t.Any, data_dir: str, _wal_dir: str, file: str) -> None:
+        if not programs.version.startswith("3.6") or Path(data_dir, "member/wal", WAL_FILE).read_bytes() != b"entries":
+            raise SnapshotError("etcd does not start with this data.")
+        Path(file).write_bytes(REPLAYED)
+
+    monkeypatch.setattr(conversion, "snapshot_of_data", snapshot_of_data)
+
+
+PACKINGS: dict[str, t.Callable[[bytes], bytes]] = {
+    "plain": bytes,
+    "gzip": gzip.compress,
+    "gzip in parts": lambda content: gzip.compress(content[:100]) + gzip.compress(content[100:]),
+    "xz": xz,
+    "k3s": lambda content: zip_of({"etcd-snapshot-node1-1700000000": content}),
+    "RKE": lambda content: zip_of({"backup/": b"", "backup/daily": content, "/etc/kubernetes/daily.rkestate": b"{}"}),
+    "tar": lambda content: tar_of({"README": b"text", "./etcd.txt": content}),
+    "tar.gz": lambda content: gzip.compress(tar_of({"etcd.db": content, "pki.tar": tar_of({"ca.crt": b"x"})})),
+    "nested": lambda content: xz(tar_of({"a": zip_of({"b": gzip.compress(content)})})),
+    "with another bbolt file": lambda content: tar_of({"meta.db": bolt({b"v1": {b"a": b"b"}}), "db": content}),
+}
+
+
+@pytest.mark.parametrize("packing", PACKINGS)
+@pytest.mark.parametrize("content", [SNAPSHOT, DATABASE, DATABASE + bytes(4096)], ids=["snapshot", "db", "allocated"])
+def test_a_backup_is_recognized_by_its_content(converted: Convert, packing: str, content: bytes) -> None:
+    assert converted(PACKINGS[packing](content)) == SNAPSHOT
+
+
+@pytest.mark.parametrize("packing", ["plain", "gzip", "k3s", "tar"])
+@pytest.mark.parametrize(
+    "content",
+    [changed(SNAPSHOT, 2000), SNAPSHOT[:2000], DATABASE[:-PAGE_BYTES], changed(DATABASE, 4 * PAGE_BYTES)],
+    ids=["changed snapshot", "cut snapshot", "cut db", "changed page"],
+)
+def test_damaged_content_is_called_damaged(converted: Convert, packing: str, content: bytes) -> None:
+    with pytest.raises(DamagedBackup, match="user/backup"):
+        converted(PACKINGS[packing](content))
+
+
+@pytest.mark.parametrize("packing", ["gzip", "xz", "k3s", "tar.gz", "nested"])
+def test_a_damaged_archive_never_gives_other_data(converted: Convert, packing: str) -> None:
+    """The database has no checksum of its own, so only the archive can show the damage."""
+    packed = PACKINGS[packing](DATABASE)
+    for offset in range(8, len(packed), len(packed) // 12):
+        with pytest.raises(DamagedBackup):
+            converted(packed[:offset])
+        with contextlib.suppress(SnapshotError):  # a changed timestamp does no harm
+            assert converted(changed(packed, offset)) == SNAPSHOT
+
+
+def test_a_tar_file_that_ends_between_two_files_is_incomplete(converted: Convert) -> None:
+    """The missing file may be the last file of the WAL."""
+    whole = tar_of(DATA)
+    tried(
+        "module_utils/_backup/formats/streams.py",
+        "Use another backup. If there is none, unpack what is still readable, and name the snapshot or the data "
+        "directory from it.",
+        lambda: converted(whole[: tarfile.BLOCKSIZE + len(DATABASE)]),
+        lambda: converted(whole),
+        lambda: converted({"member/snap/db": DATABASE}),
+    )
+
+
+@pytest.mark.parametrize(
+    "content",
+    [bz2.compress(SNAPSHOT), b"$ANSIBLE_VAULT;1.1;AES256\n", gzip.compress(b"Salted__"), tar_of({"a": b"b"})],
+    ids=["bzip2", "encrypted", "encrypted in gzip", "other files"],
+)
+def test_an_unknown_format_is_not_called_damaged(converted: Convert, content: bytes) -> None:
+    with pytest.raises(SnapshotError) as raised:
+        converted(content)
+    assert not isinstance(raised.value, DamagedBackup)
+
+
+def test_the_remedies_for_files_without_a_backup(converted: Convert) -> None:
+    def intact() -> bytes:
+        return converted(SNAPSHOT)
+
+    tried("module_utils/_backup/formats/recognize.py", "Use another backup.", lambda: converted(b""), intact)
+    tried("module_utils/_backup/snapshot/database.py", "Use another backup.", lambda: converted(DATABASE[:999]), intact)
+    tried(
+        "module_utils/_backup/formats/recognize.py",
+        "If it is encrypted or packed in another format, decrypt or unpack it first. Otherwise, use another backup.",
+        lambda: converted(bz2.compress(SNAPSHOT)),
+        intact,
+    )
+    tried(
+        "module_utils/_backup/formats/unpack.py",
+        "If its content is encrypted or packed in another format, decrypt or unpack the content first. Otherwise, use "
+        "another backup.",
+        lambda: converted(tar_of({"etcd.db.bz2": bz2.compress(SNAPSHOT)})),
+        intact,
+    )
+    tried(
+        "module_utils/_backup/formats/recognize.py",
+        "Name a backup file, or the directory that contains member/snap/db.",
+        lambda: converted(below("etcd", DATA)),
+        intact,
+        lambda: converted(DATA),
+    )
+
+
+def test_only_the_user_chooses_among_several_backups(converted: Convert) -> None:
+    tried(
+        "module_utils/_backup/formats/unpack.py",
+        "Unpack it yourself, and name the snapshot or the data directory that you want.",
+        lambda: converted(tar_of({"monday.db": with_checksum(OTHER), **below("etcd", DATA)})),
+        lambda: converted(DATA),
+    )
+
+
+def test_a_zip_file_with_a_password_and_endless_nesting(converted: Convert) -> None:
+    protected = bytearray(zip_of({"etcd.db": SNAPSHOT}))
+    protected[protected.index(b"PK\x01\x02") + 8] |= 1
+    tried(
+        "module_utils/_backup/formats/streams.py",
+        "Unpack it yourself, and name the snapshot or the data directory that you want.",
+        lambda: converted(bytes(protected)),
+        lambda: converted(SNAPSHOT),
+    )
+    with pytest.raises(SnapshotError, match="cannot be unpacked"):
+        converted(functools.reduce(lambda content, _level: gzip.compress(content), range(20), SNAPSHOT))
+
+
+def test_names_and_links_in_an_archive_lead_nowhere(converted: Convert, tmp_path: Path) -> None:
+    for name in ("../../outside", f"{tmp_path}/outside", "../../../outside/member/snap/db"):
+        assert converted(tar_of({name: DATABASE})) == converted(zip_of({name: DATABASE})) == SNAPSHOT
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        link, file = tarfile.TarInfo("member"), tarfile.TarInfo("member/snap/db")
+        link.type, link.linkname, file.size = tarfile.SYMTYPE, str(tmp_path / "user"), len(DATABASE)
+        archive.addfile(link)
+        archive.addfile(file, io.BytesIO(DATABASE))
+    assert converted(packed.getvalue()) == SNAPSHOT
+
+
+def limit_disk(monkeypatch: pytest.MonkeyPatch, directory: Path, size: int) -> list[int]:
+    """Pretend that ``directory`` is a disk of ``size`` bytes. Return a list of the used bytes at each query."""
+    used: list[int] = []
+
+    def disk_usage(_path: str) -> t.Any:
+        used.append(sum(path.stat().st_size for path in directory.rglob("*") if path.is_file()))
+        return types.SimpleNamespace(free=size - used[-1])
+
+    monkeypatch.setattr(shutil, "disk_usage", disk_usage)
+    return used
+
+
+def test_unpacking_stops_before_the_disk_is_full(
+    converted: Convert, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    packed = gzip.compress(DATABASE + bytes(6 << 20), 1)
+
+    def with_more_space() -> bytes:
+        limit_disk(monkeypatch, tmp_path / "work", 20 << 20)
+        return converted(packed)
+
+    used = limit_disk(monkeypatch, tmp_path / "work", 4 << 20)
+    tried("module_utils/_backup/formats/streams.py", "Free space there.", lambda: converted(packed), with_more_space)
+    assert max(used) <= 2 << 20
+
+
+DATA_DIRECTORIES: dict[str, t.Callable[[t.Mapping[str, bytes]], t.Any]] = {
+    "directory": dict,
+    "member": lambda files: {name.partition("/")[2]: content for name, content in files.items()},
+    "tar": tar_of,
+    "tar of member": lambda files: tar_of({f".{name[len('member') :]}": content for name, content in files.items()}),
+    "tar.xz": lambda files: xz(tar_of(below("var/lib/etcd", files))),
+    "nested": lambda files: zip_of({"node1/etcd.tgz": gzip.compress(tar_of(below("etcd", files)))}),
+    "moved aside": lambda files: tar_of(below("etcd.aside-20261217T160000Z", files)),
+    "with leftovers": lambda files: tar_of(
+        {".aside-20261217T160000Z/member/snap/db": OTHER, "member/snap/db.tmp.123": OTHER, **files}
+    ),
+}
+
+
+@pytest.mark.usefixtures("replay")
+@pytest.mark.parametrize("packing", DATA_DIRECTORIES)
+def test_the_wal_of_a_data_directory_is_used_if_possible(converted: Convert, packing: str) -> None:
+    pack = DATA_DIRECTORIES[packing]
+    assert converted(pack(DATA), "3.6.16") == REPLAYED
+    assert converted(pack(DATA)) == SNAPSHOT
+    assert converted(pack({"member/snap/db": DATABASE}), "3.6.16") == SNAPSHOT
+    assert converted(pack({**DATA, f"member/wal/{WAL_FILE}": b"damaged"}), "3.6.16") == SNAPSHOT
+
+
+@pytest.mark.usefixtures("replay")
+def test_a_data_directory_without_a_database(converted: Convert) -> None:
+    tried(
+        "module_utils/_backup/formats/convert.py",
+        "Use another backup.",
+        lambda: converted({f"member/wal/{WAL_FILE}": b"damaged"}, "3.6.16"),
+        lambda: converted(DATA, "3.6.16"),
+    )
+
+
+@pytest.mark.usefixtures("replay")
+def test_a_usable_wal_is_not_dropped_because_of_the_version_or_a_full_disk(
+    converted: Convert, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    tried(
+        "module_utils/_backup/formats/convert.py",
+        "Restore it with etcd 3.6 (etcd_version). To do without the writes that are only in the WAL, name its file "
+        "member/snap/db instead.",
+        lambda: converted(DATA, "3.7.3"),
+        lambda: converted(DATA, "3.6.16"),
+        lambda: converted(DATABASE, "3.7.3"),
+    )
+    limit_disk(monkeypatch, tmp_path / "work", 1 << 20)
+    with pytest.raises(SnapshotError, match="free"):
+        converted(DATA, "3.6.16")
+
+
+def test_a_snapshot_is_read_in_place_and_other_backups_leave_no_copy(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    path, temporary = tmp_path / "backup", tmp_path / "tmp"
+    temporary.mkdir()
+    monkeypatch.setenv("TMPDIR", str(temporary))
+    for content, is_copied in ((SNAPSHOT, False), (DATABASE, True)):
+        path.write_bytes(content)
+        assert needs_conversion(str(path)) == is_copied
+        with open_backup(str(path)) as (opened, note):
+            assert opened.applied() == (5, 2)
+            assert bool(os.listdir(temporary)) == bool(note) == is_copied
+        assert not os.listdir(temporary)

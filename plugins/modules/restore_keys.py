@@ -35,12 +35,16 @@ options:
   snapshot:
     description:
       - The path of the snapshot on the host. The snapshot can be from any cluster and any version of etcd.
+      - The path can also be a copy of a member's database, a data directory, or a gzip, xz, zip or tar file with one of
+        these. It is then unpacked below E(TMPDIR), by default below C(/var/tmp).
+      - The writes that are only in the WAL of a data directory are included if the WAL is usable and the module finds
+        etcd binaries, see O(programs). RV(msg) says whether they are included.
       - Reading the snapshot requires neither etcd binaries nor the credentials that were valid when it was taken.
       - One of O(snapshot) and O(moment) is required.
     type: path
   discard:
     description:
-      - Whether to remove the file in O(snapshot) after the keys were restored.
+      - Whether to remove the file in O(snapshot) after the keys were restored. A directory is never removed.
       - The file is kept in check mode and after a failure, unless it is a temporary snapshot that
         M(quorum.etcd.restore) has created.
     type: bool
@@ -63,12 +67,13 @@ options:
     default: etcd
   programs:
     description:
-      - The directory with the etcd binaries, see O(quorum.etcd.snapshot#module:programs). Only used with O(moment).
+      - The directory with the etcd binaries, see O(quorum.etcd.snapshot#module:programs). Only used with O(moment),
+        and for a data directory in O(snapshot).
     type: path
   config_dir:
     description:
       - The configuration directory of the instance, see O(quorum.etcd.snapshot#module:config_dir). Only used with
-        O(moment).
+        O(moment), and for a data directory in O(snapshot).
     type: path
   service:
     description: The service of the instance in O(config_dir). If set, the latest WAL entries are archived first.
@@ -188,11 +193,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._backup.formats.convert import open_backup
 from ..module_utils._backup.module_binaries import module_binaries
 from ..module_utils._backup.point_in_time import snapshot_from_archive
 from ..module_utils._backup.restore import is_staged_snapshot
 from ..module_utils._backup.schedule import Schedule
-from ..module_utils._backup.snapshot.database import open_database
 from ..module_utils._backup.snapshot.directory import locked
 from ..module_utils._backup.snapshot.files import PARTIAL
 from ..module_utils._backup.snapshot.verification import Cluster
@@ -242,7 +247,8 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mod
             yield params["snapshot"]
             is_restored = not check_mode
         finally:
-            if params["discard"] and (is_restored or is_staged_snapshot(params["snapshot"])):
+            is_used_up = is_restored or is_staged_snapshot(params["snapshot"])
+            if params["discard"] and is_used_up and not os.path.isdir(params["snapshot"]):
                 os.unlink(params["snapshot"])
         return
     backups = params["path"]
@@ -256,8 +262,10 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mod
         yield file
 
 
-def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> Restored:
-    """Write the keys with the requested prefixes from the snapshot to the cluster, and return what was changed.
+def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> tuple[Restored, str]:
+    """Write the keys with the requested prefixes from the snapshot to the cluster.
+
+    Return what was changed, and a note about the backup if it had to be converted to a snapshot.
 
     Missing keys are created. The option ``overwrite`` also resets changed keys, and ``delete`` deletes keys that the
     snapshot does not have. Check mode writes no keys.
@@ -267,11 +275,11 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
     """
     prefixes = distinct_prefixes(params["prefixes"])
     source = source_snapshot(params, run, check_mode=check_mode)
-    with source as snapshot, open_database(snapshot) as database, connected(
+    with source as snapshot, open_backup(snapshot, lambda: module_binaries(params)) as (database, note), connected(
         params["endpoints"], connection_from_params(params), params["transport"]
     ) as clients:
         restorer = Restorer(database, clients, overwrite=params["overwrite"], delete=params["delete"])
-        return restorer.run(prefixes, check_mode=check_mode)
+        return restorer.run(prefixes, check_mode=check_mode), note
 
 
 def build_diff(restored: Restored) -> dict[str, str]:
@@ -300,8 +308,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
     With ``discard``, the snapshot file is deleted afterwards. See ``source_snapshot`` for the exceptions.
     """
-    restored = restore(module.params, module.run_command, check_mode=module.check_mode)
-    text = format_restored(restored, check_mode=module.check_mode)
+    restored, note = restore(module.params, module.run_command, check_mode=module.check_mode)
+    text = format_restored(restored, check_mode=module.check_mode) + (f"\n  note: {note}" if note else "")
     return {"changed": restored.changed, "msg": text, "diff": build_diff(restored), **dataclasses.asdict(restored)}
 
 

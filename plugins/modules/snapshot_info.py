@@ -21,6 +21,8 @@ options:
   path:
     description:
       - A directory with snapshots, or a single snapshot file, which may also come from C(etcdctl snapshot save).
+      - The path can also be a copy of a member's database, a data directory, or a gzip, xz, zip or tar file with one of
+        these. O(verify=true) unpacks it below E(TMPDIR), by default below C(/var/tmp).
     type: path
     default: /var/backups/etcd
   cluster:
@@ -30,7 +32,10 @@ options:
     type: str
     default: ""
   verify:
-    description: Whether to read every file and verify its checksum. The module fails if a snapshot is damaged.
+    description:
+      - Whether to read every file and verify its checksum. The module fails if a snapshot is damaged.
+      - If a database has no checksum, only its structure is verified. The WAL of a data directory is not verified.
+        RV(msg) says if either applies.
     type: bool
     default: false
 seealso:
@@ -69,30 +74,48 @@ damaged:
   type: list
   elements: str
   sample: []
+msg:
+  description: What was verified, if O(path) is a backup in another format than a snapshot.
+  returned: if O(verify) is set, and O(path) is a single backup without a metadata file
+  type: str
+  sample: The database has no checksum, so only its structure was verified.
+  version_added: 1.1.0
 """
 
+import contextlib
 import dataclasses
 import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.snapshot.files import is_intact, snapshots
+from ..module_utils._backup.formats.convert import open_backup
+from ..module_utils._backup.formats.recognize import list_member_files
+from ..module_utils._backup.snapshot.files import DamagedBackup, SnapshotError, is_intact, snapshots
 from ..module_utils._backup.wal_archive.pieces import restorable
 from ..module_utils._backup.wal_archive.stored import list_cluster_backups
 from ..module_utils._core.errors import DataError, InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
+def is_backup_directory(path: str) -> bool:
+    """Return whether ``path`` is a directory for snapshots, as opposed to a single file or a data directory."""
+    with contextlib.suppress(SnapshotError):  # an unreadable directory has no snapshots to list
+        if os.path.isdir(path) and list_member_files(path):
+            return bool(snapshots(path))
+    return os.path.isdir(path)
+
+
 def list_snapshots(path: str, cluster: str) -> list[dict[str, t.Any]]:
     """Return the metadata of the snapshots in the directory ``path``, newest first, or of the snapshot file ``path``.
 
     In a directory, files without valid metadata are ignored, and a non-empty ``cluster`` selects the snapshots of that
-    cluster. For a single file without metadata, only the path, size and modification time are returned.
+    cluster. For a data directory or a single file without metadata, only the path, size and modification time are
+    returned.
 
     :raises InvalidInput: the path does not exist or cannot be read.
     """
-    if os.path.isdir(path):
+    if is_backup_directory(path):
         return [dataclasses.asdict(snapshot) for snapshot in snapshots(path, cluster)]
     try:
         status = os.stat(path)
@@ -119,16 +142,32 @@ def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
     ]
 
 
+def verify_single_backup(path: str, listed_snapshots: list[dict[str, t.Any]]) -> str:
+    """Verify a backup in any format, and return a note about what was verified.
+
+    :raises DataError: the backup is damaged, or cannot be unpacked. Only in the first case is it in ``damaged``.
+    """
+    try:
+        with open_backup(path) as (_database, note):
+            return note
+    except SnapshotError as error:
+        damaged = [path] if isinstance(error, DamagedBackup) else []
+        raise DataError(error.message, remedy=error.remedy, snapshots=listed_snapshots, damaged=damaged) from None
+
+
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Return the module's result: the ``snapshots``, and in ``moments`` the time ranges that can be restored.
 
-    :raises DataError: with ``verify``, the checksum of a snapshot does not match.
+    :raises QuorumError: with ``verify``, a snapshot is damaged, or a single backup is in no supported format.
     """
     path, cluster = module.params["path"], module.params["cluster"]
     listed_snapshots = list_snapshots(path, cluster)
     result = {"snapshots": listed_snapshots, "moments": restorable_ranges(path, cluster)}
     if not module.params["verify"]:
         return result
+    # A file with metadata was written as a snapshot, whatever it looks like now.
+    if any("revision" not in snapshot for snapshot in listed_snapshots):
+        return {**result, "damaged": [], "msg": verify_single_backup(path, listed_snapshots)}
     damaged = [snapshot["path"] for snapshot in listed_snapshots if not is_intact(snapshot["path"])]
     if damaged:
         raise DataError(

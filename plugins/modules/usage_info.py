@@ -26,6 +26,9 @@ options:
   snapshot:
     description:
       - The path of a snapshot to read instead of a cluster. The snapshot can be from any version of etcd.
+      - The path can also be a copy of a member's database, a data directory, or a gzip, xz, zip or tar file with one of
+        these. It is then unpacked below E(TMPDIR), by default below C(/var/tmp). The WAL of a data directory is not
+        read.
       - Reading a snapshot requires neither a server nor etcd binaries.
     type: path
 seealso:
@@ -156,7 +159,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.snapshot.database import open_database
+from ..module_utils._backup.formats.convert import open_backup
 from ..module_utils._client.client import Client
 from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._client.key_range import KeyRange
@@ -179,15 +182,16 @@ def argument_spec() -> ArgumentSpec:
 
 
 def usage_of_snapshot(path: str) -> Result:
-    """Return the module's result for a snapshot file, including the space that old revisions use.
+    """Return the module's result for a backup, including the space that old revisions use.
 
-    :raises QuorumError: the snapshot is damaged or cannot be read.
+    :raises QuorumError: the backup is damaged or cannot be read.
     """
-    with open_database(path) as database:
+    with open_backup(path) as (database, note):
         summary = Summary(usage_from_revisions(sort_by_key(revisions(database))))
         leases = sum(1 for _lease in database.entries(b"lease"))
         size, free = database.size, database.free()
-    return _build_result(summary, leases, size, free, without=())
+    result = _build_result(summary, leases, size, free, without=())
+    return {**result, "msg": f"{result['msg']}\n  note: {note}"} if note else result
 
 
 def usage_of_cluster(clients: t.Sequence[Client]) -> Result:

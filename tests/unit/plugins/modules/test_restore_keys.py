@@ -25,3 +25,9 @@ def test_a_users_snapshot_is_only_discarded_after_a_restore(tmp_path: Path, outc
         if outcome == "failed":
             raise Unreachable("no member answers")
     assert snapshot.exists() == (outcome != "restored" and not is_temporary)
+
+
+def test_a_data_directory_is_never_discarded(tmp_path: Path) -> None:
+    with source_snapshot({"snapshot": str(tmp_path), "discard": True}, no_command, check_mode=False):
+        pass
+    assert tmp_path.exists()

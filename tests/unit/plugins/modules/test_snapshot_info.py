@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import gzip
 import json
 import typing as t
 from pathlib import Path
@@ -12,6 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import snapshot_info
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.packed_backups import database, with_checksum
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
@@ -33,3 +35,32 @@ def test_a_damaged_snapshot(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -
 
     assert verify()["damaged"] == [str(damaged)]
     tried("modules/snapshot_info.py", "Remove them, and take a new snapshot.", verify, removed)
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "outcome"),
+    [
+        ("", with_checksum(database()), "intact"),
+        ("", database(), "intact"),
+        ("", gzip.compress(with_checksum(database())), "intact"),
+        ("member/snap/db", database(), "intact"),
+        ("", database() + bytes(32), "damaged"),
+        ("", gzip.compress(database())[:-1], "damaged"),
+        ("", b"", "damaged"),
+        ("member/snap/db", database()[:2000], "damaged"),
+        ("", b"age-encryption.org/v1", "unknown"),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_only_a_damaged_backup_is_called_damaged(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str], name: str, content: bytes, outcome: str
+) -> None:
+    path = tmp_path / "backup"
+    (path / name).parent.mkdir(parents=True, exist_ok=True)
+    (path / name).write_bytes(content)
+    with patch_module_args({"path": str(path), "verify": True}), pytest.raises(SystemExit):
+        snapshot_info.main()
+    result = json.loads(capfd.readouterr().out)
+    assert [snapshot["path"] for snapshot in result["snapshots"]] == [str(path)]
+    assert result.get("failed", False) == (outcome != "intact")
+    assert result["damaged"] == ([str(path)] if outcome == "damaged" else [])

@@ -133,7 +133,7 @@ def test_a_cluster_that_is_down(monkeypatch: pytest.MonkeyPatch) -> None:
         read()
 
     cluster.leader = None
-    monkeypatch.setattr(usage_info, "open_database", lambda _path: contextlib.nullcontext(StoredKeys()))
+    monkeypatch.setattr(usage_info, "open_backup", lambda _path: contextlib.nullcontext((StoredKeys(), "")))
     tried(
         "modules/usage_info.py",
         "Check the cluster, or read a snapshot.",

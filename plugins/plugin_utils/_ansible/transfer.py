@@ -18,17 +18,21 @@ import os
 import re
 import shlex
 import shutil
+import tarfile
+import tempfile
 import time
 import typing as t
 import urllib.parse
 
+from ...module_utils._backup.formats.recognize import list_member_files
 from ...module_utils._backup.snapshot.files import required_space
 from ...module_utils._core.duration import duration_text
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import size_text
 from ...module_utils._core.version import Version
 from ...module_utils._deployment.releases.desired import SUMS, archive_base_name, is_on_controller
-from ...module_utils._machine.files import no_space_error, read_text, remove_path
+from ...module_utils._machine.files import no_space_error, read_text, remove_path, reporting_os_errors, verify_free
+from ...module_utils._machine.owner_files import open_file
 from ...module_utils._machine.process import descendants
 from .._desired.parse import TYPES
 from .action import Action, Result
@@ -94,6 +98,7 @@ class TransferringAction(_RemoteDirectoryAction):
         copy.
 
         :param upload: maps a module option to a controller file. The option receives the path of the uploaded copy.
+            A data directory is uploaded as a tar file.
         :param fetch: maps a module option to a controller directory. The option receives a temporary directory on the
             host, and the files that the module lists in ``copied`` are downloaded from there.
         :raises Refused: ``copied`` names a file that is not part of a snapshot.
@@ -109,19 +114,21 @@ class TransferringAction(_RemoteDirectoryAction):
         with self._place() as remote_directory:
             all_options = dict(options)
             for option, path in (upload or {}).items():
-                size = os.path.getsize(path)
-                if self._free(remote_directory) < required_space(size):
-                    return {"failed": True, "msg": str(no_space_error(path, remote_directory))}
-                with self._progress.activity(functools.partial(_describe_upload, path, size)):
-                    all_options[option] = self._remote.upload(path, remote_directory)
+                with _as_file(path, temporary) as file:
+                    size = os.path.getsize(file)
+                    if self._free(remote_directory) < required_space(size):
+                        return {"failed": True, "msg": str(no_space_error(path, remote_directory))}
+                    with self._progress.activity(functools.partial(_describe_upload, file, size)):
+                        all_options[option] = self._remote.upload(file, remote_directory)
             self._remote.let_module_read([remote_directory, *(all_options[option] for option in upload or ())])
             if fetch:
                 self._remote.let_module_write(remote_directory)
             all_options.update(dict.fromkeys(fetch or (), remote_directory))
             result = self.call(module, all_options, variables)
             for option, path in (upload or {}).items():  # show the controller's path in errors, not the temporary copy
-                if result.get("failed"):
-                    result["msg"] = str(result.get("msg")).replace(all_options[option], path)
+                if result.get("failed") and all_options[option] in str(result.get("msg")):
+                    result["msg"] = str(result["msg"]).replace(all_options[option], path)
+                    result.pop("exception", None)  # since ansible-core 2.19, it repeats the original message
             for directory in (fetch or {}).values():
                 self._fetch(remote_directory, result.get("copied", ()), directory)
             return result
@@ -236,6 +243,27 @@ class CopyingAction(_RemoteDirectoryAction):
         copied = [self._remote.upload(file, temporary) for file in ((path, sums) if os.path.exists(sums) else (path,))]
         self._remote.let_module_read([temporary, *copied])
         return f"file://{urllib.parse.quote(os.path.join(temporary, os.path.basename(path)))}"
+
+
+@contextlib.contextmanager
+def _as_file(path: str, temporary: str) -> t.Iterator[str]:
+    """Yield ``path`` if it is a file. For a data directory, yield a tar file below ``temporary`` with etcd's files.
+
+    :raises QuorumError: the data directory cannot be read, or the tar file does not fit on the disk.
+    """
+    if not os.path.isdir(path):
+        yield path
+        return
+    files = list_member_files(path)
+    with tempfile.TemporaryDirectory(prefix="restore-", suffix=process_mark(os.getpid()), dir=temporary) as directory:
+        packed = os.path.join(directory, "data-directory.tar")
+        with reporting_os_errors(path, f"packed into {temporary}"):
+            verify_free(temporary, required_space(sum(map(os.path.getsize, files.values()))), f"a copy of {path}")
+            with tarfile.open(packed, "w", dereference=True) as archive:
+                for name, file in files.items():
+                    with open_file(file) as stream:
+                        archive.addfile(archive.gettarinfo(arcname=f"member/{name}", fileobj=stream), stream)
+        yield packed
 
 
 def _describe_upload(path: str, size: int) -> str:

@@ -177,7 +177,8 @@ def _run_operation(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Resu
     """
     options = dict(step.options)
     if "provide" in options:
-        provided = yield Call("restore", {**plan.operation, "state": "provided", **options.pop("provide")})
+        provide = {**plan.operation, "state": "provided", **options.pop("provide")}
+        provided = yield Call("restore", provide, upload=_backup_to_convert(provide))
         if "kept" not in provided:  # a dry run ends here if the etcd binaries are missing
             return provided
         options.update(snapshot=provided["kept"], discard=True)
@@ -212,10 +213,16 @@ def _make_operation_call(plan: HostPlan, step: Step) -> Call:
     if step.action == BACKUP:
         return Call(module, options, fetch={"fetch": plan.local} if plan.local else {})
     if state == "provided":
-        return Call(module, options, fetch={"copy_to": posixpath.dirname(plan.local)} if "copy_to" in options else {})
+        fetch = {"copy_to": posixpath.dirname(plan.local)} if "copy_to" in options else {}
+        return Call(module, options, upload=_backup_to_convert(options), fetch=fetch)
     uploads = state == "prepared" and not {"snapshot", "keep", "size"}.intersection(step.options)
     ids = {"former_ids_file": f"{plan.local}.ids"} if "former_ids_file" in step.options else {}
     return Call(module, options, upload={"snapshot": plan.local, **ids} if uploads else {})
+
+
+def _backup_to_convert(options: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Return the upload for a call that provides a snapshot: the controller's backup, if the host has to convert it."""
+    return {"snapshot": options["snapshot"]} if options.get("source") == "convert" else {}
 
 
 def _make_lost_backup_call(plan: HostPlan) -> Call:

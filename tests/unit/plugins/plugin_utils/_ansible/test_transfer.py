@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import subprocess
+import tarfile
 import types
 import typing as t
 from pathlib import Path
@@ -128,6 +129,24 @@ def test_an_error_names_the_file_on_the_controller(mirror: Path) -> None:
     local = str(mirror / "flat" / "etcd-v3.6.16-linux-amd64.tar.gz")
     result = Restore(mirror / "host", [])._execute_with_files("restore", {}, {}, upload={"snapshot": local})
     assert result["msg"] == f"{local} is damaged."
+
+
+def test_a_data_directory_is_uploaded_as_an_archive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    class Restore(Action, TransferringAction):
+        def _execute_module(self, *arguments: t.Any, **_options: t.Any) -> dict[str, t.Any]:
+            with tarfile.open(arguments[1]["snapshot"]) as archive:
+                return {"actions": archive.getnames()}
+
+    data, local = tmp_path / "data", tmp_path / "local"
+    local.mkdir()
+    monkeypatch.setattr("ansible.constants.DEFAULT_LOCAL_TMP", str(local))
+    needed = ["member/snap/db", f"member/wal/{0:016x}-{0:016x}.wal"]
+    for name in (*needed, "member/wal/0.tmp", "server.key"):
+        (data / name).parent.mkdir(parents=True, exist_ok=True)
+        (data / name).touch()
+    result = Restore(tmp_path / "host", [])._execute_with_files("restore", {}, {}, upload={"snapshot": str(data)})
+    assert result["actions"] == needed
+    assert not list(local.iterdir())
 
 
 def test_check_mode_does_without_a_file_that_an_earlier_step_would_have_fetched(tmp_path: Path) -> None:

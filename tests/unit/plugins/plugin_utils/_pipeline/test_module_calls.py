@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.modules.reconnect import argument_s
 from ansible_collections.quorum.etcd.plugins.modules.restore import argument_spec as restore_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Call, Timing, take_turn
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE_KEYS, HostPlan, Step
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
 
 URL = peer_url(1)
@@ -190,3 +190,13 @@ def test_a_packages_server_is_only_removed_while_unused() -> None:
         "abc",
     )
     assert calls_of(step, check_mode=True)[1].options["member_id"] == "", "the data of another member is still there"
+
+
+def test_a_backup_in_another_format_is_uploaded_to_the_host_that_converts_it() -> None:
+    provide = {"source": "convert", "snapshot": "/srv/etcd.tgz", "keep": True}
+    whole = Step("etcd1", "provide", "x", options={**provide, "copy_to": ""})
+    keys = Step("etcd1", RESTORE_KEYS, "x", options={"provide": provide})
+    for step in (whole, keys):
+        assert calls_of(step)[0].upload == {"snapshot": "/srv/etcd.tgz"}
+    on_host = Step("etcd1", "provide", "x", options={**provide, "source": "file"})
+    assert not calls_of(on_host)[0].upload

@@ -51,8 +51,9 @@ options:
       - V(file) uses the file in O(snapshot), and V(data) builds the snapshot from the surviving data of a member.
       - V(moment) builds it from the snapshots and the WAL archive in O(backups), and V(restic) from the backups in a
         restic repository.
+      - V(convert) builds it from the backup in O(snapshot), which may be a database, a data directory or an archive.
     type: str
-    choices: [file, data, moment, restic]
+    choices: [file, data, moment, restic, convert]
     default: file
   snapshot:
     description: The path of the snapshot.
@@ -223,7 +224,8 @@ progress:
     - A message about the backups in the restic repository. It names the cluster that the snapshot belongs to and the
       other clusters that have backups there, and says how to restore one of those clusters instead.
     - It also names any backup that has a later time than the snapshot, but a lower revision.
-  returned: if O(state) is V(listed) or O(source) is V(restic)
+    - For O(source=convert), what the snapshot was made from, and what it may lack.
+  returned: if O(state) is V(listed), or O(source) is V(restic) or V(convert)
   type: str
   sample: "cluster etcd: the snapshot belongs to 9f31c5b1aa3e7d02, infra1"
   version_added: 1.1.0
@@ -247,6 +249,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup import restore
+from ..module_utils._backup.formats.convert import convert
 from ..module_utils._backup.point_in_time import snapshot_from_archive, snapshot_from_repository
 from ..module_utils._backup.schedule import Schedule
 from ..module_utils._backup.snapshot.binaries import Binaries, instance_binaries
@@ -303,7 +306,7 @@ def argument_spec() -> ArgumentSpec:
     """Return the options of all restore steps, with the instance and connection options. ``state`` is required."""
     own = {
         "state": {"type": "str", "choices": ["listed", "provided", "prepared", "placed", "verified"], "required": True},
-        "source": {"type": "str", "choices": ["file", "data", "moment", "restic"], "default": "file"},
+        "source": {"type": "str", "choices": ["file", "data", "moment", "restic", "convert"], "default": "file"},
         "snapshot": {"type": "path"},
         "backups": {"type": "path"},
         "moment": {"type": "float"},
@@ -427,6 +430,7 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
     """Build the snapshot in ``file`` from the option ``source``, and return fields for the module's result.
 
     * ``data``: use the data directory in ``backups``, or else ``data_dir``. Returns no fields.
+    * ``convert``: use the backup in ``snapshot``. Returns a ``progress`` message if the user should know more.
     * ``restic``: use the repository, as of ``moment`` if that is set. See ``_build_from_repository``.
     * Otherwise, use the local WAL archive. If ``moment`` is unset or after the end of the archive, the archiver is
       first restarted to archive the latest entries. Returns ``snapshot``.
@@ -440,6 +444,9 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
     if params["source"] == "data":
         restore.snapshot_of_data(programs, params["backups"] or params["data_dir"], params["wal_dir"] or "", file)
         return {}
+    if params["source"] == "convert":
+        note = convert(params["snapshot"], file, lambda: programs)
+        return {"progress": f"cluster {cluster}: {note}"} if note else {}
     if params["source"] == "restic":
         return _build_from_repository(params, programs, file)
     if moment is None or moment > _archived_until(params):

@@ -15,6 +15,7 @@ import os
 import re
 import typing as t
 
+from ...module_utils._backup.formats.recognize import needs_conversion
 from ...module_utils._backup.snapshot.files import Snapshot, snapshots
 from ...module_utils._backup.wal_archive.candidates import clusters_text
 from ...module_utils._backup.wal_archive.pieces import restorable_text
@@ -221,6 +222,8 @@ def _find_file_source(search: _Search, setting: str, wanted: WantedCluster) -> S
     text = _describe_snapshot(path, search.now - file.st_mtime, 0)
     # A file without a description is most likely from the cluster that the controller has recorded.
     cluster = Trace(Identity(wanted.ids if wanted.is_recorded else ()))
+    if needs_conversion(path):
+        return Source("convert", text, search.passing, place=path, time=file.st_mtime, cluster=cluster)
     return Source("controller", text, path, time=file.st_mtime, size=file.st_size, cluster=cluster)
 
 

@@ -59,10 +59,11 @@ class Source:
 
     :ivar kind: ``controller`` (a snapshot file on the controller), ``file`` (a snapshot file on ``host``), ``data``
         (the data of a surviving member on ``host``), ``moment`` (the snapshots and the WAL archive on ``host``) or
-        ``restic``. Empty if no source was found.
+        ``restic``. Empty if no source was found. ``convert`` is a backup in another format on the controller, which
+        one host converts to a snapshot, so that all members get the same data.
     :ivar text: a description for the user. Without a ``kind``, it lists the clusters that have backups.
     :ivar path: the snapshot file on the controller. Other kinds of sources are copied to hosts through this file.
-    :ivar place: the file or directory on ``host``.
+    :ivar place: the file or directory on ``host``, or for ``convert`` on the controller.
     :ivar time: the time of the source's state, in seconds since the epoch.
     :ivar revision: the revision of the source; 0 if unknown.
     :ivar version: the etcd version that wrote the source; empty if unknown.

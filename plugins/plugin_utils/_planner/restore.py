@@ -102,7 +102,7 @@ def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
         the controller.
     """
     source = view.options.source
-    place_options = {"file": "snapshot", "data": "backups", "moment": "backups"}
+    place_options = {"file": "snapshot", "convert": "snapshot", "data": "backups", "moment": "backups"}
     options: dict[str, t.Any] = {"source": source.kind, **destination}
     if source.kind == "restic":
         options["identity"] = encode(source.wanted)

@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source as find
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Source
+from ansible_collections.quorum.etcd.tests.unit.packed_backups import database, with_checksum
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
@@ -29,14 +30,24 @@ def find_source(setting: str, cluster: str, observed: t.Any, directory: str, **k
 
 def test_a_file_is_described_by_the_one_beside_it(tmp_path: Path) -> None:
     path = tmp_path / "events.db"
-    path.write_bytes(b"x")
+    path.write_bytes(with_checksum(database()))
     observed: t.Any = Scene().observed
     unknown = find_source(str(path), "etcd", observed, "")
     assert (unknown.kind, unknown.path, unknown.revision, unknown.foreign) == ("controller", str(path), 0, "")
-    taken = Snapshot(str(path), "events", "1", "etcd1", "3.6.16", revision=7, time=5.0, size=1)
+    taken = Snapshot(str(path), "events", "1", "etcd1", "3.6.16", revision=7, time=5.0, size=path.stat().st_size)
     (tmp_path / "events.db.json").write_text(json.dumps(dataclasses.asdict(taken)))
     found = find_source(str(path), "etcd", observed, "", ids=("2",))
     assert (found.time, found.revision, found.version, found.foreign) == (5.0, 7, "3.6.16", "events (1, etcd1)")
+
+
+def test_a_backup_in_another_format_is_converted_by_a_host(tmp_path: Path) -> None:
+    path = tmp_path / "snapshot.db"
+    path.write_bytes(database())
+    scene = Scene()
+    source = find_source(str(path), "etcd", scene.observed, "")
+    assert source.path != str(path), "the snapshot that the host returns must not replace the user's file"
+    provide, *_prepare = scene.plan(operation="restore", source=source, allow_data_loss=True).turns
+    assert [(step.options["source"], step.options["snapshot"]) for step in provide.steps] == [("convert", str(path))]
 
 
 def test_the_latest_snapshot_is_not_guessed(tmp_path: Path) -> None:

@@ -574,7 +574,7 @@ server:
           description:
             - The Raft index of the last v2 API request after the newest Raft snapshot, V(0) if there is none. Up to
               version 3.5, etcd itself writes such requests. etcd 3.7 cannot read them.
-            - V(null) unless the minor version of O(version) is newer than the running version.
+            - V(null) with etcd 3.6 or newer, unless the minor version of O(version) is newer than the running version.
           type: int
           sample: 0
         v2_reads:

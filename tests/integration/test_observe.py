@@ -169,6 +169,8 @@ def test_a_bootstrap_from_waiting_to_formed(home: t.Callable[..., Home], version
     assert formed.local.status is not None
     assert formed.local.members is not None
     assert formed.process is not None
+    assert (formed.data.v2_index is not None) == version.startswith(("3.4", "3.5")), "a backup would omit v2 keys"
+    assert (formed.data.v2_keys, formed.data.v2_writes) == (False, False)
     assert (formed.data.member_id, formed.data.cluster_id) == (member_ids["m2"], whole)
     assert (formed.local.status.member_id, formed.local.status.cluster_id) == (member_ids["m2"], whole)
     assert {member.id for member in formed.local.members} == set(member_ids.values())

@@ -210,7 +210,12 @@ _DEFAULT_MEMBER_ID = "8e9e05c52164694d"
 
 
 def observe(
-    path: str, *, wal_path: str | None = None, last_index: bool = False, v2_requests: bool = False
+    path: str,
+    *,
+    wal_path: str | None = None,
+    last_index: bool = False,
+    v2_requests: bool = False,
+    v2_keys: bool = False,
 ) -> ObservedData:
     """Return the state of the data directory ``path``, whose WAL is in ``wal_path`` or by default in ``member/wal``.
 
@@ -222,6 +227,7 @@ def observe(
     :param last_index: also read the term and index of the last WAL entry, and the peer URLs of the members.
     :param v2_requests: also search the newest raft snapshot and the WAL after it for use of the v2 API, and for a
         promotion that the database lacks.
+    :param v2_keys: only search for use of the v2 API, which takes a third of the time.
     """
     wal = wal_path or os.path.join(path, "member", "wal")
     try:
@@ -245,8 +251,9 @@ def observe(
             data = dataclasses.replace(data, peer_urls=peer_urls(snapshot_path, wal, snapshot))
         unused = member_id == _DEFAULT_MEMBER_ID and not snapshot and not _has_client_requests(wal)
         data = dataclasses.replace(data, unused=unused)
-        if v2_requests:
+        if v2_requests or v2_keys:
             data = _with_v2_requests(data, snapshot_path, snapshot)
+        if v2_requests:
             data = dataclasses.replace(data, promotion_index=forgotten_promotion(path, wal, snapshot))
     except DataError as error:
         return dataclasses.replace(data, problem=str(error))

@@ -138,7 +138,7 @@ def observe(
 
     :param connect: returns a client for an endpoint URL.
     :param version: the desired etcd version, if any. Before a minor upgrade, the WAL is searched for v2 requests, which
-        newer versions do not support.
+        newer versions do not support. Up to etcd 3.5 it is always searched, because backups omit v2 keys.
     :param release_path: the directory of etcd binaries that the collection does not install.
     :param package: a distribution package, whose available version is looked up if ``release_path`` has no etcd.
     :param tls_files: the paths of the desired TLS files, by setting names such as ``peer-cert-file``.
@@ -172,14 +172,15 @@ def observe(
     # data.
     local = _observe_local(process, connect) if process else None
     untrusted = _untrusted_peers(process, local, tls_files or {}, on_host) if process and local else {}
-    upgrades = _may_upgrade_minor(server_version(local, process, files, releases), Version.parse_or_none(version))
+    running = server_version(local, process, files, releases)
     unhealthy = local is None or not local.healthy
     data = _observe_data(
         instance,
         service,
         files,
         process,
-        v2_requests=upgrades,
+        v2_requests=_may_upgrade_minor(running, Version.parse_or_none(version)),
+        v2_keys=running is None or running[:2] < (3, 6),
         reads_log=last_entry or files.bootstrap is not None or unhealthy,
         finds_prepared=last_entry,
         desired=DataDirectories.of(instance.data_dir, wal_dir) if wal_dir else None,
@@ -580,6 +581,7 @@ def _observe_data(
     process: ObservedProcess | None,
     *,
     v2_requests: bool = False,
+    v2_keys: bool = False,
     reads_log: bool = False,
     finds_prepared: bool = False,
     desired: DataDirectories | None = None,
@@ -591,7 +593,8 @@ def _observe_data(
     is observed there. If that moved data may be outdated and the configured directory has no data, the result has a
     move with a ``problem`` instead, and ``finds_prepared`` is ignored.
 
-    :param v2_requests: search the WAL for v2 requests.
+    :param v2_requests: search the WAL for v2 requests, and for other obstacles to an upgrade.
+    :param v2_keys: search only for data of the v2 API.
     :param reads_log: read the index of the last WAL entry.
     :param finds_prepared: without data in the data directory, return the data in a restore's staging directory, if any.
     """
@@ -604,7 +607,7 @@ def _observe_data(
         found = find_manual_move(DataDirectories.of(path, wal), desired, running=process is not None)
     if found is not None and not found.doubt:
         path, wal = found.places
-    data = _datadir.observe(path, wal_path=wal, last_index=reads_log, v2_requests=v2_requests)
+    data = _datadir.observe(path, wal_path=wal, last_index=reads_log, v2_requests=v2_requests, v2_keys=v2_keys)
     if found is not None and found.doubt and not data.initialised:
         return dataclasses.replace(data, moves=(DataMove(path, found.places.data, problem=found.doubt),))
     if finds_prepared and not data.initialised:

@@ -135,5 +135,5 @@ def _measure(directory: str) -> int:
 
 def _describe_v2_keys(backup: Unpacked) -> str:
     """Return a sentence to append if a data directory has data of the v2 API, or else an empty string."""
-    data = datadir.observe(backup.directory, v2_requests=True)
+    data = datadir.observe(backup.directory, v2_keys=True)
     return " Its keys of the v2 API are left out." if data.v2_keys or data.v2_writes else ""

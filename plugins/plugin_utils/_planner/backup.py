@@ -11,9 +11,10 @@ import dataclasses
 from ...module_utils._core.model import Desired, Status
 from ...module_utils._core.version import Version
 from .draft import Draft
-from .messages import refused
+from .messages import PlanWarning, refused
 from .plan import BACKUP, CONVERGE, Plan, Step, Turn
 from .refusals import Refusal
+from .v2_keys import describe_omitted_v2_keys
 from .view import ClusterView
 
 
@@ -30,7 +31,8 @@ def draft_backup(view: ClusterView) -> Draft:
         hosts = ", ".join(desired.host for desired, _status in voters)
         raise refused(view, Refusal.of("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
     step = Step(view.choose_follower(writers), BACKUP, "is healthy and takes the snapshot")
-    return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")])
+    warnings = [PlanWarning(text) for text in describe_omitted_v2_keys(view.observed)]
+    return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")], warnings)
 
 
 def append_version_backup(view: ClusterView, plan: Plan) -> Plan:

@@ -128,6 +128,12 @@ RETURN:
         type: list
         elements: str
         sample: []
+      not_backed_up:
+        description: Warnings about data that no backup includes, such as keys of the v2 API.
+        type: list
+        elements: str
+        version_added: 1.1.0
+        sample: []
       backup_failed:
         description: Hosts whose last scheduled snapshot failed.
         type: list

@@ -43,6 +43,7 @@ from .._planner.plan import (
     Plan,
 )
 from .._planner.planner import members_text, plan, plan_text
+from .._planner.v2_keys import describe_omitted_v2_keys
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_complete, raise_if_invalid, read_spec
 from .prepare_tls import (
@@ -235,6 +236,8 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     ]
     if run.operation == FAILOVER and cluster.round and cluster.absent:
         notes.append("once the lost data center is back, quorum.etcd.site makes it the standby")
+    if cluster.operation == CONVERGE and specs[0].backup_every:
+        notes += describe_omitted_v2_keys(cluster.observed, desired)
     install_only = is_install_only(run.variables)
     if secured.unfinished and not is_complete(cluster):
         notes.append("connections between members are changed once every member is available")

@@ -9,6 +9,10 @@ Backups and restores:
       The restore could discard data that is newer than the snapshot, either in the running cluster or on the disk of a
       stopped member. If the cluster is running, the message usually says how many revisions would be lost. To restore
       the snapshot anyway, add `-e etcd_allow_data_loss=true`. A dry run with `--check` does not need this option.
+
+      A restore also needs this option if the members have
+      [keys of the v2 API](backup.md#keys-of-the-v2-api-are-not-included), because it discards these keys even with
+      `etcd_restore=survivors` and in a failover.
     revisions:
       reason: the cluster is running at revision {revision}, and {lost} would be lost
       remedy: To restore anyway, add -e etcd_allow_data_loss=true.
@@ -26,6 +30,16 @@ Backups and restores:
       remedy: >-
         To recover from the data that remains on the hosts, use -e etcd_restore=survivors. To restore the snapshot
         anyway, add -e etcd_allow_data_loss=true.
+    v2:
+      reason: >-
+        there is data of the v2 API on {subject}, and the restored cluster would have no v2 keys. They would only remain
+        in the data directories that the restore moves aside
+      remedy: To restore anyway, add -e etcd_allow_data_loss=true.
+    v2-unknown:
+      reason: >-
+        the data on {subject} may have keys of the v2 API (enable-v2), and the restored cluster would have no v2 keys.
+        They would only remain in the data directories that the restore moves aside
+      remedy: To restore anyway, add -e etcd_allow_data_loss=true.
 
   snapshot-missing:
     page: |

@@ -23,6 +23,7 @@ from .messages import Message, PlanNote, PlanWarning, raise_if_refused
 from .participants import select_proxies
 from .plan import RESTORE, Step, Turn, decommissioned
 from .refusals import Refusal
+from .v2_keys import check_v2_keys
 from .view import ClusterView
 
 # No cluster sustains a higher write rate, so the revisions of a restored cluster are higher than all earlier revisions.
@@ -271,11 +272,11 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
-    """Yield up to two refusals that etcd_allow_data_loss overrides.
+    """Yield the refusals that etcd_allow_data_loss overrides.
 
     The first does not apply if the source is a member's data. It says that the restore would replace the data of a
-    running cluster if a voter is healthy, or else names the hosts whose data may be newer. The second says that a
-    majority of the hosts is absent.
+    running cluster if a voter is healthy, or else names the hosts whose data may be newer. The second is about keys of
+    the v2 API, and the third says that a majority of the hosts is absent.
     """
     if view.options.source.kind != "data":
         newer = [desired.host for desired in view.desired if _may_have_newer_data(view.observed[desired.host])]
@@ -283,6 +284,7 @@ def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
             yield _refuse_lost_revisions(view)
         elif newer:
             yield Refusal.of("data-would-be-lost/disks", ", ".join(newer))
+    yield from check_v2_keys(view.observed)
     if len(view.absent) >= quorum(len(view.desired) + len(view.absent)):
         hosts = ", ".join(host.host for host in view.absent)
         yield Refusal.of("hosts-missing/restore", view.options.cluster, hosts=hosts)

@@ -28,6 +28,7 @@ from ..._pipeline.cluster_history import (
 from ..._planner.connected import NameAddresses, name_no_addresses
 from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
 from ..._planner.split import label_clusters
+from ..._planner.v2_keys import describe_omitted_v2_keys
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from .clients import summarize_clients
 from .rows import Row, find_member, observed_row, unobserved_row, why_unobservable
@@ -79,6 +80,7 @@ class ClusterStatus:
     :ivar stored: when something was last stored in the restic repository.
     :ivar not_stored: the hosts that cannot store backups in the repository, each with the reason.
     :ivar backups_unknown: the hosts whose backup directories do not respond, each with the reason.
+    :ivar not_backed_up: warnings about data that no backup includes.
     :ivar fullest: the database that is closest to its quota.
     :ivar free: the bytes that defragmenting that database would free.
     :ivar findings: what slows the cluster down or threatens to stop it.
@@ -114,6 +116,7 @@ class ClusterStatus:
     unidentified: tuple[str, ...] = ()
     parts: tuple[ClusterStatus, ...] = ()
     clients: str = ""
+    not_backed_up: tuple[str, ...] = ()
 
 
 def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[str]) -> OwnBackups:
@@ -354,6 +357,7 @@ def _single_cluster_status(
         stored=max((backup.stored for backup in backups.values()), default=0.0),
         not_stored=tuple(f"{host}: {backup.not_stored}" for host, backup in backups.items() if backup.not_stored),
         backups_unknown=tuple(f"{host}: {backup.problem}" for host, backup in backups.items() if backup.problem),
+        not_backed_up=tuple(describe_omitted_v2_keys(observed)),
         fullest=fullest,
         free=free,
         findings=diagnose_cluster(name, servers),

@@ -153,9 +153,9 @@ def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
 def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     """Yield the lines about a cluster's backups.
 
-    Failed backups, snapshots that were not stored in the repository, hosts whose backups are unknown, and damaged
-    backups come first. If there is a snapshot, lines follow for the newest snapshot, the repository, and each period
-    that point-in-time recovery covers.
+    Failed backups, snapshots that were not stored in the repository, hosts whose backups are unknown, damaged backups,
+    and data that no backup includes come first. If there is a snapshot, lines follow for the newest snapshot, the
+    repository, and each period that point-in-time recovery covers.
 
     Without a snapshot, one line says the first of these that applies: the backup is not known, a scheduled backup has
     not run yet, or a cluster with a quorum has no backup. Otherwise, there is no such line.
@@ -170,6 +170,7 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     yield from (f"  BACKUPS UNKNOWN on {problem}" for problem in status.backups_unknown)
     if status.damaged:
         yield f"  DAMAGED BACKUPS: {', '.join(status.damaged)}: remove them"
+    yield from (f"  {warning}" for warning in status.not_backed_up)
     backup = status.backup
     others = f"; {status.other_backups} of other clusters with this name" if status.other_backups else ""
     unseen = [row.host for row in status.rows if row.host and "unobserved" in row.role]

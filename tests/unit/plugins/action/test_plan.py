@@ -175,6 +175,15 @@ def test_hosts_that_a_condition_excludes_are_only_members_if_etcd_lists_them(lef
         assert [(host.host, host.why) for host in absent] == [("etcd3", "was excluded from this run")] * formed
 
 
+@pytest.mark.parametrize("every", ["", "1h"])
+def test_a_plan_that_schedules_backups_warns_of_v2_keys(every: str) -> None:
+    schedule = {"backup_every": every, "backup_keep": "7d", "backup_dir": "/var/backups/etcd"}
+    specs = {host: {"version": "3.5.35", "settings": {"enable-v2": True}, **schedule} for host in HOSTS}
+    run = run_of(HOSTS, {**variables(hostvars(observe(world()), **specs)), "groups": {}, "playbook_dir": "/"})
+    text = plan_cluster.plan_cluster("etcd", run._replace(check_mode=True, open_directory=mock.MagicMock())).text
+    assert ("v2 keys" in text) == bool(every)
+
+
 def test_a_member_that_is_removed_is_not_counted() -> None:
     """Two members are worth a note, and three that are about to be two."""
     specs = {host: {"remove": ["etcd3"]} for host in HOSTS}

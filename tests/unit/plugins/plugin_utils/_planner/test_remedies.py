@@ -384,6 +384,21 @@ CASES: dict[str, Case] = {
         {"-e etcd_restore=survivors": again, "-e etcd_allow_data_loss=true": again},
         {"operation": RESTORE, "source": SNAPSHOT},
     ),
+    "data-would-be-lost/v2": Case(
+        lambda: Scene(version="3.5.35").down(1, 2, 3).change(2, "data", v2_keys=True),
+        {"-e etcd_allow_data_loss=true": again},
+        {"operation": RESTORE, "source": SURVIVOR},
+    ),
+    "data-would-be-lost/v2-unknown": Case(
+        lambda: (
+            Scene(version="3.5.35")
+            .down(1, 2, 3)
+            .change(2, "data", v2_index=None)
+            .change(2, "files", environment={"ETCD_ENABLE_V2": "true"})
+        ),
+        {"-e etcd_allow_data_loss=true": again},
+        {"operation": RESTORE, "source": SURVIVOR},
+    ),
     "snapshot-missing/none": Case(
         lambda: Scene().down(1, 2, 3),
         {

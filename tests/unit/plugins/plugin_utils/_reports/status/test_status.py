@@ -73,6 +73,14 @@ def status_of(observed: dict[str, ObservedHost], absent: dict[str, str] | None =
     return cluster_status("etcd", observed, absent, {name: name for name in [*observed, *absent]})
 
 
+def test_v2_keys_are_reported_as_not_backed_up() -> None:
+    member = host(1)
+    assert not status_of({"etcd1": member}).not_backed_up
+    status = status_of({"etcd1": dataclasses.replace(member, data=dataclasses.replace(member.data, v2_keys=True))})
+    (warning,) = status.not_backed_up
+    assert warning in table(status)
+
+
 def test_the_latest_term_decides_who_leads() -> None:
     found = status_of(
         {"etcd1": host(1, leader="3a", term=1), "etcd2": host(2, leader="2a"), "etcd3": host(3, leader="")}

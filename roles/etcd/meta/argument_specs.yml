@@ -532,8 +532,8 @@ argument_specs:
         default: false
       etcd_allow_data_loss:
         description:
-          - Whether a restore may replace data that is newer than the snapshot. Only allowed in runs that restore a
-            single cluster.
+          - Whether a restore may replace data that is newer than the snapshot, or discard keys of the v2 API. Only
+            allowed in runs that restore a single cluster.
         type: bool
         default: false
       etcd_destroy:
@@ -602,7 +602,8 @@ argument_specs:
             point in time from that repository.
           - V(survivors) recovers a cluster that has permanently lost its quorum, from the data of the surviving
             members.
-          - V(PATH) restores a snapshot file on the controller.
+          - V(PATH) restores a snapshot, a database file or a data directory on the controller, which may be packed with
+            gzip, xz, zip or tar.
         type: str
         default: ""
       etcd_restore_as:
@@ -634,7 +635,7 @@ argument_specs:
       etcd_usage_snapshot:
         description:
           - A snapshot file on the controller that C(quorum.etcd.usage) analyzes instead of the running clusters. It
-            only works as an extra variable (C(-e)).
+            can be in any format that O(etcd_restore) accepts. The variable only works as an extra variable (C(-e)).
         type: str
         default: ""
       etcd_gate_timeout:

@@ -32,7 +32,14 @@ try:
 except ImportError:  # Python can be built without it
     _XZ_ERRORS = ()
 
-_DAMAGE_ERRORS = (EOFError, gzip.BadGzipFile, tarfile.TarError, zipfile.BadZipFile, zlib.error, *_XZ_ERRORS)
+_DAMAGE_ERRORS: tuple[type[Exception], ...] = (
+    EOFError,
+    gzip.BadGzipFile,
+    tarfile.TarError,
+    zipfile.BadZipFile,
+    zlib.error,
+    *_XZ_ERRORS,
+)
 _BLOCK_BYTES = 1 << 20
 _MAX_DEPTH = 8  # an archive can contain itself
 UNPACK_IT = "Unpack it yourself, and name the snapshot or the data directory that you want."

@@ -450,4 +450,8 @@ def test_a_queued_start_names_what_it_waits_for(
 )
 def test_a_doubt_of_fencing_only_applies_to_the_start_that_waits(root: Path, shown: str, fenced: str) -> None:
     write_doubt("etcd", "first", "a doubt", str(root))
-    assert unit(root, lambda _args, **_options: (0, shown, "")).observed().fenced == fenced
+
+    def run(_args: list[str], **_options: t.Any) -> tuple[int, str, str]:
+        return 0, shown, ""
+
+    assert unit(root, t.cast("t.Any", run)).observed().fenced == fenced

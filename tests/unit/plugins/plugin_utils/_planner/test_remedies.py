@@ -122,6 +122,12 @@ def as_source(**changes: t.Any) -> Follow:
     return lambda _scene: {"source": dataclasses.replace(COPY_OF_OWN, **changes)}
 
 
+def destroy_then_restore(scene: Scene) -> Options:
+    """``quorum.etcd.destroy`` empties the hosts, and then the refused restore is repeated."""
+    scene.down(1, 2, 3).wipe(1, 2, 3).change(1, fence=None)
+    return {"operation": RESTORE, "source": dataclasses.replace(COPY_OF_OWN, restore=Restore(COPY))}
+
+
 def desired(number: int, **changes: t.Any) -> Follow:
     """The inventory changes."""
     return lambda scene: scene.set_desired(number, **changes)
@@ -424,7 +430,7 @@ CASES: dict[str, Case] = {
         Scene,
         {
             "Use an inventory with other hosts": as_source(restore=Restore(COPY)),
-            "run quorum.etcd.destroy": as_source(restore=Restore(COPY)),
+            "run quorum.etcd.destroy": destroy_then_restore,
             "add its ID to etcd_restore": as_source(cluster=Trace(Identity(("abcdef",)))),
             "leave out etcd_restore_as": as_source(restore=Restore("", OWN_CLUSTER)),
         },
@@ -433,7 +439,7 @@ CASES: dict[str, Case] = {
     "cluster-serves-elsewhere": Case(
         lambda: Scene().down(1, 2, 3).change(1, fence=ObservedFence(serving_peers=("ams1",))),
         {
-            "run quorum.etcd.destroy": lambda scene: scene.wipe(1, 2, 3).change(1, fence=None),
+            "run quorum.etcd.destroy": destroy_then_restore,
             "-e etcd_restore_as=replacement": as_source(restore=Restore(REPLACEMENT, OWN_CLUSTER)),
         },
         {"operation": RESTORE, "source": SNAPSHOT, "allow_data_loss": True},

@@ -16,30 +16,38 @@ import typing as t
 from pathlib import Path
 
 from ...module_utils._core.errors import Refused
-from .compat import is_set_by_task
+from .compat import is_set_by_task, setting_with_origin
 
 _ROLES = Path(__file__).parents[3] / "roles"
 _PUBLIC_PREFIXES = ("etcd_", "proxy_", "dnsmasq_")
 _PRIVATE_PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
+# Ansible lets facts replace these special variables, from which the roles derive paths and the identity of a host.
+_INVENTORY_VARIABLES = (
+    "group_names",
+    "inventory_dir",
+    "inventory_file",
+    "inventory_hostname",
+    "inventory_hostname_short",
+)
 
 
 def refuse_injected_facts(task: t.Any, variables: t.Mapping[str, t.Any]) -> None:
-    """Verify that no variable of the roles has its value from a fact. Outside the roles, there is nothing to verify.
+    """Verify that no fact has the name of a variable that the roles rely on, unless ``set_fact`` has set the fact.
 
-    A fact that ``set_fact`` has set in this run is allowed.
+    Only the names are compared. A host can make the value in ``ansible_facts`` differ from the injected value, for
+    example with a second fact whose name has the prefix ``ansible_``.
 
-    :raises Refused: a fact has replaced a variable.
+    :raises Refused: a task of the roles runs with such a fact.
     """
     if not str(variables.get("ansible_role_name")).startswith("quorum.etcd."):
+        return
+    if not setting_with_origin("INJECT_FACTS_AS_VARS")[0]:
         return
     facts, host = variables.get("ansible_facts") or {}, str(variables.get("inventory_hostname"))
     injected = [
         name
         for name in sorted(facts)
-        if _is_role_variable(name)
-        and name in variables
-        and variables[name] == facts[name]
-        and not is_set_by_task(task, host, name)  # set_fact with cacheable
+        if name in _INVENTORY_VARIABLES or (_is_role_variable(name) and not is_set_by_task(task, host, name))
     ]
     if injected:
         raise Refused(

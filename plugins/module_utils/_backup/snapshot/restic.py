@@ -27,9 +27,11 @@ import subprocess
 import time
 import typing as t
 
+from ..._core.address import without_credentials
 from ..._core.duration import parse_time
 from ..._core.identity import Identity
 from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future, parse_branches
+from ..._core.url_passwords import has_ambiguous_password, mask_password_in
 from ..._machine.progress import run
 from ..._machine.waiting import Waiting
 from .binaries import failure_reason, find_executable
@@ -164,6 +166,10 @@ class Restic:
 
         :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
         """
+        return re.sub("//[^/@]*@", "//", self._read_location())
+
+    def _read_location(self) -> str:
+        """Return the repository's location with its credentials."""
         location, file = (self._environment.get(f"RESTIC_REPOSITORY{suffix}", "") for suffix in ("", "_FILE"))
         if not location and file:
             try:
@@ -171,15 +177,16 @@ class Restic:
                     location = stream.read().strip()
             except OSError as error:
                 raise SnapshotError(f"RESTIC_REPOSITORY_FILE: {file} cannot be read: {error.strerror}.") from None
-        return re.sub("//[^/@]*@", "//", location)
+        return location
 
     @property
     def masked_place(self) -> str:
-        """The location for messages: ``place`` without the rest of a user name or password that contains ``@``.
+        """The location for messages: a URL has no user name and no password.
 
         :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
         """
-        return re.sub("//[^/]*@", "//", self.place)
+        location = self._read_location()
+        return without_credentials(location) if has_ambiguous_password(location) else re.sub("//[^/]*@", "//", location)
 
     def identify(self) -> str:
         """Return the ID of the repository, which is read from its configuration without a lock.
@@ -509,6 +516,9 @@ class Restic:
         secrets = [value for name, value in self._environment.items() if value and self._SECRET.search(name)]
         for secret in secrets:
             reason = re.sub(rf"(?<![\w/.-]){re.escape(secret)}(?![\w/-]|\.\w)", "***", reason)
+        with contextlib.suppress(SnapshotError):  # restic cannot have read the location either
+            location = self._read_location()
+            reason = mask_password_in(reason, location, "***") if has_ambiguous_password(location) else reason
         return self._IN_URL.sub(r"\1***@", reason)
 
     def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:

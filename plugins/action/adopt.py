@@ -40,7 +40,8 @@ from ..plugin_utils._ansible.compat import (
 )
 from ..plugin_utils._ansible.hosts import OBSERVED
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._ansible.task_variables import variables_behind
+from ..plugin_utils._ansible.task_variables import find_templates, variables_behind
+from ..plugin_utils._ansible.vault_files import VaultFile, find_vault_files
 from ..plugin_utils._desired.parse import to_text
 from ..plugin_utils._desired.variables import CONNECT_OPTIONS
 from ..plugin_utils._planner.refusals import Refusals
@@ -50,6 +51,10 @@ DEFAULT_FILE_NAME = "inventory.yml"
 _SECRET_NAME_PATTERN = re.compile(
     "pass|secret|token|private_key$"
 )  # ansible_ssh_private_key_file is only a path, not a secret
+# A lookup or the filter unvault can return a secret from any source. Paths commonly come from the lookup env.
+_SECRET_SOURCE_PATTERN = re.compile(r"""\bunvault\b|\b(lookup|query|q)\s*\((?!\s*["'](ansible\.builtin\.)?env["'])""")
+# The new inventory is useless without the address, and etcd's URLs usually show the address anyway.
+_ADDRESS_VARIABLES = ("ansible_host", "ansible_port")
 # Command-line options that later runs may omit, each with the equivalent inventory variable and Ansible setting.
 _OPTIONS = {
     "become": ("ansible_become", "DEFAULT_BECOME"),
@@ -107,11 +112,12 @@ class ActionModule(Action):
         servers = []
         absent = {}
         overridden = self._variables_of_files(directory)
+        vault_files = find_vault_files(self._loader, variables)
         for host in map(str, variables["ansible_play_hosts_all"]):
             result = raw_variables(variables["hostvars"], host).get(OBSERVED) or {}
             if result.get("server"):
                 observed = decode(ObservedHost, result["server"])
-                connection, secrets = _connection_variables(variables["hostvars"], host)
+                connection, secrets = _connection_variables(variables["hostvars"], host, vault_files)
                 services = tuple(result["services"])
                 credentials = _connect_file_variables(variables["hostvars"], host)
                 servers.append(
@@ -167,13 +173,14 @@ def _shortest_path(path: str) -> str:
     return min(os.path.relpath(path), path, key=len)
 
 
-def _connection_variables(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[str, ...]]:
+def _connection_variables(
+    hostvars: t.Any, host: str, vault_files: t.Sequence[VaultFile]
+) -> tuple[dict[str, object], tuple[str, ...]]:
     """Return a host's connection variables, and the names of the secret variables that were left out.
 
     The variables are the host's ``ansible_*`` inventory variables, and the equivalents of command-line options such as
-    ``--become`` that differ from Ansible's configuration. An inventory variable overrides an option. An inventory
-    variable is secret if its name contains ``pass``, ``secret`` or ``token`` or ends in ``private_key``, or if its
-    effective value is encrypted with Ansible Vault or uses an encrypted variable. The returned values are templated.
+    ``--become`` that differ from Ansible's configuration. An inventory variable overrides an option. The returned
+    values are templated.
     """
     raw = raw_variables(hostvars, host)
     connection: dict[str, object] = {}
@@ -183,18 +190,30 @@ def _connection_variables(hostvars: t.Any, host: str) -> tuple[dict[str, object]
         if value and value != (os.path.realpath(configured) if is_file and configured else configured):
             connection[name] = value
     names = [name for name in inventory_variables(hostvars, host) if name.startswith("ansible_")]
-    secrets = [name for name in names if _SECRET_NAME_PATTERN.search(name) or _uses_vault(name, raw)]
+    secrets = [name for name in names if _may_be_secret(name, raw, vault_files)]
     values = {name: hostvars[host][name] for name in names if name not in secrets}
     connection.update(json.loads(json.dumps(values, default=str)))  # removes ansible-core's data tags
     return connection, tuple(secrets)
 
 
-def _uses_vault(name: str, raw: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a variable, or a variable that its templates may use, is a vault-encrypted string.
+def _may_be_secret(name: str, raw: t.Mapping[str, t.Any], vault_files: t.Sequence[VaultFile]) -> bool:
+    """Return whether a variable's value may contain a secret, directly or through its templates.
 
     :param raw: all variables of the host before templating.
     """
-    return any(is_vaulted(raw[used]) for used in variables_behind([name], raw))
+    owners = {"all", raw["inventory_hostname"], *raw["group_names"]}
+    if name not in _ADDRESS_VARIABLES and any(name in file.names for file in vault_files if file.owner in owners):
+        return True
+    used = list(variables_behind([name], raw))
+    templates = " ".join(template for variable in used for template in find_templates(raw[variable]))
+    # Through hostvars, a template can read the files of any host.
+    words = set(re.findall(r"\w+", " ".join(re.findall(r"\{[{%].*?[}%]\}", templates, re.DOTALL))))
+    return (
+        any(is_vaulted(raw[variable]) for variable in used)
+        or any(not words.isdisjoint(file.names) for file in vault_files)
+        or any(_SECRET_NAME_PATTERN.search(word.lower()) for word in (name, *words))
+        or bool(_SECRET_SOURCE_PATTERN.search(templates))
+    )
 
 
 def _connect_file_variables(hostvars: t.Any, host: str) -> dict[str, str]:

@@ -64,6 +64,7 @@ def adopt(
         "hostvars": hostvars,
         "ansible_play_hosts_all": names,
         "groups": inventory.get_groups_dict(),
+        "ansible_inventory_sources": [source],
         **OMIT,
     }
     task = Task()
@@ -124,6 +125,34 @@ def test_an_encrypted_connection_variable_is_not_copied(
     inventory = adopt(monkeypatch, str(directory / "prod/hosts.yml"))["inventory"]
     assert "hidden" not in inventory
     assert "Not copied: ansible_user." in inventory
+
+
+@pytest.mark.parametrize(
+    ("user", "file", "content", "is_copied"),
+    [
+        ("{{ gate }}", "group_vars/all/vault.yml", "gate: hidden", False),
+        ("{{ gates.first }}", "group_vars/servers", "gates: {first: hidden}", False),
+        ("{{ hostvars.etcd1.gate }}", "host_vars/etcd1.yml", "gate: hidden", False),
+        ("overridden", "group_vars/servers.yml", "ansible_user: hidden", False),
+        ("{{ lookup('file', inventory_dir + '/user') }}", "user", "hidden", False),
+        ("hidden", "hosts.yml", "", False),
+        ("ann", "group_vars/databases.yml", "ansible_user: hidden", True),
+        ("{{ 'ann' }}", "group_vars/all/vault.yml", "gate: hidden", True),
+    ],
+)
+def test_a_value_from_a_fully_encrypted_file_is_not_copied(
+    user: str, file: str, content: str, is_copied: bool, directory: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    source, encrypted = directory / "hosts.yml", directory / file
+    source.write_text(yaml.safe_dump({"servers": {"hosts": HOSTS, "vars": {"ansible_user": user}}}))
+    encrypted.parent.mkdir(parents=True, exist_ok=True)
+    encrypted.write_bytes(VaultLib(VAULT_SECRETS).encrypt(content or source.read_text()))
+
+    inventory = adopt(monkeypatch, str(source))["inventory"]
+
+    assert "hidden" not in inventory
+    assert ("ansible_user: ann" in inventory) == is_copied
+    assert f"ansible_host: {ADDRESSES[0]}" in inventory
 
 
 def test_another_file_is_never_overwritten(

@@ -22,8 +22,10 @@ import typing as t
 from .._core.errors import Refused
 
 _MAX_SYMLINKS = 40  # the limit of Linux
-# Debian gives /usr/local to the group staff, and documents that its members are equivalent to root.
-_ROOT_GROUPS = ("root", "staff")
+# Debian gives /usr/local to its local group staff, and documents that the members are equivalent to root. Any other
+# group of that name may be a directory group of all employees.
+_DEBIAN_STAFF_GID = 50
+_DEBIAN_VERSION_FILE = "/etc/debian_version"
 _ACL_ATTRIBUTE = "system.posix_acl_access"
 _GROUP_ACCESS, _OTHERS_ACCESS = 0o050, 0o005
 _NOBODY_ID = 65534
@@ -53,7 +55,7 @@ class UntrustedPath:
 def find_untrusted(path: str) -> UntrustedPath | None:
     """Return the first component of ``path`` that another user owns or can write to, or ``None``.
 
-    Root, the current user, its group and the groups ``root`` and ``staff`` do not count as other users. A sticky
+    Root, the current user, its group and the groups ``root`` and Debian's ``staff`` are not other users. A sticky
     directory such as ``/tmp`` may be writable, unless it is the last component. Symbolic links are followed. The search
     ends at a component that does not exist yet, so check the path again after creating it.
 
@@ -99,8 +101,8 @@ def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
 def is_changeable(path: str) -> bool:
     """Return whether a directory entry belongs to another user or is writable by others. Ignore its parents.
 
-    A missing entry is not changeable. Root, the current user, its group and the groups ``root`` and ``staff`` do not
-    count as others. For a symbolic link, only the link's owner is checked.
+    A missing entry is not changeable. Root, the current user, its group and the groups ``root`` and Debian's ``staff``
+    are not others. For a symbolic link, only the link's owner is checked.
 
     :raises OSError: the entry exists, but cannot be examined.
     """
@@ -200,7 +202,7 @@ def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
     """Return why another user can change this component, or an empty string.
 
     The first reason that applies is returned: an owner other than root or this process's user, write access for all
-    users, write access through an ACL, or write access for a group that is neither one of ``_ROOT_GROUPS`` nor this
+    users, write access through an ACL, or write access for a group that is neither equivalent to root nor this
     process's group. Only the owner is checked for a link, and for a sticky directory unless it ``is_last`` in the path.
     """
     if status.st_uid not in (0, os.geteuid()):
@@ -215,10 +217,16 @@ def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
         # With an ACL, the group bits are the mask for the users and groups that the ACL names.
         if _has_acl(path):
             return "has an ACL that allows writing"
-        group = _group_name(status.st_gid)
-        if group not in _ROOT_GROUPS and status.st_gid != os.getegid():
-            return f"is writable by the group {group}"
+        if not _is_equivalent_to_root(status.st_gid) and status.st_gid != os.getegid():
+            return f"is writable by the group {_group_name(status.st_gid)}"
     return ""
+
+
+def _is_equivalent_to_root(gid: int) -> bool:
+    """Return whether a group is root's group, or the group ``staff`` that Debian and its derivatives define."""
+    if gid == _DEBIAN_STAFF_GID:
+        return _group_name(gid) == "staff" and os.path.exists(_DEBIAN_VERSION_FILE)
+    return gid == 0
 
 
 def _has_acl(path: str) -> bool:

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import trust
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.trust import (
     find_untrusted,
     reclaim_directory,
@@ -110,3 +111,17 @@ def test_the_remedy_makes_a_path_trusted(tmp_path: Path) -> None:
         lambda: check("other/etcd"),
         correct,
     )
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+@pytest.mark.parametrize(
+    ("gid", "is_debian", "is_trusted"), [(50, True, True), (50, False, False), (20050, True, False)]
+)
+def test_only_debians_own_group_staff_is_trusted(
+    gid: int, is_debian: bool, is_trusted: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(trust, "_group_name", lambda _gid: "staff")
+    monkeypatch.setattr(trust, "_DEBIAN_VERSION_FILE", str(tmp_path if is_debian else tmp_path / "missing"))
+    os.chown(tmp_path, 0, gid)
+    tmp_path.chmod(0o775)
+    assert trust.is_changeable(str(tmp_path)) != is_trusted

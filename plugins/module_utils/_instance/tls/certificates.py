@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import dataclasses
-import errno
 import os
 import pwd
 import re
@@ -17,7 +16,8 @@ import typing as t
 
 from ..._core.model import ObservedCertificate
 from ..._core.settings.certificate_names import TLS, is_ca_file, is_managed
-from ..._machine.files import list_directory, read_text
+from ..._machine.files import list_directory
+from ..._machine.pinned_paths import descriptor_path, open_pinned
 from ..._machine.service_user import Owner
 from ..._machine.trust import find_untrusted
 
@@ -219,7 +219,8 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
     """
     longest = _MAX_OWN_CA_FILE_CHARACTERS if is_ca_file(path) else _MAX_FILE_CHARACTERS
     try:
-        text = _read_regular(path, longest + 1)
+        with _open_text(path) as file:
+            text = file.read(longest + 1)
     except OSError as error:
         return ObservedCertificate(path, "", settings, f"cannot be read: {error.strerror or error}")
     problem = "" if is_pem(text) or not settings else f"is {_NOT_PEM} (openssl x509 converts it)"
@@ -228,15 +229,12 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
     return ObservedCertificate(path, _without_private_keys(text) if len(text) <= longest else "", settings, problem)
 
 
-def _read_regular(path: str, length: int) -> str:
-    """Return up to ``length`` characters of a regular file.
+def _open_text(path: str) -> t.TextIO:
+    """Open a certificate or key, whose directory may belong to the service user.
 
-    :raises OSError: the file cannot be read or is not regular. A named pipe does not block the call.
+    :raises OSError: the file cannot be read or is not regular, or a user's link leads to another user's file.
     """
-    with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), encoding="utf-8", errors="replace") as file:
-        if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
-            raise OSError(errno.EINVAL, "it is not a regular file")
-        return file.read(length)
+    return open(path, encoding="utf-8", errors="replace", opener=open_pinned)
 
 
 def _without_private_keys(text: str) -> str:
@@ -253,11 +251,13 @@ def _key_pair_problem(certificate: str, key: str) -> str:
     Both arguments are paths. The reason continues a sentence that begins with the certificate's path.
     """
     try:
-        _read_regular(key, 0)  # OpenSSL would wait for a named pipe
-        # The empty password keeps OpenSSL from prompting on the terminal.
-        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
+        with _open_text(certificate) as certificate_file, _open_text(key) as key_file:
+            key_text = key_file.read(_MAX_OWN_CA_FILE_CHARACTERS)
+            certificate_path, key_path = (descriptor_path(file.fileno()) for file in (certificate_file, key_file))
+            # The empty password keeps OpenSSL from prompting on the terminal.
+            ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate_path, key_path, password="")
     except ssl.SSLError as error:
-        if not is_pem(read_text(key)):
+        if not is_pem(key_text):
             return f"has the key {key}, which is {_NOT_PEM} (openssl pkey converts it)"
         return f"does not fit its key {key}" if "MISMATCH" in str(error).upper() else f"cannot be used: {error.reason}"
     except OSError as error:

@@ -49,7 +49,7 @@ def test_a_named_pipe_does_not_block_the_observation(tmp_path: Path) -> None:
     (tmp_path / "tls").mkdir()
     os.mkfifo(tmp_path / "tls/server.crt")
     (found,) = observed_certificates([], str(tmp_path), str)
-    assert found.problem == "cannot be read: it is not a regular file"
+    assert "regular file" in found.problem
 
 
 def test_a_long_file_of_trusted_cas_is_returned_for_comparison(tmp_path: Path) -> None:
@@ -126,3 +126,16 @@ def test_certificates_of_another_tool_in_the_same_directory_keep_their_owner(tmp
     environment = {"ETCD_TRUSTED_CA_FILE": str(path)}
     (certificate,) = observed_certificates([environment], str(tmp_path), str, Reader(0, frozenset()))
     assert not certificate.problem
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+@pytest.mark.parametrize(("link_owner", "is_read"), [(0, True), (65534, False)])
+def test_root_follows_no_link_of_another_user_to_its_own_files(link_owner: int, is_read: bool, tmp_path: Path) -> None:
+    secret, link = tmp_path / "secret", tmp_path / "ca.crt"
+    secret.write_text("only for root")
+    link.symlink_to(secret)
+    os.lchown(link, link_owner, -1)
+
+    (observed,) = observed_certificates([{"ETCD_TRUSTED_CA_FILE": str(link)}], str(tmp_path / "config"), str)
+
+    assert ("only for root" in observed.text) == is_read

@@ -228,6 +228,11 @@ server:
           elements: str
           version_added: 1.1.0
           sample: ["2001:db8::4ee6:9692:b02d:3259"]
+        sources:
+          description: The source address of the host's connections, by destination. The most specific network applies.
+          type: dict
+          version_added: 1.2.0
+          sample: {0.0.0.0/0: 192.0.2.11, 198.51.100.0/24: 198.51.100.11}
         boot_id:
           description: The random ID that the kernel generates at each boot.
           type: str

@@ -26,7 +26,15 @@ LIMITS = {
     "open-files-high": {finding.MAX_OPEN_FILES_SHARE},
 }
 # Members have no metrics for these.
-UNMEASURED = {"data-in-volume", "memory-high", "package-scripts", "processors-busy", "clock-differs", "settings-differ"}
+UNMEASURED = {
+    "data-in-volume",
+    "memory-high",
+    "package-scripts",
+    "processors-busy",
+    "clock-differs",
+    "settings-differ",
+    "peer-address-missing",
+}
 
 
 def test_alerts() -> None:

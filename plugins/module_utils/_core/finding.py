@@ -53,6 +53,10 @@ KINDS = {
         "Run quorum.etcd.site, which prevents that. If the package is still reported, read the guide on adoption.",
     ),
     "disk-slow": Kind("the disk is slow", "Give etcd a faster disk, or a dedicated disk."),
+    "peer-address-missing": Kind(
+        "other members reject the member's connections",
+        "Run quorum.etcd.site, or add the address to your own peer certificate.",
+    ),
     "network-slow": Kind(
         "the network between members is slow",
         "Set heartbeat-interval to more than the round trip, and election-timeout to ten times as much.",

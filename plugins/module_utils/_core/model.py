@@ -201,6 +201,7 @@ class ObservedSystem:
     pid_namespace: str = ""
     reboot: t.Tuple[str, ...] = ()
     servers: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+    sources: t.Dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -15,12 +15,13 @@ import re
 import socket
 import typing as t
 
-from .._core.address import is_loopback
+from .._core.address import is_loopback, url_host
 from .._core.model import ObservedSystem, RunCommand
 from .._core.settings.envfile import parse
 from .files import read_text
 from .process import servers
 from .reboot import boot_id, pid_namespace, reboot_reasons
+from .routes import find_sources
 
 # The architecture names that etcd's releases use, by the kernel's name.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm", "i386": "386", "i686": "386"}
@@ -37,7 +38,7 @@ _FAMILIES = {  # other distributions list one of these IDs in ID_LIKE
     "gentoo": "Gentoo",
 }
 # Addresses reserved for documentation, which use the default route. Nothing is sent to them.
-_DOCUMENTATION_ADDRESSES = ((socket.AF_INET, "192.0.2.1"), (socket.AF_INET6, "2001:db8::1"))
+_DOCUMENTATION_ADDRESSES = ("192.0.2.1", "2001:db8::1")
 _GLOBAL_SCOPE = "00"
 # Linux constants: a socket option and its value, which Python's socket module lacks, and an address flag in
 # /proc/net/if_inet6.
@@ -45,13 +46,15 @@ _ADDRESS_PREFERENCES, _PREFER_STABLE = 72, 2
 _TEMPORARY_ADDRESS_FLAG = 1
 
 
-def observe(*, root: str = "/") -> ObservedSystem:
+def observe(*, peer_urls: t.Iterable[str] = (), root: str = "/") -> ObservedSystem:
     """Return the observed state of this machine, including its pending reboot and its running etcd servers.
 
     In the result, ``architecture`` is named as in etcd's releases, and ``distribution`` is the ID from os-release.
 
     The state also includes the host name, the addresses, the OS family, the service manager, the boot ID, and the UID
     and PID namespace of this process.
+
+    :param peer_urls: the URLs of the known members, for which the source address is observed exactly.
     """
     release = _os_release(root)
     names = [release.get("ID", ""), *release.get("ID_LIKE", "").split()]
@@ -74,6 +77,9 @@ def observe(*, root: str = "/") -> ObservedSystem:
         pid_namespace=pid_namespace(),
         reboot=reboot_reasons(os_family, kernel.release, root),
         servers={str(pid): unit for pid, unit in servers(root=os.path.join(root, "proc")).items()},
+        sources=find_sources(
+            read_text(os.path.join(root, "proc/net/route")), map(url_host, peer_urls), _source_address
+        ),
     )
 
 
@@ -92,16 +98,17 @@ def _default_address(addresses: t.Sequence[str]) -> str:
     Without a default route, return the only entry of ``addresses``, or an empty string if there is not exactly one
     entry.
     """
-    sources = (_source_address(family, elsewhere) for family, elsewhere in _DOCUMENTATION_ADDRESSES)
+    sources = map(_source_address, _DOCUMENTATION_ADDRESSES)
     return next(filter(None, sources), addresses[0] if len(addresses) == 1 else "")
 
 
-def _source_address(family: socket.AddressFamily, destination: str) -> str:
+def _source_address(destination: str) -> str:
     """Return the source address that the kernel would choose for packets to ``destination``. Nothing is sent.
 
     For IPv6, a stable address is preferred to a temporary address. Return an empty string if there is no route, or if
     the address is a loopback or link-local address.
     """
+    family = socket.AF_INET6 if ":" in destination else socket.AF_INET
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as probe:
             if family == socket.AF_INET6:

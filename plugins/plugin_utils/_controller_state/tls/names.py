@@ -25,6 +25,7 @@ from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_
 from . import certificates
 from .directory import Trusts
 from .evidence import majority_cas, trusted_files, verified_names
+from .source_addresses import peer_source_addresses
 
 if t.TYPE_CHECKING:
     from cryptography import x509
@@ -68,8 +69,9 @@ def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> 
         for spec in specs
         if parse_ip(spec.address) is not None or spec.address != observed[spec.host].system.default_address
     }
+    peers = [spec.address if parse_ip(spec.address) else observed[spec.host].system.default_address for spec in specs]
     return {
-        spec.host: _member_names(spec, observed[spec.host], addresses, known, is_dedicated=is_dedicated)
+        spec.host: _member_names(spec, observed[spec.host], addresses, peers, known, is_dedicated=is_dedicated)
         for spec in specs
     }
 
@@ -92,6 +94,7 @@ def _member_names(
     spec: MemberSpec,
     observed: ObservedHost,
     addresses: t.Mapping[str, str],
+    peers: t.Sequence[str],
     known: t.Sequence[x509.Certificate],
     *,
     is_dedicated: bool,
@@ -99,8 +102,8 @@ def _member_names(
     """Return the ``Names`` for one member's certificates: which names are required, signed, added and omitted.
 
     * Required: the trusted ``etcd_address``, loopback, ``etcd_tls_names``, the permanent addresses that match the
-      listen address, and the member's peer hosts in the member list. With discovery, all members' addresses are
-      required too, and with DNS bootstrap the domain.
+      listen address or from which the host connects to its peers, and the member's peer hosts in the member list. With
+      discovery, all members' addresses are required too, and with DNS bootstrap the domain.
     * Signed: the required names, the address at which Ansible reaches the host, all its IP addresses, its hostname, and
       the verified names of its current certificate.
     * Added: the signed names, apart from loopback, that the current server or peer certificate lacks.
@@ -111,6 +114,7 @@ def _member_names(
 
     :param addresses: ``etcd_address`` of each host for which that value can be trusted: an IP address, or a name other
         than the default address that the host reports.
+    :param peers: an IP address of each member.
     :param known: the CAs that may have signed the member's current certificates.
     :param is_dedicated: whether the collection generated the signing CAs for this cluster.
     """
@@ -152,7 +156,9 @@ def _member_names(
     listed = _normalize_names(map(url_host, observed.data.peer_urls.get(observed.data.member_id, ())))
     reported = listed | _normalize_names([system.hostname])
 
-    required = _normalize_names([*configured, *listening, *filter(is_signed, listed)])
+    required = _normalize_names(
+        [*configured, *listening, *peer_source_addresses(observed, peers), *filter(is_signed, listed)]
+    )
     signed = required | kept | _normalize_names([spec.reached_at, *ips, *filter(is_signed, reported)])
     texts = {file.path: file.text for file in observed.certificates}
     directory = certificate_directory(spec.config_dir)

@@ -12,6 +12,7 @@ import itertools
 import math
 import typing as t
 
+from ....module_utils._core.address import url_host
 from ....module_utils._core.duration import duration_text
 from ....module_utils._core.finding import (
     LEADER_CHANGES_PER_HOUR,
@@ -35,6 +36,7 @@ from ....module_utils._core.finding import (
 from ....module_utils._core.model import ObservedHost, size_text
 from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.version import Version
+from ..._controller_state.tls.source_addresses import rejected_source_addresses
 from ..._desired.datacenters import STANDS_BY
 from ..._desired.settings import effective_value, environment_variable
 
@@ -186,7 +188,8 @@ def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding
     """Run all checks on a cluster's measured servers, and return the findings in the order of the checks.
 
     Each server is checked for data in a container volume, open files, memory, CPU waits, package scripts and disk
-    latency. The cluster is checked for network latency, leader changes, lag, clocks, compaction, versions and settings.
+    latency. The cluster is checked for rejected peers, network latency, leader changes, lag, clocks, compaction,
+    versions and settings.
 
     :param cluster: the cluster's name, which is the subject of the findings that concern no single member.
     """
@@ -269,6 +272,15 @@ def _check_write_latency(server: Server, writes: str, series: str, limit: float)
             ever.total, f"{writes} since the start {duration_text(server.age)} ago", ever.percentile, limit
         )
     return ""
+
+
+def _check_source_addresses(servers: t.Sequence[Server]) -> _Evidence:
+    """Yield ``peer-address-missing`` for each member that connects from an address that its certificate lacks."""
+    urls = [url for server in servers for url in server.configured("initial-advertise-peer-urls").split(",") if url]
+    for server in servers:
+        rejected = rejected_source_addresses(server.host, map(url_host, urls))
+        if rejected:
+            yield "peer-address-missing", server.name, f"its certificate lacks the source address {', '.join(rejected)}"
 
 
 def _check_network(servers: t.Sequence[Server]) -> _Evidence:
@@ -417,6 +429,7 @@ _SERVER_CHECKS = {
     "disk-slow": _check_disk,
 }
 _CLUSTER_CHECKS = (
+    _check_source_addresses,
     _check_network,
     _check_leader_changes,
     _check_lag,

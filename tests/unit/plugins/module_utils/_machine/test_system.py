@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import os
-import socket
 from pathlib import Path
 from unittest import mock
 
@@ -92,7 +91,7 @@ def test_the_stable_address_is_preferred_to_a_temporary_one(monkeypatch: pytest.
     connected = probe.return_value.__enter__.return_value
     connected.getsockname.return_value = ("2001:db8::11", 1)
     monkeypatch.setattr("socket.socket", probe)
-    assert _system._source_address(socket.AF_INET6, "2001:db8::1") == "2001:db8::11"
+    assert _system._source_address("2001:db8::1") == "2001:db8::11"
     assert [call[0] for call in connected.method_calls[:2]] == ["setsockopt", "connect"]
 
 
@@ -104,7 +103,7 @@ def test_unusable_source_address(monkeypatch: pytest.MonkeyPatch, answer: str | 
         connected.connect.side_effect = answer
     connected.getsockname.return_value = (answer, 1)
     monkeypatch.setattr("socket.socket", probe)
-    assert _system._source_address(socket.AF_INET, "192.0.2.1") == ""
+    assert _system._source_address("192.0.2.1") == ""
 
 
 @pytest.mark.parametrize(

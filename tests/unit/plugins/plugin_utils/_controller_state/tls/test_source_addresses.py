@@ -1,0 +1,69 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A host gains an address after its certificates were issued."""
+
+from __future__ import annotations
+
+import dataclasses
+from pathlib import Path
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import Cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import server
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_remedies import check
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+GAINED_ADDRESS = "10.0.0.100"
+
+
+class ClusterWithRoute(Cluster):
+    """A cluster whose first host uses ``GAINED_ADDRESS`` as the source toward ``network``, if that is set."""
+
+    network = ""
+
+    def observe(self) -> dict[str, ObservedHost]:
+        hosts = super().observe()
+        first = hosts["etcd1"]
+        if self.network:
+            sources = {"0.0.0.0/0": "10.0.0.1", self.network: GAINED_ADDRESS}
+            system = dataclasses.replace(first.system, addresses=("10.0.0.1", GAINED_ADDRESS), sources=sources)
+            files = tuple(
+                dataclasses.replace(file, settings=("peer-cert-file",)) if file.path.endswith("/peer.crt") else file
+                for file in first.certificates
+            )
+            hosts["etcd1"] = dataclasses.replace(first, system=system, certificates=files)
+        return hosts
+
+    def check_status(self) -> None:
+        check(*(server(name)._replace(host=host) for name, host in self.observe().items()))
+
+
+def test_a_new_source_address_is_reported_and_certified_without_a_restart(tmp_path: Path) -> None:
+    cluster = ClusterWithRoute(tmp_path)
+    cluster.run()
+    cluster.network = "10.0.0.0/25"
+
+    def run_site() -> None:
+        assert set(cluster.plan().needed.leaves) == {"etcd1"}
+        assert cluster.run() == [set()]
+        cluster.check_status()
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Run quorum.etcd.site, or add the address to your own peer certificate.",
+        cluster.check_status,
+        run_site,
+    )
+    assert cluster.run() == []
+    cluster.network = ""
+    assert cluster.run() == []
+
+
+def test_an_address_that_peers_never_see_changes_nothing(tmp_path: Path) -> None:
+    cluster = ClusterWithRoute(tmp_path)
+    cluster.run()
+    cluster.network = "10.0.0.96/28"
+    cluster.check_status()
+    assert cluster.run() == []

@@ -208,7 +208,7 @@ def observe(
     backups = _read_backups(instance, backup, data) if backup else _Backups()
     return ObservedHost(
         nonce=secrets.token_hex(8),
-        system=_system.observe(),
+        system=_system.observe(peer_urls=[url for urls in data.peer_urls.values() for url in urls]),
         service=state,
         files=files,
         data=data,

@@ -53,8 +53,9 @@ _DISCOVERY_REMEDY = "Use etcd_bootstrap and the etcd_discovery_ and etcd_dns_ va
 # No leading zeros: etcd mostly parses 010 as 8, but sometimes as 10.
 INTEGER = re.compile(r"[+-]?(?:0|[1-9][0-9]{0,99})\Z")
 _DURATION = re.compile(r"[+-]?(?:(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:ns|us|µs|μs|ms|s|m|h))+\Z|[+-]?0\Z")
-# HTTP/2 requires one of these cipher suites. Without one, no TLS listener starts.
-_HTTP2_SUITES = ("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")
+# HTTP/2 requires one of these cipher suites. Without one, no TLS listener starts. Remedies name the first suite first,
+# because the collection's certificates have ECDSA keys.
+_HTTP2_SUITES = ("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256")
 _CIPHER_SUITE = re.compile(r"TLS_[A-Z0-9_]+\Z")
 _INT64_LIMIT = 2**63
 _MIN_LIKELY_NANOSECONDS = 10**6  # A number this large must mean nanoseconds: in seconds, it would be 11 days.

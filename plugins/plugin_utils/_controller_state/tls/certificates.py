@@ -460,6 +460,17 @@ def is_for_servers(certificate: x509.Certificate) -> bool:
     return usages is None or not serving.isdisjoint(usages)
 
 
+def suite_algorithm(certificate: x509.Certificate) -> str:
+    """Return how TLS 1.2 cipher suites name a certificate's key: ``RSA``, ``ECDSA``, or ``""`` for another type."""
+    try:
+        key = certificate.public_key()
+    except (ValueError, UnsupportedAlgorithm):
+        return ""
+    if isinstance(key, rsa.RSAPublicKey):
+        return "RSA"
+    return "ECDSA" if isinstance(key, (ec.EllipticCurvePublicKey, ed25519.Ed25519PublicKey)) else ""
+
+
 def has_same_key(certificate: x509.Certificate, other: x509.Certificate) -> bool:
     """Return whether two certificates have the same subject and public key, as a CA and its renewal do.
 

@@ -18,6 +18,7 @@ from ..._desired.tls import server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs
 from . import certificates
 from .acceptance import member_problem, parsing_problem
+from .cipher_suites import check_cipher_suites
 
 EXPIRY_WARNING_PERIOD = dt.timedelta(days=30)
 
@@ -34,7 +35,7 @@ def check_user_certificates(
 ) -> tuple[list[ValidationError], list[str]]:
     """Validate the user-provided certificates in ``etcd_settings``, and return errors and notes.
 
-    Hosts with the collection's certificates are skipped. On the other hosts:
+    On hosts with the collection's certificates, only ``cipher-suites`` is checked. On the other hosts, in addition:
 
     * A TLS file that the service user cannot read is an error, if the server does not use it yet or is being adopted.
     * An unusable CA file that the running server does not use yet is an error, and ends the checks of its certificate.
@@ -43,8 +44,7 @@ def check_user_certificates(
       ``etcd_connect_*`` variables, the server certificate needs no client usage and may have another issuer.
     * A certificate without a problem gets a note if it expires within 30 days.
     """
-    errors: list[ValidationError] = []
-    notes: list[str] = []
+    errors, notes = check_cipher_suites(specs, observed)
     for spec in specs:
         if spec.connections.files:
             continue

@@ -344,7 +344,7 @@ def anew(option: str, sign: str) -> dict[str, str]:
 CONTAINED = {"deployment": "podman", "release": "quay.io/coreos/etcd:v3.6.16"}
 PUBLIC = {**DISCOVERY, "discovery_protocol": "public"}
 TIMER = {"backup_every": "1h", "backup_keep": "7d", "backup_dir": "/var/backups/etcd"}
-SUITE = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"
+SUITE = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
 HTTPS = {"listen-client-urls": "https://10.0.0.1:2379", "advertise-client-urls": "https://10.0.0.1:2379"}
 NAT = {number: f"etcd{number} 10.0.2.15 192.168.56.{number}" for number in (1, 2)}
 
@@ -1089,13 +1089,13 @@ SETTINGS: dict[str, Case] = {
     "another name of a suite": Case(
         settings,
         {"cipher-suites": "AES128-GCM"},
-        {"Use Go's names, such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.": {"cipher-suites": SUITE}},
+        {"Use Go's names, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256.": {"cipher-suites": SUITE}},
     ),
     "no suite for HTTP/2": Case(
         settings,
         {"cipher-suites": ["TLS_RSA_WITH_AES_128_GCM_SHA256"]},
         {
-            "Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256.": {
+            "Add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.": {
                 "cipher-suites": ["TLS_RSA_WITH_AES_128_GCM_SHA256", SUITE]
             }
         },

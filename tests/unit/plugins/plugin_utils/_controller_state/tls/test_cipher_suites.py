@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+from pathlib import Path
+
+import pytest
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import rsa
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import test_own
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import Cluster
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+RSA, ECDSA = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
+
+
+def check(cluster: Cluster, *suites: str) -> tuple[list[ValidationError], list[str]]:
+    cluster.set(settings={"cipher-suites": list(suites)})
+    return check_user_certificates(cluster.plan().specs, cluster.observe(), cluster.now)
+
+
+@pytest.mark.parametrize("exists", [False, True])
+def test_the_collections_certificates_need_an_ecdsa_suite(exists: bool, tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path)
+    if exists:
+        cluster.run()
+    tried(
+        "plugin_utils/_controller_state/tls/cipher_suites.py",
+        "Add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256.",
+        lambda: check(cluster, RSA)[0][:1],
+        lambda: check(cluster, RSA, ECDSA)[0],
+    )
+
+
+def test_a_cluster_that_already_runs_with_the_list_only_gets_notes(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, settings={"cipher-suites": [RSA]})
+    cluster.run()
+    errors, notes = check(cluster, RSA)
+    assert not errors
+    assert [ECDSA in note for note in notes] == [True] * 3
+
+
+def test_a_cluster_without_tls_needs_no_suite(tmp_path: Path) -> None:
+    assert check(Cluster(tmp_path, tls="false"), RSA) == ([], [])
+
+
+def test_the_users_rsa_certificate_needs_an_rsa_suite() -> None:
+    key = rsa.generate_private_key(65537, 2048).public_key()
+    public = key.public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo).decode()
+    host = test_own.observed(certificates.sign(test_own.AUTHORITY, public, ["etcd1.example.com"], test_own.NOW))
+
+    def errors_with(suite: str) -> list[ValidationError]:
+        spec = dataclasses.replace(test_own.SPEC, settings={**test_own.SETTINGS, "cipher-suites": suite})
+        return check_user_certificates([spec], {spec.host: host}, test_own.NOW)[0]
+
+    assert [RSA in error.remedy for error in errors_with(ECDSA)] == [True]
+    assert not errors_with(RSA)

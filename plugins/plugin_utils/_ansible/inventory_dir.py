@@ -23,6 +23,7 @@ import typing as t
 
 from ...module_utils._machine.files import file_lock, read_text, remove_file, write_atomically
 from .compat import ansible_setting, is_ignored_in_inventory
+from .team_access import make_secret_directory
 
 HIDDEN = ".etcd"
 
@@ -165,7 +166,7 @@ def _move(former: str, path: str) -> bool:
         if moves:
             if os.path.islink(former) or os.path.islink(parent):
                 raise OSError(errno.ELOOP, "it is a symbolic link")
-            os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
+            make_secret_directory(os.path.dirname(path))
             os.rename(former, path)
             remove_file(os.path.join(path, _MOVE_LOCK))
         with contextlib.suppress(OSError):  # Ansible cannot parse an empty directory either

@@ -34,6 +34,7 @@ from ....module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
 from ....module_utils._machine.files import list_directory_strict, sync, write_atomically
 from ..._ansible.compat import Vault, ansible_setting, is_extra_variable, is_vault_data, run_vault
 from ..._ansible.inventory_dir import existing_path, locked_against_move
+from ..._ansible.team_access import access_error, make_secret_directory, secret_file_mode
 from ..._desired.errors import fatal
 from ..._desired.parse import to_dict
 from ..ownership import OWNER_FILE
@@ -336,18 +337,17 @@ class Directory:
         """Return whether a self-signed CA is past half of its lifetime. CAs in memory are never renewed."""
         return not self._given and any(self._is_old(trust.authority, now) for trust in trusts.values())
 
-    def write(self, name: str, text: str, mode: int = 0o644) -> bool:
+    def write(self, name: str, text: str) -> bool:
         """Write a file in the directory unless it already has this content, and return whether it was written.
 
-        The directory is created if needed. The content is not encrypted, and ``mode`` only applies if the file is
-        written.
+        The directory is created if needed. The content is not encrypted.
 
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
         if self._data(name) == text.encode():
             return False
         with self._locked():
-            write_atomically(os.path.join(self.path, name), text, mode)
+            write_atomically(os.path.join(self.path, name), text, self._file_mode(name))
         return True
 
     def write_plainly(self, name: str) -> None:
@@ -481,18 +481,20 @@ class Directory:
     def _write(self, texts: t.Mapping[str, str | None]) -> None:
         """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock.
 
-        Keys get the mode 0600, and other files 0644.
-
         :param texts: the contents by file name. ``None`` counts as empty.
         """
         if not texts:
             return
         prepared = os.path.join(self.path, f"{_STAGING_NAME}.{os.getpid()}")
-        os.mkdir(prepared, 0o700)
+        make_secret_directory(prepared)
         for name, text in texts.items():
-            write_atomically(os.path.join(prepared, name), text or "", 0o600 if name.endswith(".key") else 0o644)
+            write_atomically(os.path.join(prepared, name), text or "", self._file_mode(name))
         os.rename(prepared, os.path.join(self.path, _STAGING_NAME))
         self._move_into_place()
+
+    def _file_mode(self, name: str) -> int:
+        """Return the mode for a file. Only keys are secret."""
+        return secret_file_mode(self.path) if name.endswith(".key") else 0o644
 
     def _move_into_place(self) -> None:
         """Move the staged files from ``.new`` into the directory, treat empty files as removals, and sync."""
@@ -535,6 +537,8 @@ class Directory:
                 return {entry.name: entry.inode() for entry in lasting}
         except FileNotFoundError:
             return {}
+        except PermissionError:
+            raise access_error(self.path) from None
 
     def _complete_update(self) -> None:
         """Complete a killed run's update by taking the lock, if that run has left its staging directory."""
@@ -558,7 +562,7 @@ class Directory:
         try:
             with contextlib.ExitStack() as stack:
                 path = stack.enter_context(locked_against_move(self._path))
-                os.makedirs(path, mode=0o700, exist_ok=True)
+                make_secret_directory(path)
                 stack.enter_context(locked_directory(path))
                 for name in os.listdir(path):
                     if name.startswith(f"{_STAGING_NAME}."):
@@ -598,6 +602,8 @@ class Directory:
                 return file.read()
         except FileNotFoundError:
             return None
+        except PermissionError:
+            raise access_error(os.path.join(self.path, name)) from None
         except OSError as error:
             raise InvalidInput(f"{self._name(name)} cannot be read: {error.strerror or error}.") from error
 
@@ -612,7 +618,12 @@ class Directory:
         if self._given:
             yield from self._certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             return
-        for name in list_directory_strict(os.path.join(self.path, "accepted")):
+        path = os.path.join(self.path, "accepted")
+        try:
+            names = list_directory_strict(path)
+        except PermissionError:
+            raise access_error(path) from None
+        for name in names:
             if name.lower().endswith(_CERTIFICATE_SUFFIXES):
                 yield from self._certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
 

@@ -48,7 +48,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
             private, public = certificates.make_key()
             signed = certificates.sign(directory.authority(CLIENTS, now), public, [_NAME], now, server=False)
             directory.write(".gitignore", f"{_NAME}.*\n{ENVIRONMENT}\n.new*\n")
-            directory.write(f"{_NAME}.key", private, 0o600)
+            directory.write(f"{_NAME}.key", private)
             directory.write(f"{_NAME}.crt", signed)
     directory.write_plainly(f"{CLIENTS}.crt")
     authorities = f"{CLIENTS}.crt"

@@ -31,6 +31,7 @@ from ...module_utils._core.model import decode, encode
 from ...module_utils._instance.tls.lock_file import locked_directory
 from ...module_utils._machine.files import list_directory, read_text, write_atomically
 from .._ansible.inventory_dir import HIDDEN, existing_path, locked_against_move
+from .._ansible.team_access import make_secret_directory
 from .._planner.refusals import refusal_headline
 from .ownership_evidence import (
     Directory,
@@ -297,7 +298,7 @@ def _locked_for_change(path: str) -> t.Iterator[str]:
     :raises OSError: the directory cannot be written.
     """
     with locked_against_move(path) as directory:
-        os.makedirs(directory, mode=0o700, exist_ok=True)
+        make_secret_directory(directory)
         with locked_directory(directory):
             yield directory
 

@@ -39,6 +39,7 @@ from .action import Action, Result
 from .compat import RemoteFiles, ansible_setting
 from .inventory_dir import ignore_snapshots_in_git
 from .leftovers import MARK, abandoned, find_abandoned, process_mark
+from .team_access import access_error, make_secret_directory, secret_file_mode
 
 _PROGRESS_INTERVAL_SECONDS = 20.0  # shorter than MAX_SILENCE_SECONDS, so that the module's own report comes first
 _SNAPSHOT_FILE = re.compile(r"\w[\w.-]*\.db(\.json|\.ids)?", re.ASCII)
@@ -130,7 +131,10 @@ class TransferringAction(_RemoteDirectoryAction):
                     result["msg"] = str(result["msg"]).replace(all_options[option], path)
                     result.pop("exception", None)  # since ansible-core 2.19, it repeats the original message
             for directory in (fetch or {}).values():
-                self._fetch(remote_directory, result.get("copied", ()), directory)
+                try:
+                    self._fetch(remote_directory, result.get("copied", ()), directory)
+                except PermissionError as error:
+                    raise access_error(error.filename or directory) from None
             return result
 
     def _free(self, directory: str) -> float:
@@ -144,7 +148,7 @@ class TransferringAction(_RemoteDirectoryAction):
 
         The directory is created if necessary, Git is told to ignore the snapshots, and partial downloads of killed runs
         are removed. The files of a snapshot are skipped if its ``.db.json`` file already exists, which marks a complete
-        copy. Each file appears atomically, with mode 0600.
+        copy. Each file appears atomically, and only this user or the team can read it.
 
         :param names: the names of the files in ``remote_directory``. They are downloaded in this order, so a
             ``.db.json`` file must follow the other files of its snapshot.
@@ -153,7 +157,7 @@ class TransferringAction(_RemoteDirectoryAction):
         for name in names:
             if not _SNAPSHOT_FILE.fullmatch(str(name)):
                 raise Refused(f"The host offers the file {name!r}, which is not a snapshot. Nothing was copied.")
-        os.makedirs(directory, mode=0o700, exist_ok=True)
+        make_secret_directory(directory)
         ignore_snapshots_in_git(directory)
         for path in find_abandoned(os.path.join(glob.escape(directory), "")):
             remove_path(path)
@@ -162,13 +166,13 @@ class TransferringAction(_RemoteDirectoryAction):
         # Connections create the file with a mode of their choice, and other users may be able to read the directory.
         private = os.path.join(directory, process_mark(os.getpid()))
         remove_path(private)
-        os.mkdir(private, 0o700)
+        make_secret_directory(private)
         try:
             for name in missing:
                 partial, target = os.path.join(private, name), os.path.join(directory, name)
                 with self._progress.activity(functools.partial(_describe_download, target, partial)):
                     self._remote.download(os.path.join(remote_directory, name), partial)
-                os.chmod(partial, 0o600)
+                os.chmod(partial, secret_file_mode(directory))
                 os.replace(partial, target)
         finally:
             remove_path(private)

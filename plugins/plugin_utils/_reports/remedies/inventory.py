@@ -18,11 +18,13 @@ import typing as t
 
 from ansible.parsing.dataloader import DataLoader
 
-from ....module_utils._machine.files import file_lock, read_text, write_atomically
+from ....module_utils._instance.tls.lock_file import locked_directory
+from ....module_utils._machine.files import read_text, write_atomically
 from ..._ansible.compat import load_inventory
 from ..._ansible.hosts import known_hosts
 from ..._ansible.inventory_dir import HIDDEN
 from ..._ansible.output import show
+from ..._ansible.team_access import make_secret_directory, secret_file_mode
 from .decide import Attempt
 
 _MAX_KEPT_ATTEMPTS = 100
@@ -123,12 +125,12 @@ class Inventory:
         :raises OSError: the file cannot be written.
         """
         directory = os.path.dirname(self._attempts_file)
-        os.makedirs(directory, mode=0o700, exist_ok=True)
-        with file_lock(os.path.join(directory, "remedies.lock")):
+        make_secret_directory(directory)
+        with locked_directory(directory):
             attempt = dataclasses.replace(attempt, inventory=os.path.basename(self.path))
             attempts = [*(other for other in self._all_attempts() if other.time != attempt.time), attempt]
             text = json.dumps([dataclasses.asdict(each) for each in attempts[-_MAX_KEPT_ATTEMPTS:]], indent=1)
-            write_atomically(self._attempts_file, f"{text}\n", 0o600)
+            write_atomically(self._attempts_file, f"{text}\n", secret_file_mode(directory))
 
 
 def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:

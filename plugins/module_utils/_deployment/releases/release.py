@@ -20,7 +20,7 @@ import typing as t
 from ..._core.errors import Refused, ReleaseError
 from ..._core.model import RunCommand, size_text
 from ..._core.version import Version
-from ..._machine.files import file_lock, read_bytes, write_atomically
+from ..._machine.files import file_lock, nearest_existing_directory, read_bytes, write_atomically
 from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, is_changeable, reclaim_directory
 from .archive import (
@@ -35,7 +35,7 @@ from .archive import (
     stale_directories,
 )
 from .desired import GO, Attempt, DesiredRelease, binary_names
-from .sources import Builder, SourceSearch, StagedRelease
+from .sources import Builder, SourceSearch, StagedRelease, not_executable_error
 
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
@@ -124,7 +124,8 @@ def ensure(
     :param service_user: if this user owns the parent of ``dest``, the parent is given to root.
     :raises ReleaseError: the disk is full, or all sources failed. ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
-    :raises Refused: ``dest`` contains something other than a release, or another user can change its parent.
+    :raises Refused: ``dest`` contains something other than a release or is mounted with ``noexec``, or another user can
+        change its parent.
     """
     before = installed_release(desired.dest)
     if _is_desired(before, desired):
@@ -133,6 +134,8 @@ def ensure(
         return InstallResult(changed=False, before=before, after=before)
     _refuse_other_files(desired.dest)
     parent = os.path.dirname(desired.dest)
+    if desired.runs_here:
+        _require_executable_mount(parent)
     needed = _BUILD_SPACE_BYTES if set(desired.sources) == {GO} else _UNPACK_SPACE_BYTES
     search = SourceSearch(desired, fetcher=fetcher, run=run, builder=builder)
     if check_mode:
@@ -160,6 +163,12 @@ def ensure(
                 **failure.details,
             ) from None
         raise failure from None
+
+
+def _require_executable_mount(directory: str) -> None:
+    """Raise ``Refused`` if a directory, which need not exist yet, is on a file system that is mounted ``noexec``."""
+    if os.statvfs(nearest_existing_directory(os.path.abspath(directory))).f_flag & os.ST_NOEXEC:
+        raise not_executable_error(directory, "its file system is mounted with noexec")
 
 
 def _make_trusted_parent(dest: str, service_user: str) -> None:

@@ -16,7 +16,7 @@ import typing as t
 import urllib.parse
 
 from ..._core.address import without_credentials
-from ..._core.errors import ReleaseError
+from ..._core.errors import Refused, ReleaseError
 from ..._core.model import RunCommand
 from ..._core.version import Version
 from ..._machine.files import move_atomically, read_text, write_atomically
@@ -66,6 +66,14 @@ class _Fetched:
 # Fetches a release from a source into an empty directory. Given "", it only checks whether the source has the release.
 _FetchFunction = t.Callable[[str], _Fetched]
 _Result = t.TypeVar("_Result")
+
+
+def not_executable_error(directory: str, reason: str) -> Refused:
+    """Build the error for a directory in which the host forbids execution, so that no other source would help."""
+    return Refused(
+        f"etcd cannot be executed in {directory}: {reason}.",
+        remedy="Choose a dest (etcd_release_dir or proxy_release_dir) in which programs may run.",
+    )
 
 
 class SourceSearch:
@@ -311,6 +319,9 @@ class SourceSearch:
             # On arm64, etcd 3.4 needs the variable even to report its version.
             environ = {"ETCD_UNSUPPORTED_ARCH": "arm64"}
             rc, out, err = self._run([path, "--version" if name == "etcd" else "version"], environ_update=environ)
+        except PermissionError as error:
+            reason = f"{error.strerror}, possibly by a security policy such as fapolicyd"
+            raise not_executable_error(os.path.dirname(self._desired.dest), reason) from error
         except OSError as error:
             raise ReleaseError(f"its {name} does not run here: {error.strerror or error}") from error
         lines = f"{out}\n{err}".strip().splitlines() or ["no output"]

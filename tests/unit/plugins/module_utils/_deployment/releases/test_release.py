@@ -779,3 +779,34 @@ def test_a_release_that_another_user_can_change_is_installed_again(place: Place)
     shutil.chown(place.dest.parent, "root")
     assert place.ensure(fetcher).changed
     assert (place.dest / "etcdctl").owner() == "root"
+
+
+@pytest.mark.parametrize(("obstacle", "check_mode"), [("noexec", False), ("noexec", True), ("policy", False)])
+def test_a_directory_that_forbids_execution_is_not_blamed_on_the_source(
+    obstacle: str, check_mode: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    hardened = tmp_path / "hardened"
+    hardened.mkdir()
+    real_statvfs = os.statvfs
+
+    def statvfs(path: str) -> t.Any:
+        is_noexec = obstacle == "noexec" and str(path).startswith(str(hardened))
+        return SimpleNamespace(f_flag=os.ST_NOEXEC) if is_noexec else real_statvfs(path)
+
+    def run_if_allowed(args: list[str], **options: t.Any) -> tuple[int, str, str]:
+        if args[0].startswith(str(hardened)):
+            raise PermissionError(errno.EPERM, os.strerror(errno.EPERM))
+        return run(args, **options)
+
+    def install(directory: Path) -> None:
+        desired = desired_release(version="3.6.16", dest=f"{directory}/3.6.16", sources=[MIRROR], machine="x86_64")
+        fetcher = FakeFetcher(mirror(archive()))
+        release.ensure(desired, fetcher=fetcher, run=run_if_allowed, builder=FakeBuilder(), check_mode=check_mode)
+
+    monkeypatch.setattr(os, "statvfs", statvfs)
+    tried(
+        "module_utils/_deployment/releases/sources.py",
+        "Choose a dest (etcd_release_dir or proxy_release_dir) in which programs may run.",
+        lambda: install(hardened / "etcd"),
+        lambda: install(tmp_path / "other"),
+    )

@@ -124,6 +124,7 @@ ENVIRONMENT, BOOTSTRAP, ETCDCTL, RELEASE, PREVIOUS = "etcd.env", "bootstrap.env"
 CONTAINER = "container.env"
 ADOPTED = "adopted"
 COMMAND = "etcdctl"
+_ETCDUTL = f"{RELEASE}/etcdutl"
 EXTRACTED_BINARIES = "programs"  # binaries that were copied out of a container image
 _CONTAINER_KEYS = ("QUORUM_IMAGE", "QUORUM_IMAGE_ID", "QUORUM_USER")
 _IMAGE_ID_PREFIX = "sha256:"
@@ -308,7 +309,7 @@ class Files:
         return self._write(BOOTSTRAP, self._dialect.render(environment), 0o600)
 
     def write_etcdctl(self, environment: t.Mapping[str, str]) -> bool:
-        """Write ``etcdctl.env`` and the etcdctl wrapper, and link the wrapper from a directory on the PATH.
+        """Write ``etcdctl.env`` and the etcdctl wrapper, and link the wrapper and etcdutl from the PATH.
 
         Without a ``command``, only ``etcdctl.env`` is written. Return whether anything changed.
         """
@@ -316,10 +317,18 @@ class Files:
         if self.command is None:
             return changed
         changed = self._write(COMMAND, _etcdctl_wrapper.render_command(self.command, environment), 0o755) or changed
-        return self._link_command(self.command.link) or changed
+        changed = self._link_command(self.command.link, self.path(COMMAND)) or changed
+        return self._sync_etcdutl_link(self.command.etcdutl_link) or changed
 
-    def _link_command(self, link: str) -> bool:
-        """Create ``link`` to the etcdctl wrapper, unless that path exists or is in the selected release's directory.
+    def _sync_etcdutl_link(self, link: str) -> bool:
+        """Create ``link`` if the selected release has etcdutl, unlike etcd 3.4 and containers, or else remove it."""
+        target = self.path(_ETCDUTL)
+        if os.path.exists(target):
+            return self._link_command(link, target)
+        return _is_link_to(link, target) and self._remove([link])
+
+    def _link_command(self, link: str, target: str) -> bool:
+        """Create ``link`` to a command, unless that path exists or is in the selected release's directory.
 
         Return whether the link was created, or would be created with ``dry``.
         """
@@ -329,7 +338,7 @@ class Files:
                 return False
             if not self.dry:
                 make_public_directory(directory)
-                os.symlink(self.path(COMMAND), link)
+                os.symlink(target, link)
         return True
 
     def write_guard(self) -> bool:
@@ -657,9 +666,9 @@ class Files:
         Return whether any of these files existed. Nothing is removed if another tool has written ``etcd.env``.
         """
         paths = [self.path(name) for name in (CHANGE_LOG, COMMAND, ETCDCTL, RELEASE, CONTAINER, ENVIRONMENT)]
-        link = self.command.link if self.command is not None else ""
-        if os.path.islink(link) and os.readlink(link) == self.path(COMMAND):
-            paths.insert(0, link)
+        if self.command is not None:
+            links = ((self.command.link, COMMAND), (self.command.etcdutl_link, _ETCDUTL))
+            paths = [*(link for link, name in links if _is_link_to(link, self.path(name))), *paths]
         paths = [*(reversed(self.guard.files) if self.guard is not None else ()), *paths]
         paths = [*(self.away.files if self.away is not None else ()), *paths]
         if self.has_other_environment():
@@ -700,6 +709,11 @@ def is_untrusted_record(path: str) -> bool:
     Only the direct entries of a directory are checked. The result is false if this process is not root.
     """
     return _is_untrusted(path) or any(_is_untrusted(os.path.join(path, name)) for name in list_directory(path))
+
+
+def _is_link_to(link: str, target: str) -> bool:
+    """Return whether ``link`` is a symbolic link with exactly this target, which need not exist."""
+    return os.path.islink(link) and os.readlink(link) == target
 
 
 def _is_untrusted(path: str) -> bool:

@@ -33,6 +33,12 @@ class Command(t.NamedTuple):
     program: tuple[str, ...]
     container: str = ""
 
+    @property
+    def etcdutl_link(self) -> str:
+        """The path next to ``link`` for the instance's etcdutl, which connects to no server and needs no wrapper."""
+        directory, slash, name = self.link.rpartition("/")
+        return directory + slash + name.replace("etcdctl", "etcdutl", 1)
+
 
 def render_environment(environment: t.Mapping[str, str]) -> str:
     """Render the variables as sorted and quoted ``export`` lines for a shell to source.

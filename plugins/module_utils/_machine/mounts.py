@@ -119,6 +119,33 @@ def missing_mounts(paths: t.Iterable[str], *, root: str = "/") -> tuple[str, ...
     return tuple(sorted(point for point in concerned if not {point, os.path.realpath(point)} & mounted))
 
 
+def unmounted_parent(path: str, *, root: str = "/") -> str:
+    """Return the mount point at or above ``path`` that the administrator has configured, but that is not mounted.
+
+    Return an empty string if there is no such mount point, or if that is unknown. Mount units of the distribution do
+    not count, because units such as ``tmp.mount`` are installed without being enabled. ``root`` is for tests.
+    """
+    os.path.exists(os.path.join(path, "."))  # triggers an automount
+    units = os.path.join(root, "etc/systemd/system")
+    try:
+        names = [name for name in list_directory_strict(units) if name.endswith(_MOUNT_UNIT_SUFFIX)]
+        configured = _fstab_mount_points(os.path.join(root, "etc/fstab"))
+    except OSError:
+        return ""
+    unmasked = [name for name in names if read_text(os.path.join(units, name))]
+    configured |= {_unescape_unit_name(name[: -len(_MOUNT_UNIT_SUFFIX)]) for name in unmasked}
+    # A unit's sandbox has a bind mount for each writable directory, so only systemd's own table shows what is mounted.
+    tables = (read_text(os.path.join(root, f"proc/{process}/mounts")) for process in ("1", "self"))
+    mounted = _mount_points(next(filter(None, tables), ""))
+    resolved = {os.path.realpath(point) for point in configured if _contains(point, path)} - {"/"}
+    return min(resolved - mounted, default="") if mounted else ""
+
+
+def _contains(mount_point: str, path: str) -> bool:
+    """Return whether ``path`` is at or below a mount point, which is not touched because its server may not answer."""
+    return any(is_below(place, mount_point) for place in (os.path.normpath(path), os.path.realpath(path)))
+
+
 def _fstab_mount_points(path: str) -> set[str]:
     """Return the mount points in an fstab file, except ``autofs`` entries. A missing file has no mount points."""
     try:

@@ -15,12 +15,32 @@ import typing as t
 
 from ..._core.errors import Refused
 from ..._machine.files import file_lock, list_directory, nearest_existing_directory, remove_file
+from ..._machine.mounts import unmounted_parent
 from ..._machine.owner_files import change_tree_owner, open_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted, user_name
 from .files import PARTIAL, SnapshotError
 
 LOCK = ".lock"
 LOCK_TIMEOUT_SECONDS = 6 * 3600.0  # fetching a large snapshot from a repository can take hours
+
+
+class NotMounted(SnapshotError):
+    """The file system of the backup directory is not mounted."""
+
+
+def require_mounted(path: str) -> None:
+    """Verify that new backups would not be written below an empty mount point, where a later mount would hide them.
+
+    Restores do not call this, because they must work while the share is lost.
+
+    :raises NotMounted: the file system of the directory is configured, but not mounted.
+    """
+    mount_point = unmounted_parent(path)
+    if mount_point:
+        raise NotMounted(
+            f"No backup is written to {path}, because {mount_point} is not mounted.",
+            remedy="Mount it, or set etcd_backup_dir to another directory.",
+        )
 
 
 def is_safe(path: str) -> bool:

@@ -33,6 +33,8 @@ _DISK_PASSES = 10.0
 _QUEUE_FACTOR = 3.0
 
 _PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
+# etcd also logs port scans and TCP health checks as rejected connections, but with other errors.
+_PEER_CERTIFICATE_REJECTED = re.compile(r"rejected connection.*(does not match any of DNSNames|x509: )")
 
 
 class Usage(t.NamedTuple):
@@ -99,6 +101,11 @@ def _total_size(paths: t.Iterable[str]) -> int:
 def failed_to_publish(log: t.Iterable[str]) -> bool:
     """Return whether etcd has logged a failure to publish its member: it has read its data, but cannot join."""
     return any(map(_PUBLISH_FAILED.search, log))
+
+
+def rejects_peer_certificate(log: t.Iterable[str]) -> bool:
+    """Return whether etcd has logged that it rejected a connection because of the other side's certificate."""
+    return any(map(_PEER_CERTIFICATE_REJECTED.search, log))
 
 
 def stuck_term(data: ObservedData) -> int:

@@ -25,6 +25,7 @@ from .._data_directory.catching_up import (
     received_size,
     rejection_text,
     rejects_leader,
+    rejects_peer_certificate,
     stored_size,
     stuck_term,
     useful_work,
@@ -173,6 +174,7 @@ class Wait:
         began = last_noop = clock.monotonic()
         waiting = self._waiting_for(_HEALTH)
         watch, rejection = _Watch(self.context, old=old), _Rejection(self)
+        handshakes = _FailedHandshakes(self.context)
         pause, pid, reason = FIRST_PAUSE_SECONDS, 0, "it did not start"
         timeout = FIRST_PROBE_TIMEOUT_SECONDS
         self.servers.forget(local_url(expected.environment))
@@ -199,7 +201,7 @@ class Wait:
                         return process, answer
                     reason = "it exited again" if done else answer
                     if not rejection.check(process) and is_silent:
-                        work = self._useful_work(process.pid)
+                        work = self._useful_work(process.pid, counts_cpu=not handshakes.check(process))
             if watch.failed:
                 raise NotHealthy(watch.failed, alive=False, since=watch.since)
             if process is not None and process.pid != pid:
@@ -276,14 +278,17 @@ class Wait:
             return RejectsLeader(rejection_text(rejected_term, self.request.data_dir), alive=True, since=watch.since)
         return NotHealthy(f"not healthy within {waiting.limit_seconds:g} s: {reason}", alive=alive, since=watch.since)
 
-    def _useful_work(self, pid: int) -> float:
+    def _useful_work(self, pid: int, *, counts_cpu: bool) -> float:
         """Return the sum of the server's CPU seconds, megabytes of disk I/O and megabytes of data received.
 
         CPU time and disk I/O are capped by the size of the data on disk, so that a server in a loop makes no progress.
         """
         data_dir = self.request.data_dir
         stored = stored_size(data_dir, self.request.wal_dir or os.path.join(data_dir, "member", "wal"))
-        return useful_work(self.context.usage_of(pid), stored, received_size(data_dir))
+        usage = self.context.usage_of(pid)
+        if not counts_cpu:
+            usage = usage._replace(cpu_seconds=0.0, queued_seconds=0.0)
+        return useful_work(usage, stored, received_size(data_dir))
 
     def _describe_progress(self) -> str:
         """Return "NAME has received SIZE of TOTAL" for a snapshot from the leader, or "NAME is reading its data"."""
@@ -378,6 +383,27 @@ class _Rejection:
             self.term = term if rejects_leader(term, others) else 0
             self._checked = context.clock.monotonic()
         return self.term
+
+
+class _FailedHandshakes:
+    """A periodic check of whether the server rejects certificates.
+
+    Peers retry many times per second, and these handshakes use as much CPU time as reading data does.
+    """
+
+    def __init__(self, context: Context) -> None:
+        """Make the first check due at once, because a run repeats short waits for as long as each shows progress."""
+        self._context = context
+        self._due = context.clock.monotonic()
+        self._are_logged = False
+
+    def check(self, process: ObservedProcess) -> bool:
+        """Return whether the last lines of the process's log had such a rejection at the most recent check."""
+        if self._context.clock.monotonic() >= self._due:
+            log = self._context.service.log(since=process.started, lines=_READ_LINES)
+            self._are_logged = rejects_peer_certificate(log)
+            self._due = self._context.clock.monotonic() + _REJECTION_CHECK_SECONDS
+        return self._are_logged
 
 
 class _Watch:

@@ -256,6 +256,20 @@ def test_fruitless_work_is_no_progress(
     assert formed.clock.now - began < 300
 
 
+@pytest.mark.parametrize(
+    ("error", "is_progress"), [('tls: \\"10.0.0.9\\" does not match any of DNSNames', False), ("EOF", True)]
+)
+def test_rejecting_a_peers_certificate_is_no_progress(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, error: str, is_progress: bool
+) -> None:
+    stay_silent(formed, monkeypatch)
+    formed.log_lines = (f'{{"level":"warn","msg":"rejected connection on peer endpoint","error":"{error}"}}',)
+    monkeypatch.setattr(wait, "stored_size", lambda *_directories: 2**33)
+    context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5, 0.0, 0))
+    result = ServerUpdate(context, request_for(formed, return_after=30.0)).run()
+    assert (result.waiting, bool(result.progress)) == (True, is_progress)
+
+
 @pytest.mark.parametrize("settings", [{}, {"ETCD_X": "1"}], ids=["unchanged", "changed"])
 def test_a_server_that_rejects_the_leader_is_stopped_however_much_data_it_has(
     formed: Host, monkeypatch: pytest.MonkeyPatch, settings: dict[str, str]

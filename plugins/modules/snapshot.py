@@ -227,7 +227,7 @@ from ..module_utils._backup.point_in_time import plan_replay, snapshot_from_arch
 from ..module_utils._backup.restore import copy_for_fetch
 from ..module_utils._backup.schedule import report
 from ..module_utils._backup.snapshot.binaries import Binaries
-from ..module_utils._backup.snapshot.directory import locked, service_user_name, verify_directory
+from ..module_utils._backup.snapshot.directory import locked, require_mounted, service_user_name, verify_directory
 from ..module_utils._backup.snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
 from ..module_utils._backup.snapshot.repository import storing
 from ..module_utils._backup.snapshot.restic import Restic
@@ -280,6 +280,8 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
         raise InvalidInput(f"keep: {error}.") from error
     programs = module_binaries(params)
     if module.check_mode:
+        if not params["moment"]:
+            require_mounted(params["path"])
         verify_directory(params["path"], service_user_name(programs.owner))
         if params["moment"]:
             plan_replay(params["path"], params["cluster"], float(params["moment"]), Cluster.known_ids(programs))

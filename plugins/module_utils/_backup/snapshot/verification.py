@@ -24,7 +24,7 @@ import typing as t
 from ..._data_directory.restore_note import read_restore_note
 from ..._machine.files import verify_free
 from .binaries import Binaries
-from .directory import locked, make_directory, service_user_name
+from .directory import locked, make_directory, require_mounted, service_user_name
 from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, required_space, verify
 from .server import Hash, serving
 from .unprivileged import scratch_directory
@@ -156,6 +156,7 @@ def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True
         cluster's.
     """
     seen = Cluster(programs)
+    require_mounted(directory)
     make_directory(directory, service_user_name(programs.owner))
     with locked(directory):
         free = verify_free(directory, seen.size + _NEW_WAL_BYTES, "the snapshot", SnapshotError, NO_SPACE_REMEDY)

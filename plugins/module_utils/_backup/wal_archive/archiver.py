@@ -46,7 +46,7 @@ from ..._data_directory.wal_tail import (
 from ..._machine.files import list_directory, modification_time, remove_file, verify_free, write_atomically
 from ..._machine.owner_files import read_file
 from ..snapshot.binaries import read_variables, scheduled_binaries
-from ..snapshot.directory import make_directory
+from ..snapshot.directory import NotMounted, make_directory, require_mounted
 from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, snapshots
 from ..snapshot.metrics import write_gauges
 from ..snapshot.repository import storing
@@ -406,6 +406,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     log, data = config.places
+    require_mounted(backups)
     make_directory(backups)
     make_directory(archive_directory(backups, cluster))
     current = Archive(backups, cluster, log, data, time.time)
@@ -670,6 +671,7 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
 
     :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed
         when it started, so systemd has to start the unit again.
+    :raises NotMounted: the backup directory's file system is not mounted. The sandbox would not show a later mount.
     """
     told, pause, cleaned = "", 0.0, -math.inf
     while not stopping.is_set():
@@ -677,7 +679,7 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
         try:
             archive(config, stopping)
         except (Gap, SnapshotError, OSError) as error:
-            if isinstance(error, OSError) and error.errno == errno.EROFS:
+            if isinstance(error, NotMounted) or (isinstance(error, OSError) and error.errno == errno.EROFS):
                 raise
             if (
                 isinstance(error, SnapshotError)

@@ -7,11 +7,14 @@
 from __future__ import annotations
 
 import functools
+import threading
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory, verification
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import archive_always
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import unmounted_parent
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -55,3 +58,17 @@ def test_backups_wait_for_their_share(tmp_path: Path, monkeypatch: pytest.Monkey
 def test_which_mount_points_count(files: dict[str, str], expected: str, tmp_path: Path) -> None:
     write_files(tmp_path, {"proc/1/mounts": ROOT_MOUNT, **files})
     assert unmounted_parent("/mnt/nas", root=str(tmp_path)) == expected
+
+
+def test_neither_snapshots_nor_the_wal_are_written(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    backups = tmp_path / "share/etcd"
+    monkeypatch.setattr(directory, "unmounted_parent", lambda _path: str(backups.parent))
+    monkeypatch.setattr(verification, "Cluster", mock.Mock())
+    config = mock.Mock(values={"cluster": "etcd", "directory": str(backups)}, places=("/wal", "/data"))
+
+    with pytest.raises(directory.NotMounted):
+        verification.take(mock.Mock(), str(backups), "etcd")
+    with pytest.raises(directory.NotMounted):
+        archive_always(config, threading.Event())
+
+    assert not backups.parent.exists()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The collection's archive contains all of the collection, and nothing that a user has saved in the checkout."""
+"""The collection's archive contains all of the collection, and not the files that users save in a checkout."""
 
 from __future__ import annotations
 
@@ -15,21 +15,20 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.tests.tools import build_ignore
-
 ROOT = Path(__file__).resolve().parents[2]
 USER_FILES = (
     ".etcd/pki/etcd/ca.key",
     "README.md.orig",
-    "SECRETS.yml",
     "doc/notes.txt",
-    "docs.yml",
     "examples/dns/group_vars/all/vault.yml",
     "examples/dns/inventory.yml.bak",
-    "examples/mine/inventory.yml",
     "examples/static/.etcd/backups/etcd/etcd-1.db",
     "examples/static/pki/etcd/ca.key",
+    "docker.yml",
+    "etcd.yml",
     "inventory.yml",
+    "prod.yml",
+    "secrets.yml",
     "playbooks/.etcd/pki/etcd/operator.key",
     "playbooks/inventory.yml",
     "production/hosts",
@@ -39,17 +38,23 @@ USER_FILES = (
 pytestmark = pytest.mark.skipif(not (ROOT / ".git").exists(), reason="needs a git checkout")
 
 
-def test_the_patterns_are_up_to_date() -> None:
-    assert (ROOT / "galaxy.yml").read_text() == build_ignore.render_galaxy_file(), "Run tests.tools.build_ignore."
-
-
 def test_no_file_of_the_collection_is_left_out() -> None:
-    directories = ("examples", "extensions", "meta", "playbooks", "plugins", "roles", "docs/*.md", ":!docs/docsite")
+    directories = (
+        "examples",
+        "extensions",
+        "meta",
+        "playbooks",
+        "plugins",
+        "roles",
+        "*.md",
+        ":!docs/docsite",
+        ":!.github",
+    )
     tracked = subprocess.check_output(["git", "ls-files", *directories], cwd=ROOT, text=True).splitlines()
     paths = {str(path) for name in tracked for path in (Path(name), *Path(name).parents)} - {"."}
     patterns = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
     left_out = {path for pattern in patterns for path in fnmatch.filter(paths, pattern)}
-    assert not left_out, "Add these files to tests/tools/build_ignore.py."
+    assert not left_out, "build_ignore in galaxy.yml matches these files."
 
 
 @pytest.mark.long

@@ -12,16 +12,19 @@
     name: "{{ __dnsmasq_packages }}"
     install_recommends: false
     fail_on_autoremove: true
+    lock_timeout: 300
   register: __dnsmasq_apt
   failed_when: false
   when: ansible_facts['os_family'] == 'Debian'
 
 # Retries in case the package cache is outdated or empty. Other hosts would not wait for a rescue block.
+# Together, the tasks wait ten minutes for the dpkg lock, which unattended-upgrades holds for minutes on a new machine.
 - name: Update the package cache and install
   ansible.builtin.apt:
     name: "{{ __dnsmasq_packages }}"
     install_recommends: false
     fail_on_autoremove: true
+    lock_timeout: 300
     update_cache: true
   when:
     - ansible_facts['os_family'] == 'Debian'

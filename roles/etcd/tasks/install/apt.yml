@@ -12,17 +12,20 @@
     policy_rc_d: "{{ __etcd_policy_rc_d | default(omit) }}"
     install_recommends: false
     fail_on_autoremove: true
+    lock_timeout: 300
   throttle: "{{ __etcd_throttle | default(0) }}"
   register: __etcd_apt
   failed_when: false
 
 # Retries in case the package cache is outdated or empty. Other hosts would not wait for a rescue block.
+# Together, the tasks wait ten minutes for the dpkg lock, which unattended-upgrades holds for minutes on a new machine.
 - name: Update the package cache and install
   ansible.builtin.apt:
     name: "{{ __etcd_apt_packages }}"
     policy_rc_d: "{{ __etcd_policy_rc_d | default(omit) }}"
     install_recommends: false
     fail_on_autoremove: true
+    lock_timeout: 300
     update_cache: true
   throttle: "{{ __etcd_throttle | default(0) }}"
   when:

@@ -53,13 +53,24 @@ class DnsService(SystemdService):
         self._addresses = addresses
 
     def restart(self) -> None:
-        """Queue a restart of the service, and hold the UDP queries that arrive meanwhile until it can answer them.
+        """Restart the service, and hold the UDP queries that arrive meanwhile until it can answer them.
 
-        This waits for the held queries, but not for the restart. Once the restart is queued, no further queries are
-        held after the first pause of ``_PAUSE_SECONDS`` between queries.
+        A restart that fails or takes too long ends the hold without an error, so the caller must check the result.
         """
-        with hold_queries(self._addresses(), self._port):
-            super().restart()
+        addresses, previous_pid = list(self._addresses()), self._show().get("MainPID", "0")
+        with hold_queries(addresses, self._port):
+            super().restart()  # only queues the restart
+            waiting = Waiting(f"the restart of {self.name}", time.monotonic(), _START_TIMEOUT_SECONDS)
+            while addresses and not self._is_restart_over(previous_pid) and not waiting.is_over(time.monotonic()):
+                time.sleep(_POLL_SECONDS)
+
+    def _is_restart_over(self, previous_pid: str) -> bool:
+        """Return whether a new process of the service listens, or the start has failed."""
+        shown = self._show()
+        if shown.get("ActiveState") == "failed" or shown.get("SubState") == "auto-restart":
+            return True
+        is_new_process = shown.get("MainPID", "0") not in ("0", previous_pid)
+        return shown.get("ActiveState") == "active" and is_new_process and any(self._addresses())
 
 
 @contextlib.contextmanager

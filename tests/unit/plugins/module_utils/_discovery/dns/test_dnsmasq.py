@@ -555,3 +555,23 @@ def test_a_silent_member_that_was_removed_from_its_cluster_can_go(silent_port: i
     left, dead = ("n1", "a.example.com", 2380), ("n2", "a.example.com", silent_port)
     refuse_lost_members(records(left, dead), records(left), "")
     refuse_lost_members(records(dead), records(("n3", "a.example.com", 2380)).replace("127.0.0.1", "127.0.0.3"), "")
+
+
+@pytest.mark.parametrize("outcome", ["ActiveState=active\nMainPID=8", "ActiveState=failed\nMainPID=0"])
+def test_queries_are_held_until_the_queued_restart_is_over(
+    host: Host, monkeypatch: pytest.MonkeyPatch, outcome: str
+) -> None:
+    released_at: list[float] = []
+
+    @contextlib.contextmanager
+    def hold_queries(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
+        yield
+        released_at.append(host.now)
+
+    def run(args: list[str], **more: t.Any) -> tuple[int, str, str]:
+        states = ("ActiveState=active\nMainPID=7", "ActiveState=activating\nMainPID=0", outcome)
+        return 0, states[min(int(host.now), 2)], ""
+
+    monkeypatch.setattr(_dnsmasq, "hold_queries", hold_queries)
+    dnsmasq.DnsService("dnsmasq", run, 53, lambda: ["192.0.2.53"], root=str(host.root)).restart()
+    assert released_at == [pytest.approx(2, abs=0.2)]

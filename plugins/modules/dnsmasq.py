@@ -103,6 +103,13 @@ options:
         type: list
         elements: str
         default: [127.0.0.1]
+      domains:
+        description:
+          - The domains that systemd-resolved routes to the nameservers, see O(quorum.etcd.resolv_conf#module:domains).
+          - Ignored if a dnsmasq already served DNS, since that dnsmasq may forward its queries to systemd-resolved.
+        type: list
+        elements: str
+        version_added: 1.2.0
       fallback:
         description:
           - Whether to add the nameservers of the previous file as a fallback. They are always added if a dnsmasq
@@ -184,8 +191,9 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._deployment.stateless import Outcome, ServiceContext
 from ..module_utils._discovery.dns.dedicated import Dedicated
 from ..module_utils._discovery.dns.dnsmasq import Dnsmasq
+from ..module_utils._discovery.dns.host_resolver import host_resolver
 from ..module_utils._discovery.dns.hosts_file import write_block
-from ..module_utils._discovery.dns.resolv_conf import PATH, host_resolv_conf
+from ..module_utils._discovery.dns.resolv_conf import Changed
 from ..module_utils._discovery.dns.resolver import use_dnspython
 from ..module_utils._machine import firewall
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
@@ -221,6 +229,7 @@ def argument_spec() -> ArgumentSpec:
             "type": "dict",
             "options": {
                 "nameservers": {"type": "list", "elements": "str", "default": ["127.0.0.1"]},
+                "domains": {"type": "list", "elements": "str"},
                 "fallback": {"type": "bool", "default": True},
                 "verify_names": {"type": "list", "elements": "str", "default": []},
             },
@@ -245,7 +254,7 @@ class Host:
         self._existing = Dnsmasq(module.run_command, service, self._params["port"], root=root)
         world = ServiceContext(self._existing.service, dry=self._dry)
         self._dedicated = Dedicated(world, module.run_command, self._params["config_path"])
-        self._resolv_conf = host_resolv_conf(module, root=root)
+        self._resolver = host_resolver(module, root=root)
 
     def serve(self) -> tuple[list[ContentChange], tuple[str, ...]]:
         """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file.
@@ -269,7 +278,7 @@ class Host:
         )
         changes = [ContentChange(added.path, added.before, added.after, added.changed)]
         if not added.units:
-            upstream = params["upstream"] or self._resolv_conf.observe().upstream
+            upstream = params["upstream"] or self._resolver.upstream()
             lines = [params["config"].rstrip("\n"), "no-resolv", *(f"server={address}" for address in upstream)]
             config = "\n".join(lines) + "\n"
             before, done = self._dedicated.serve(
@@ -281,15 +290,14 @@ class Host:
             write_hosts()
         own = params["resolv_conf"]
         if own is not None:
-            managed = self._resolv_conf.manage(
+            managed = self._resolver.manage(
                 own["nameservers"],
+                domains=None if added.units else own["domains"],
                 fallback=own["fallback"] or bool(added.units),
                 verify_names=own["verify_names"],
                 check_mode=self._dry,
             )
-            for warning in managed.warnings:
-                self._module.warn(warning)
-            changes.append(ContentChange(PATH, managed.before, managed.after, managed.changed))
+            changes += self._report_resolver(managed)
         return [*hosts, *changes], added.units
 
     def remove(self) -> tuple[list[ContentChange], tuple[str, ...]]:
@@ -298,8 +306,8 @@ class Host:
         Return the changes, and the names of the existing dnsmasq services that had the records. Check mode changes
         nothing.
         """
-        restored = self._resolv_conf.restore(check_mode=self._dry)
-        changes = [ContentChange(PATH, restored.before, restored.after, restored.changed), self._write_hosts("")]
+        restored = self._resolver.restore(check_mode=self._dry)
+        changes = [*self._report_resolver(restored), self._write_hosts("")]
         removed = self._existing.remove(check_mode=self._dry)
         changes.append(ContentChange(removed.path, removed.before, removed.after, removed.changed))
         if removed.own:
@@ -307,6 +315,13 @@ class Host:
             changes.append(ContentChange(self._params["config_path"], before, ""))
             changes.append(self._service(done))
         return changes, removed.units
+
+    def _report_resolver(self, outcomes: t.Mapping[str, Changed]) -> list[ContentChange]:
+        """Print the warnings about the host's name resolution, and return the change of each of its files."""
+        for outcome in outcomes.values():
+            for warning in outcome.warnings:
+                self._module.warn(warning)
+        return [ContentChange(path, done.before, done.after, done.changed) for path, done in outcomes.items()]
 
     def _write_hosts(self, lines: str) -> ContentChange:
         """Replace this service's block in the hosts file with ``lines``. An empty string removes the block.

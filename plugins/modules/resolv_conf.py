@@ -13,6 +13,7 @@ version_added: 0.1.0
 description:
   - Replaces C(/etc/resolv.conf), regardless of whether systemd-resolved, resolvconf, NetworkManager, a DHCP client, a
     container engine or an administrator manages the file.
+  - With O(domains), a host that uses the stub resolver of systemd-resolved keeps its C(/etc/resolv.conf).
   - Keeps the previous file, or link, as C(/etc/resolv.conf.previous) and restores it with O(state=absent).
   - Checks the nameservers before changing anything. They must resolve O(verify_names), and also public names if the
     host could resolve public names before. One working nameserver is enough, and the module warns about the others. If
@@ -36,7 +37,7 @@ requirements:
   - dnspython >= 1.15 on the host (Debian C(python3-dnspython), Red Hat C(python3-dns))
 options:
   state:
-    description: V(present) sets the nameservers. V(absent) restores the previous file.
+    description: V(present) sets the nameservers. V(absent) restores the previous configuration.
     type: str
     choices: [present, absent]
     default: present
@@ -46,6 +47,17 @@ options:
       - Required if O(state=present).
     type: list
     elements: str
+  domains:
+    description:
+      - The domains that the nameservers serve. If this option is set, even to an empty list, and C(/etc/resolv.conf)
+        lists the stub resolver of a running systemd-resolved, the module does not replace that file. It writes
+        C(/etc/systemd/resolved.conf.d/zz-quorum-etcd.conf) instead, which routes these domains to O(nameservers).
+      - O(nameservers) then replace the global nameservers of systemd-resolved, and O(fallback) has no effect. The
+        nameservers and domains of network interfaces stay in use.
+      - Mutually exclusive with O(search) and O(resolver_options).
+    type: list
+    elements: str
+    version_added: 1.2.0
   fallback:
     description:
       - Whether to add the nameservers of the previous file as a fallback, except for nameservers on this host. If that
@@ -110,7 +122,7 @@ target:
   type: str
   sample: ../run/systemd/resolve/stub-resolv.conf
 nameservers:
-  description: The resulting nameservers.
+  description: The resulting nameservers in C(/etc/resolv.conf).
   returned: success
   type: list
   elements: str
@@ -126,7 +138,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._discovery.dns.resolv_conf import PATH, host_resolv_conf
+from ..module_utils._discovery.dns.host_resolver import host_resolver
+from ..module_utils._discovery.dns.resolv_conf import PATH
 from ..module_utils._discovery.dns.resolv_conf_text import parse
 from ..module_utils._discovery.dns.resolver import use_dnspython
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
@@ -138,25 +151,27 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     In the returned result, ``managed``, ``owner``, ``kind`` and ``target`` describe the file before the change, and
     ``nameservers`` lists the nameservers after the change. Check mode only reports the change.
     """
-    params, resolv_conf = module.params, host_resolv_conf(module)
+    params, resolver = module.params, host_resolver(module)
     if params["state"] == "present":
         use_dnspython()
-    observed = resolv_conf.observe()
+    observed = resolver.resolv_conf.observe()
     if params["state"] == "absent":
-        outcome = resolv_conf.restore(check_mode=module.check_mode)
+        outcomes = resolver.restore(check_mode=module.check_mode)
     else:
-        outcome = resolv_conf.manage(
+        outcomes = resolver.manage(
             params["nameservers"],
             options=params["resolver_options"],
-            **{name: params[name] for name in ("search", "fallback", "verify_names", "timeout")},
+            **{name: params[name] for name in ("domains", "search", "fallback", "verify_names", "timeout")},
             check_mode=module.check_mode,
         )
+    diffs = {path: diff_entry(path, outcome.before, outcome.after) for path, outcome in outcomes.items()}
+    changed_paths = [path for path, outcome in outcomes.items() if outcome.changed]
     return {
-        "changed": outcome.changed,
+        "changed": bool(changed_paths),
         **{name: getattr(observed, name) for name in ("managed", "owner", "kind", "target")},
-        "nameservers": list(parse(outcome.after).nameservers),
-        "diff": diff_entry(PATH, outcome.before, outcome.after),
-        "warnings": outcome.warnings,
+        "nameservers": list(parse(outcomes[PATH].after).nameservers),
+        "diff": diffs[PATH] if changed_paths in ([], [PATH]) else [diffs[path] for path in changed_paths],
+        "warnings": [warning for outcome in outcomes.values() for warning in outcome.warnings],
     }
 
 
@@ -165,13 +180,17 @@ def main() -> None:
     own = {
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         "nameservers": {"type": "list", "elements": "str"},
+        "domains": {"type": "list", "elements": "str"},
         "fallback": {"type": "bool", "default": True},
         "search": {"type": "list", "elements": "str"},
         "resolver_options": {"type": "list", "elements": "str"},
         "verify_names": {"type": "list", "elements": "str", "default": [], "aliases": ["prove"]},
         "timeout": {"type": "float", "default": 3.0},
     }
-    run_module(act, ArgumentSpec(own, required_if=[("state", "present", ("nameservers",))]))
+    exclusive = [("domains", "search"), ("domains", "resolver_options")]
+    run_module(
+        act, ArgumentSpec(own, required_if=[("state", "present", ("nameservers",))], mutually_exclusive=exclusive)
+    )
 
 
 if __name__ == "__main__":

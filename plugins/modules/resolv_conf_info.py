@@ -88,7 +88,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._discovery.dns.resolv_conf import host_resolv_conf
+from ..module_utils._discovery.dns.host_resolver import host_resolver
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
@@ -97,13 +97,14 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
     If the collection manages the file, the search domains and the options are those of the previous file.
     """
-    observed = host_resolv_conf(module).observe()
+    resolver = host_resolver(module)
+    observed = resolver.resolv_conf.observe()
     return {
         **{name: getattr(observed, name) for name in ("kind", "target", "managed", "owner")},
         "nameservers": list(observed.content.nameservers),
         "search": list(observed.previous.search),
         "resolver_options": list(observed.previous.options),
-        "upstream": list(observed.upstream),
+        "upstream": list(resolver.upstream()),
     }
 
 

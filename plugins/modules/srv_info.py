@@ -393,6 +393,13 @@ def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) 
     :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
     """
     result = poll_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)
+    resolvers = result.get("resolvers", ())
+    if not result["ok"] and resolvers and all(resolver["problem"] for resolver in resolvers):
+        raise QuorumError(
+            f"The DNS records of {result['domain']} cannot be looked up. " + " ".join(result["problems"]),
+            remedy="Make the resolvers answer queries for this domain, or use other resolvers.",
+            **result,
+        )
     if not result["ok"]:
         raise QuorumError(
             f"The DNS records of {result['domain']} are not correct. " + " ".join(result["problems"]),

@@ -133,7 +133,8 @@ def test_a_member_starts_again_while_there_is_no_dns(cluster: Cluster) -> None:
 def test_dns_is_removed_and_its_host_joins(cluster: Cluster) -> None:
     run_dnsmasq(cluster, "spare", dnsmasq_state="absent")
     host = cluster.hosts["etcd4"]
-    assert not host.run("pgrep dnsmasq; ls -d /etc/dnsmasq-etcd* /etc/resolv.conf.previous 2>/dev/null || true")
+    files = "/etc/dnsmasq-etcd* /etc/resolv.conf.previous /etc/systemd/resolved.conf.d/*quorum*"
+    assert not host.run(f"pgrep dnsmasq; ls -d {files} 2>/dev/null || true")
     assert host.run("readlink /etc/resolv.conf") == "../run/systemd/resolve/stub-resolv.conf\n"
     assert host.run("systemctl is-active systemd-resolved") == "active\n"
 
@@ -142,3 +143,5 @@ def test_dns_is_removed_and_its_host_joins(cluster: Cluster) -> None:
     cluster.add("etcd4")
     cluster.site()
     assert ask(cluster.hosts["etcd1"], f"etcd4.{DOMAIN}", "A") == [host.address]
+    assert host.run("readlink /etc/resolv.conf") == "../run/systemd/resolve/stub-resolv.conf\n"
+    assert f"~{DOMAIN}" in host.run("resolvectl domain")

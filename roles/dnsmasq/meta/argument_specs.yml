@@ -120,6 +120,7 @@ argument_specs:
         description:
           - Whether to set the nameservers in the host's C(/etc/resolv.conf) to O(dnsmasq_nameservers). See the module
             M(quorum.etcd.resolv_conf) for how it keeps name resolution working.
+          - On a host that uses systemd-resolved, the clusters' domains are routed to these nameservers instead.
           - V(false) leaves the file unchanged.
         type: bool
         default: false

@@ -11,6 +11,8 @@ __dnsmasq_records: "{{ lookup('ansible.builtin.template', 'records.j2') | trim }
 __dnsmasq_names: "{{ __dnsmasq_hosts.splitlines() | map('split') | map('last') }}"
 __dnsmasq_resolv_conf:
   nameservers: "{{ __dnsmasq_nameservers }}"
+  # A member's name may be outside its cluster's domain.
+  domains: "{{ __dnsmasq_domains | map(attribute='domain') | list + __dnsmasq_names | list }}"
   fallback: "{{ dnsmasq_fallback | bool }}"
   verify_names: "{{ (__dnsmasq_names + (dnsmasq_prove | quorum.etcd.typed('list'))) | unique }}"
 
@@ -21,7 +23,7 @@ __dnsmasq_families:
 __dnsmasq_family: >-
   {{ __dnsmasq_families[ansible_facts['os_family']] | default(undef(hint='The role dnsmasq supports the families '
   ~ __dnsmasq_families | join(' and ') ~ ', and this host is ' ~ ansible_facts['os_family']
-  ~ '. Choose other hosts for the group dns, or add the records to your own DNS.')) }}
+  ~ '. Choose other DNS hosts, or add the records to your own DNS.')) }}
 __dnsmasq_packages: "{{ __dnsmasq_family[__dnsmasq_result.missing] }}"
 
 # The host's firewall, and the zone that contains the address at which other hosts reach this host.

@@ -154,6 +154,8 @@ UNFINISHED = "/etc/resolv.conf.pending"
 
 # The nameservers of systemd-resolved.
 _UPLINKS = "/run/systemd/resolve/resolv.conf"
+# Matches an nsswitch.conf in which systemd-resolved comes before the nameservers of resolv.conf.
+_NSS_RESOLVE = re.compile(r"(?m)^hosts:(?:(?!\bdns\b)[^#\n])*\bresolve\b")
 
 
 class NoResolution(QuorumError):
@@ -259,8 +261,8 @@ class ResolvConf:
         :raises NoResolution: the host could not resolve names with the new file. The previous file was restored.
         :raises QuorumError: the previous file could not be restored.
         """
-        _check_input(nameservers, [*(search or []), *(options or [])])
-        with self._locked(check_mode):
+        check_input(nameservers, [*(search or []), *(options or [])])
+        with self.locked(check_mode):
             state = self.observe()
             text = desired_text(state, nameservers, search, options, fallback=fallback)
             changes = text != state.text or not state.is_settled
@@ -280,7 +282,7 @@ class ResolvConf:
 
         :raises Refused: resolv.conf is managed but the previous file is missing, or a file cannot be written.
         """
-        with self._locked(check_mode):
+        with self.locked(check_mode):
             state = self.observe()
             overrides = self._active_overrides(state.owner)
             if state.managed and state.previous_text is None:
@@ -327,6 +329,12 @@ class ResolvConf:
                 f"{', '.join(parse(text).nameservers)}, although they have the records."
             )
             self._roll_back(state, reason)
+            if _NSS_RESOLVE.search(read_text(self._at("/etc/nsswitch.conf"))):
+                raise NoResolution(
+                    f"{reason} The entry resolve in /etc/nsswitch.conf makes programs ask systemd-resolved, which has "
+                    "other nameservers. The previous resolv.conf was restored.",
+                    remedy="Remove resolve and its [!UNAVAIL=return] from the line hosts: in /etc/nsswitch.conf.",
+                )
             raise NoResolution(
                 f"{reason} The previous resolv.conf was restored.",
                 remedy="Check the line hosts: in /etc/nsswitch.conf. It must contain dns.",
@@ -512,7 +520,7 @@ class ResolvConf:
             addresses += parse(read_text(self._at(_UPLINKS))).nameservers or parse(text).nameservers
         return tuple(dict.fromkeys(filter(_is_remote_address, addresses)))
 
-    def _locked(self, check_mode: bool) -> t.ContextManager[None]:
+    def locked(self, check_mode: bool) -> t.ContextManager[None]:
         """Return a lock for changes, which waits without a timeout, or a no-op in check mode.
 
         Several inventory hosts may be the same machine.
@@ -562,7 +570,7 @@ def host_resolv_conf(module: AnsibleModule, *, root: str = "/") -> ResolvConf:
     )
 
 
-def _check_input(nameservers: t.Sequence[str], words: t.Iterable[str]) -> None:
+def check_input(nameservers: t.Sequence[str], words: t.Iterable[str]) -> None:
     """Validate the nameservers, and the search domains and options in ``words``.
 
     :raises InvalidInput: no nameserver is given, a nameserver is not an IP address, or a word is empty or has spaces.

@@ -18,6 +18,7 @@ import typing as t
 from ..._core.address import http_parts, is_loopback, parse_ip
 from ..._core.errors import InvalidInput
 from .records import Expected, ObservedDomain, ResolvedHost, SrvRecord, services
+from .resolv_conf_text import STUBS
 
 
 @dataclasses.dataclass(frozen=True)
@@ -166,7 +167,16 @@ class Verdict:
             names = services("server", self._observed.service_name).values()
             reasons = [f"{peer.label}: {peer.problem}" for peer in self._observed.resolvers if peer.problem]
             reason = f" ({', '.join(reasons)})" if reasons else ""
-            self.problems.append(f"There is no record of {' nor '.join(map(self._name, names))}{reason}.")
+            if all(resolver.problem for resolver in self._observed.resolvers):
+                self.problems.append(f"It is unknown whether {' or '.join(map(self._name, names))} exists{reason}.")
+            else:
+                self.problems.append(f"There is no record of {' nor '.join(map(self._name, names))}{reason}.")
+            domain = self._observed.domain
+            if domain.lower().endswith(".local") and any(peer.address in STUBS for peer in self._observed.resolvers):
+                self.problems.append(
+                    "systemd-resolved reserves .local for multicast DNS, and asks a nameserver for such a domain only "
+                    f"with Domains=~{domain} in /etc/systemd/resolved.conf or in the configuration of an interface."
+                )
         if self.mixed:
             self.problems.append(
                 "There are records for both https and http. etcd combines them, and such servers cannot form a cluster."

@@ -39,7 +39,7 @@ class FakeResolver:
 def path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setattr(_resolv_conf, "Resolver", FakeResolver)
     for module in (resolv_conf, resolv_conf_info):
-        monkeypatch.setattr(module, "host_resolv_conf", functools.partial(module.host_resolv_conf, root=str(tmp_path)))
+        monkeypatch.setattr(module, "host_resolver", functools.partial(module.host_resolver, root=str(tmp_path)))
     (tmp_path / "etc").mkdir()
     found = tmp_path / "etc" / "resolv.conf"
     found.write_text(PREVIOUS)

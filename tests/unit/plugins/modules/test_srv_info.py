@@ -10,7 +10,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer, DnsProblem
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import srv_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeTime
@@ -26,6 +26,8 @@ class FakeResolver:
         self.port = port
 
     def ask(self, name: str, kind: str, timeout: float) -> Answer:
+        if self.address == "127.0.0.53":
+            raise DnsProblem(f"returned REFUSED for {name}", answered=True)
         return {
             ("_etcd-server._tcp.example.com.", "SRV"): Answer(((0, 0, 2380, "n1.example.com"),), 60),
             ("n1.example.com.", "A"): Answer((("192.0.2.1",),), 40),
@@ -128,3 +130,14 @@ def test_gives_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
         srv_info.gather(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)
     assert clock.now == 2
     assert caught.value.details["problems"] == ["a"]
+
+
+def test_a_refused_query_is_not_a_missing_record(capfd: pytest.CaptureFixture[str]) -> None:
+    result = run_module(capfd, domain="corp.local", resolvers=["127.0.0.53"])
+    assert any("Domains=~corp.local" in problem for problem in result["problems"])
+    tried(
+        "modules/srv_info.py",
+        "Make the resolvers answer queries for this domain, or use other resolvers.",
+        lambda: run_module(capfd, resolvers=["127.0.0.53"], wait=True, wait_timeout=0),
+        lambda: run_module(capfd, wait=True, wait_timeout=0),
+    )

@@ -7,9 +7,10 @@
 from __future__ import annotations
 
 import typing as t
+import urllib.parse
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.model import Desired, ObservedFirewall, ObservedHost
 from ...module_utils._core.text import variable_option
 from .cluster_identity import choose_cluster_by_data
 from .draft import Draft
@@ -25,7 +26,7 @@ def draft_destruction(view: ClusterView) -> Draft:
 
     If etcd_destroy only names other clusters, or if the hosts have nothing to remove, the draft has no turns and
     nothing is refused. Otherwise, the draft warns of members outside the inventory and of other tools' proxies, which
-    keep running.
+    keep running, and of ports that stay open.
 
     :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
     """
@@ -42,7 +43,7 @@ def draft_destruction(view: ClusterView) -> Draft:
     view = choose_cluster_by_data(view)
     raise_if_refused(view, _check_destruction(view, steps))
     turn = Turn(tuple(steps), "the cluster is permanently shut down")
-    return Draft(view, DESTROY, [turn], list(_warn_of_leftovers(view)))
+    return Draft(view, DESTROY, [turn], [*_warn_of_leftovers(view), *_warn_of_open_ports(view)])
 
 
 def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
@@ -81,3 +82,36 @@ def _warn_of_leftovers(view: ClusterView) -> t.Iterator[Message]:
     for desired in view.desired:
         if view.observed[desired.host].files.unmanaged_proxy:
             yield PlanWarning(f"{desired.host} has {desired.service}-proxy.service of another tool, which stays")
+
+
+def _warn_of_open_ports(view: ClusterView) -> t.Iterator[Message]:
+    """Warn of the ports that stay open on hosts with ``etcd_firewall``, whose firewall is observed.
+
+    The rules are not removed, because nothing records whether the collection or the user has added them.
+    """
+    hosts_by_command: dict[str, list[str]] = {}
+    for desired in view.desired:
+        firewall = view.observed[desired.host].firewall
+        command = _closing_command(desired, firewall) if firewall else ""
+        if command:
+            hosts_by_command.setdefault(command, []).append(desired.host)
+    for command, hosts in hosts_by_command.items():
+        yield PlanWarning(
+            f"{', '.join(hosts)}: etcd's ports stay open in the firewall; to remove the rules that etcd_firewall has "
+            f"added, run `{command}`"
+        )
+
+
+def _closing_command(desired: Desired, firewall: ObservedFirewall) -> str:
+    """Return the command that removes the firewall rules for a member's open ports, or an empty string."""
+    urls = [urllib.parse.urlsplit(url) for url in (*desired.client_urls, *desired.peer_urls)]
+    zone = next((zone for zone in firewall.zones if any(url.hostname in zone.addresses for url in urls)), None)
+    ports = [
+        str(port) for port in dict.fromkeys(url.port for url in urls) if port and port not in (zone or firewall).closed
+    ]
+    if not ports:
+        return ""
+    if firewall.name == "ufw":
+        return f"ufw delete allow {','.join(ports)}/tcp"
+    options = " ".join([*([f"--zone={zone.name}"] if zone else []), *(f"--remove-port={port}/tcp" for port in ports)])
+    return f"firewall-cmd --permanent {options} && firewall-cmd --reload"

@@ -137,7 +137,9 @@ def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     names = {"directory": "backup_dir", "metrics": "backup_metrics_dir"}
     names.update({name: f"backup_{name}" for name in ("every", "log_every", "keep")})
     names.update({name: name for name in ("cluster", "service", "config_dir")})
-    return {option: spec.get(field, "") for option, field in names.items()}
+    options = {option: spec.get(field, "") for option, field in names.items()}
+    # The digest of the files is computed before the host is observed, and must not depend on the deployed spelling.
+    return {**options, "config_dir": str(options["config_dir"]).rstrip("/")}
 
 
 def timer_environment(restic: t.Mapping[str, t.Any], user: object, password: object) -> dict[str, t.Any]:

@@ -62,10 +62,10 @@ etcd_release_checksums: {}
 etcd_release_cache: ""
 etcd_release_dir: "{{ __etcd_release_dirs[etcd_deployment] }}"
 etcd_release_path: "{{ __etcd_release_paths[etcd_install] }}"
-etcd_image: "gcr.io/etcd-development/etcd:v{{ etcd_version }}"
+etcd_image: "gcr.io/etcd-development/etcd:v{{ etcd_version | regex_replace('^v') }}"
 etcd_image_sources:
-  - "gcr.io/etcd-development/etcd:v{{ etcd_version }}"
-  - "quay.io/coreos/etcd:v{{ etcd_version }}"
+  - "gcr.io/etcd-development/etcd:v{{ etcd_version | regex_replace('^v') }}"
+  - "quay.io/coreos/etcd:v{{ etcd_version | regex_replace('^v') }}"
 etcd_image_registries: {}
 etcd_image_timeout: 300
 etcd_container_engine_install: false

@@ -26,6 +26,7 @@ __etcd_is_lost_datacenter: >-
   ansible_play_hosts_all | map('extract', hostvars) | map(attribute='etcd_datacenter', default='') | map('string') }}
 
 __etcd_in_container: "{{ etcd_deployment in ['docker', 'podman'] }}"
+__etcd_procfile_dir: "{{ etcd_procfile_dir | regex_replace('/+$') }}"
 # Defaults by deployment. Only the selected entry is evaluated.
 __etcd_services:
   systemd: etcd
@@ -36,29 +37,29 @@ __etcd_config_dirs:
   systemd: "/etc/{{ etcd_service }}"
   docker: "/etc/{{ etcd_service }}"
   podman: "/etc/{{ etcd_service }}"
-  procfile: "{{ etcd_procfile_dir }}/{{ etcd_service }}"
+  procfile: "{{ __etcd_procfile_dir }}/{{ etcd_service }}"
 __etcd_data_dirs:
   systemd: "/var/lib/{{ etcd_service }}"
   docker: "/var/lib/{{ etcd_service }}"
   podman: "/var/lib/{{ etcd_service }}"
-  procfile: "{{ etcd_procfile_dir }}/{{ etcd_service }}/data"
+  procfile: "{{ __etcd_procfile_dir }}/{{ etcd_service }}/data"
 __etcd_backup_dirs:
   systemd: /var/backups/etcd
   docker: /var/backups/etcd
   podman: /var/backups/etcd
-  procfile: "{{ etcd_procfile_dir }}/backups"
+  procfile: "{{ __etcd_procfile_dir }}/backups"
 __etcd_release_dirs:
   systemd: /opt/etcd
   docker: "{{ __etcd_image_repository }}"
   podman: "{{ __etcd_image_repository }}"
-  procfile: "{{ etcd_procfile_dir }}/releases"
+  procfile: "{{ __etcd_procfile_dir }}/releases"
 __etcd_users:
   systemd: etcd
   docker: etcd
   podman: etcd
   procfile: ""
 __etcd_release_paths:
-  release: "{{ etcd_release_dir }}/{{ etcd_version }}"
+  release: "{{ etcd_release_dir | regex_replace('/+$') }}/{{ etcd_version | regex_replace('^v') }}"
   package: /usr/bin
   existing: /usr/local/bin
 __etcd_settings: "{{ etcd_settings | quorum.etcd.typed('dict') }}"

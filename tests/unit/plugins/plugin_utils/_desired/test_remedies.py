@@ -766,7 +766,7 @@ CASES: dict[str, Case] = {
         {"etcd1": {"version": "3.5.35"}, "etcd2": {"version": "3.7.3"}},
         {"Set it for the group": {"etcd1": {"version": "3.7.3"}}},
     ),
-    "etcd_version/form": Case(host, {"version": "v3.6.16"}, {"Use (.+)": lambda version: {"version": version}}),
+    "etcd_version/form": Case(host, {"version": "3.06.16"}, {"Use (.+)": lambda version: {"version": version}}),
     "etcd_version/no-tls": Case(
         host,
         {**BY_DNS, "version": "3.4.23"},

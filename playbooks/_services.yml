@@ -7,8 +7,9 @@
 - name: Observe clusters with DNS records
   hosts: >-
     {{ groups['etcd'] | default([])
-    if lookup('quorum.etcd.required_group', 'etcd', instead=['dns', 'etcd_discovery'])
-    and groups['dns'] is defined else [] }}
+    if lookup('quorum.etcd.required_group', 'etcd',
+    instead=['dns', 'etcd_dnsmasq', 'etcd_discovery', etcd_dns_group | default('') | string])
+    and query('quorum.etcd.dns_hosts') else [] }}
   gather_facts: false
   tasks:
     - name: Observe the members
@@ -21,19 +22,37 @@
       when: etcd_bootstrap | default('static') == 'dns'
 
 - name: Serve DNS records for etcd
-  hosts: "{{ groups['dns'] | default([]) }}"
+  hosts: "{{ query('quorum.etcd.dns_hosts') }}"
   gather_facts: false
   tasks:
-    - name: Configure dnsmasq
-      ansible.builtin.include_role:
-        name: quorum.etcd.dnsmasq
-        rolespec_validate: false
+    # If --limit excludes all members, the keyword hosts cannot read host variables, and selects the whole group dns.
+    - name: Leave out nameservers that do not serve etcd
+      ansible.builtin.meta: end_host
+      when: inventory_hostname not in query('quorum.etcd.dns_hosts')
+      tags: always
+
+    - name: Serve the records
       vars:
-        __dnsmasq_domains: "{{ [dnsmasq_etcd_domains | quorum.etcd.typed('list'), __site_domains] | flatten(1) }}"
+        __site_own_domains: "{{ dnsmasq_etcd_domains | default([]) | quorum.etcd.typed('list') }}"
         __site_domains: "{{ groups['etcd'] | default([]) | quorum.etcd.dns_domains(hostvars) }}"
+      block:
+        - name: Configure dnsmasq
+          ansible.builtin.include_role:
+            name: quorum.etcd.dnsmasq
+            rolespec_validate: false
+          vars:
+            __dnsmasq_domains: "{{ __site_own_domains + __site_domains }}"
+
+        - name: Remember whether the host has records
+          quorum.etcd.dns_marker:
+            has_records: >-
+              {{ dnsmasq_state | default('present') == 'present'
+              and (__site_own_domains + __site_domains) | length > 0 }}
 
 - name: Configure the members' resolvers
-  hosts: "{{ groups['etcd'] | default([]) | difference(groups['dns']) if groups['dns'] is defined else [] }}"
+  hosts: >-
+    {{ groups['etcd'] | default([]) | difference(query('quorum.etcd.dns_hosts'))
+    if query('quorum.etcd.dns_hosts') else [] }}
   gather_facts: false
   tasks:
     - name: Configure resolv.conf
@@ -47,7 +66,7 @@
           {{ hostvars[inventory_hostname].dnsmasq_nameservers | default(__site_placed + __site_named)
           | quorum.etcd.typed('list') }}
         # The address of each DNS host: ansible_host, or the inventory name if that is an address.
-        __site_servers: "{{ groups['dns'] | map('extract', hostvars) }}"
+        __site_servers: "{{ query('quorum.etcd.dns_hosts') | map('extract', hostvars) }}"
         __site_placed: >-
           {{ __site_servers | selectattr('ansible_host', 'defined') | map(attribute='ansible_host') | list }}
         __site_named: >-
@@ -55,27 +74,16 @@
       when: dnsmasq_manage_resolv_conf | default(false) | bool
 
 - name: Manage discovery services
-  hosts: "{{ groups['etcd_discovery'] | default([]) }}"
-  gather_facts: false
-  tags: install
-  tasks:
-    - name: Converge the discovery service
-      ansible.builtin.include_role:
-        name: quorum.etcd.etcd
-        rolespec_validate: false
-      vars:
-        __etcd_hosts: "{{ groups['etcd_discovery'] }}"
-        __etcd_other_hosts: "{{ groups['etcd'] | default([]) }}"
-        __etcd_bootstrap: static
-        __etcd_tls: false
+  ansible.builtin.import_playbook: _discovery.yml
 
 - name: Manage etcd clusters
   ansible.builtin.import_playbook: _clusters.yml
   vars:
     __etcd_earlier: "{{ __etcd_observed | default({}) }}"
+    __site_has_services: true
 
 - name: Observe changed clusters with DNS records
-  hosts: "{{ groups['etcd'] | default([]) if groups['dns'] is defined else [] }}"
+  hosts: "{{ groups['etcd'] | default([]) if query('quorum.etcd.dns_hosts') else [] }}"
   gather_facts: false
   tasks:
     - name: Observe the members
@@ -88,7 +96,7 @@
         - __etcd_plan.length | default(0) + __etcd_plan.round | default(0) > 0
 
 - name: Update the DNS records of changed clusters
-  hosts: "{{ groups['dns'] | default([]) }}"
+  hosts: "{{ query('quorum.etcd.dns_hosts') }}"
   gather_facts: false
   tasks:
     - name: Configure dnsmasq

@@ -5,7 +5,9 @@
 # Observes running clusters that another tool or a person has set up, and writes an inventory that describes them.
 # Nothing is changed on the hosts. The hosts need no inventory group: a host list is enough.
 - name: Describe running clusters
-  hosts: "{{ lookup('quorum.etcd.required_group', 'etcd' if groups['etcd'] | default([]) else 'all') }}"
+  hosts: >-
+    {{ lookup('quorum.etcd.required_group',
+    etcd_inventory_group | default('etcd' if groups['etcd'] | default([]) else 'all', true)) }}
   gather_facts: false
   tasks:
     - name: Describe the clusters
@@ -13,3 +15,5 @@
         name: quorum.etcd.etcd
         tasks_from: adopt
         rolespec_validate: false
+      vars:
+        __etcd_selected_group: "{{ etcd_inventory_group | default('') }}"

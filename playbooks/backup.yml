@@ -14,3 +14,4 @@
         rolespec_validate: false
       vars:
         __etcd_hosts: "{{ groups[etcd_inventory_group | default('etcd', true)] }}"
+        __etcd_selected_group: "{{ etcd_inventory_group | default('') }}"

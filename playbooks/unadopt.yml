@@ -5,7 +5,7 @@
 # Returns adopted members to the units that ran them before, one member at a time, and keeps their data. Nothing is
 # changed unless all members can return. After a failure, no further member is changed.
 - name: Check that all members can return to their previous units
-  hosts: "{{ lookup('quorum.etcd.required_group', 'etcd') }}"
+  hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -16,9 +16,10 @@
         rolespec_validate: false
       vars:
         __etcd_only_checks: true
+        __etcd_selected_group: "{{ etcd_inventory_group | default('') }}"
 
 - name: Return adopted members to their previous units
-  hosts: "{{ lookup('quorum.etcd.required_group', 'etcd') }}"
+  hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false
   serial: 1
   any_errors_fatal: true

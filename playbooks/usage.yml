@@ -16,3 +16,5 @@
         rolespec_validate: false
       vars:
         __etcd_hosts: "{{ groups[etcd_inventory_group | default('etcd', true)] }}"
+        __etcd_selected_group: >-
+          {{ '' if etcd_usage_snapshot | quorum.etcd.typed('text') else etcd_inventory_group | default('') }}

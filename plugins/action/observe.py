@@ -111,8 +111,9 @@ class ActionModule(ValidatingAction):
             observed = dict(earlier)
         else:
             observed = self._observe(options, dict(own.raw))
-            if observed.get("failed"):
-                return observed
+            if observed.get("failed"):  # a misspelled variable may be the cause
+                warned = [*result.get("warnings", ()), *observed.get("warnings", ())]
+                return {**observed, **({"warnings": warned} if warned else {})}
             server = decode(ObservedHost, observed["server"])
         observed.update(
             follows=False, version=current_member_version(server), address=self._default_address(server, known)

@@ -27,6 +27,8 @@ class ActionModule(ValidatingAction):
             role = variables["ansible_role_name"]
             text = f"All tasks of the role {role} have the tag {required_tag}. Run without --skip-tags {required_tag}."
             return {"failed": True, "msg": text}
+        if arguments["names_only"]:
+            return self.validate(variables, only=())[0]
         result = self.validate(variables)[0]
         selected = set(variables.get("ansible_run_tags", ()))
         lost = [] if required_tag in selected else lost_tags(self._task, selected)

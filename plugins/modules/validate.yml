@@ -17,6 +17,11 @@ DOCUMENTATION:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
+    names_only:
+      description: Whether to only check for misspelled names of variables, and not to validate the values.
+      type: bool
+      default: false
+      version_added: 1.2.0
     required_tag:
       description: A tag that all tasks of the role have. The module fails if this tag is skipped with C(--skip-tags).
       type: str

@@ -21,8 +21,8 @@ PLAYBOOKS = sorted((ROOT / "playbooks").glob("*.yml"))
 ROLES = ("ansible.builtin.include_role", "ansible.builtin.import_role")
 
 
-# site only chooses one of the others, and the hosts for adopt may be in any group
-WITH_PLAYS = [playbook for playbook in PLAYBOOKS if playbook.stem not in ("site", "adopt")]
+# site only chooses one of the others, the hosts for adopt may be in any group, and a discovery service is optional
+WITH_PLAYS = [playbook for playbook in PLAYBOOKS if playbook.stem not in ("site", "adopt", "_discovery")]
 EMPTY: dict[str, list[str]] = {"all": [], "ungrouped": []}
 
 

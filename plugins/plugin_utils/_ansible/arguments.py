@@ -16,12 +16,14 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.validation import check_type_int
 from ansible.module_utils.common.yaml import yaml_load
 
+from .._desired.misspellings import find_misspellings
 from .._desired.parse import TYPES
 from .._desired.proxy import proxy_errors
 from .._desired.settings_table import NEWEST
 from .action import Action, Result
 from .compat import as_data, connection_variable_names, is_vaulted, with_facts
 from .results import filter_facts
+from .selected_group import selection_error
 from .task_variables import TaskVariables, templates_behind, variables_behind
 
 VERSION = "etcd_version"
@@ -29,6 +31,10 @@ VERSION = "etcd_version"
 _MAX_SHOWN_CHARACTERS = 60
 # Additional checks, by role. The variables of the other roles are checked by the planner and the modules.
 _CHECKS_BY_ROLE = {"proxy": proxy_errors}
+# The variables that only the playbooks read.
+_PLAYBOOK_VARIABLES = ("etcd_inventory_group", "etcd_dns_group")
+_ROLES = os.path.join(os.path.dirname(__file__), "..", "..", "..", "roles")
+_OPTION_NAME = re.compile(r"(?m)^ {6}(\w+):")
 # Variables whose values are never shown. no_log is not an option, because with it, Ansible before 2.19 rejects
 # dictionaries with encrypted values.
 _SECRET = re.compile(r"_(users|restic|authorities|release_sources)\Z")
@@ -56,8 +62,8 @@ class ValidatingAction(Action):
         """Validate the role's variables, after gathering the facts that they need.
 
         The variables are checked against the role's argument spec, and by the role's own check if it has one. The
-        result includes any gathered facts, and warnings about values that end with an INI comment. If gathering facts
-        fails, that failed result is returned.
+        result includes any gathered facts, and warnings about misspelled names and about values that end with an INI
+        comment. If gathering facts fails, that failed result is returned.
 
         :param only: limits the validation to these variables and to the variables that they use. ``None`` validates all
             variables.
@@ -68,7 +74,7 @@ class ValidatingAction(Action):
         path = f"{variables['role_path']}/meta/argument_specs.yml"
         with open(path, encoding="utf-8") as file:
             spec = yaml_load(file)["argument_specs"]["main"]["options"]
-        comments = comment_warnings(spec, variables)
+        warnings = [*spelling_warnings(spec, variables), *comment_warnings(spec, variables)]
         if only is not None:
             needed = set(variables_behind(only, variables))
             spec = {name: option for name, option in spec.items() if name in needed}
@@ -88,14 +94,16 @@ class ValidatingAction(Action):
                 continue
             except AnsibleError as error:  # an invalid variable may be the cause
                 unclear.append(error)
-        result.update({"warnings": comments} if comments else {})
+        result.update({"warnings": warnings} if warnings else {})
         errors = problems(spec, values)
         check = _CHECKS_BY_ROLE.get(os.path.basename(variables["role_path"]))
         if check and not errors and not unclear:
             errors = check(values)
+        if not errors and not unclear:
+            errors = list(filter(None, [selection_error(own)]))
         if errors:
             # Leave out the facts, which would bury the message in the output.
-            text = "\n".join(["Variables are not valid, and nothing was changed:", *errors, *comments])
+            text = "\n".join(["Variables are not valid, and nothing was changed:", *errors, *warnings])
             return {"changed": False, "failed": True, "msg": text}, own
         if unclear:
             raise unclear[0]
@@ -130,6 +138,26 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
     return [
         *errors,
         *ArgumentSpecValidator(dict(spec)).validate(values, validate_role_argument_spec=True).error_messages,
+    ]
+
+
+def spelling_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> list[str]:
+    """Return a warning for each variable whose name is almost the name of one of the collection's variables.
+
+    The variables of the role dnsmasq always count, because a mistake in them can keep that role from running. A
+    variable that the collection's variables use in their templates is not a mistake.
+
+    :param names: the variables of the role.
+    :param variables: all variables of the host before templating.
+    """
+    with open(os.path.join(_ROLES, "dnsmasq", "meta", "argument_specs.yml"), encoding="utf-8") as file:
+        known = {*names, *_PLAYBOOK_VARIABLES, *_OPTION_NAME.findall(file.read())}
+    misspelled = find_misspellings(map(str, variables), known)
+    used = set(variables_behind(known, variables)) if misspelled else set()
+    return [
+        f"{name} is not a variable of quorum.etcd, and is ignored. Did you mean {' or '.join(right)}?"
+        for name, right in misspelled.items()
+        if name not in used
     ]
 
 

@@ -16,6 +16,7 @@ from ansible.template import Templar
 from jinja2 import Environment, TemplateSyntaxError, meta
 
 from ...module_utils._core.errors import Refused
+from .._desired.deployed_paths import deployed_spellings
 from .._desired.errors import fatal
 from .._desired.parse import convert_field, variables_of_fields
 from .._desired.users import without_secrets
@@ -180,7 +181,8 @@ def evaluate_spec_fields(
     """Evaluate and parse a host's variables, and return the values keyed by the fields of ``MemberSpec``.
 
     Secrets are masked, because the values become part of task results. Variables that are missing or evaluate to
-    ``omit`` are left out, and invalid values are returned unconverted.
+    ``omit`` are left out, and invalid values are returned unconverted. Once the host is observed, directories are
+    spelled as in its files.
 
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     :param unset_version: returns the version to use if none is set, given the fields so far. The remaining variables
@@ -195,7 +197,8 @@ def evaluate_spec_fields(
             variables = variables.changed({name: unset_version(fields)})
         with contextlib.suppress(KeyError):  # the value is ``omit``
             fields[field] = convert_field(field, without_secrets(field, variables[name]))
-    return fields
+    server = (variables.raw.get("__etcd_observed") or {}).get("server") or {}
+    return {**fields, **deployed_spellings(fields, server.get("files") or {})}
 
 
 def evaluate_variable(templar: Templar, name: str, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import yaml
@@ -192,6 +193,16 @@ def tls_mode(value: t.Any) -> str:
     return str(_to_boolean(value)).lower()
 
 
+def _to_version(value: t.Any) -> str:
+    """Convert a version to a string without the leading ``v`` of etcd's release names."""
+    return re.sub(r"\Av(?=\d)", "", _to_string(value))
+
+
+def _to_directory(value: t.Any) -> str:
+    """Convert a path to a string without final slashes. The root directory keeps its slash."""
+    return re.sub(r"(?<=[^/])/+\Z", "", _to_string(value))
+
+
 def _to_string_tuple(value: t.Any) -> tuple[str, ...]:
     """Convert a value to a tuple of strings, and raise ``ValueError`` if that is not possible.
 
@@ -213,6 +224,14 @@ _READERS: dict[object, _Reader] = {
     bool: _Reader(_to_boolean, "true or false"),
     tuple[str, ...]: _Reader(_to_string_tuple, "a list"),
     t.Mapping[str, t.Any]: _Reader(to_dict, "a dictionary"),
+}
+# The fields that have several spellings. For the directories that are part of a server's files, see deployed_paths.py.
+_NORMALIZERS: dict[str, t.Callable[[t.Any], t.Any]] = {
+    "version": _to_version,
+    "upgrade_through": lambda value: tuple(map(_to_version, to_list(value))),
+    **dict.fromkeys(
+        ("procfile_dir", "release_dir", "former_data_dir", "backup_dir", "backup_metrics_dir"), _to_directory
+    ),
 }
 # What each list or dictionary contains, for error messages.
 _ITEM_DESCRIPTIONS = {
@@ -249,6 +268,7 @@ def _reader_for_field(name: str, annotation: object) -> _Reader:
         return _Reader(tls_mode, "true, optional or false")
     options = t.get_args(annotation)
     reader = _READERS[options[0] if type(None) in options else annotation]
+    reader = reader._replace(convert=_NORMALIZERS.get(name, reader.convert))
     default = getattr(MemberSpec, name, None)
     if (annotation is str and default is not None) or (annotation is int and default == 0):
         off, convert = ("" if annotation is str else 0), reader.convert

@@ -39,6 +39,7 @@ LOCAL = frozenset(
         "adopt",
         "assert",
         "debug",
+        "dns_marker",
         "fail",
         "history",
         "host_plan",

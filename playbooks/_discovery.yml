@@ -1,0 +1,20 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Manage discovery services
+  hosts: >-
+    {{ groups['etcd_discovery'] | default([]) if etcd_inventory_group | default('') != 'etcd_discovery'
+    else lookup('quorum.etcd.required_group', 'etcd_discovery') }}
+  gather_facts: false
+  tags: install
+  tasks:
+    - name: Converge the discovery service
+      ansible.builtin.include_role:
+        name: quorum.etcd.etcd
+        rolespec_validate: false
+      vars:
+        __etcd_hosts: "{{ groups['etcd_discovery'] }}"
+        __etcd_other_hosts: "{{ groups['etcd'] | default([]) }}"
+        __etcd_bootstrap: static
+        __etcd_tls: false

@@ -2,6 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check the names of the variables
+  quorum.etcd.validate:
+    names_only: true
+
 # The inventory may belong to another tool whose variables have the same names, so this task uses few variables.
 - name: Observe the running servers
   quorum.etcd.server_info:

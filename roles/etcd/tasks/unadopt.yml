@@ -2,6 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check the names of the variables
+  quorum.etcd.validate:
+    names_only: true
+
 - name: Return the server to its previous unit
   quorum.etcd.server:
     state: unadopted

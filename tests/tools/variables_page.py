@@ -27,7 +27,13 @@ This page summarizes the variables of the collection's roles. For the full descr
 `ansible-doc -t role quorum.etcd.ROLE`, where `ROLE` is `etcd`, `proxy` or `dnsmasq`.
 
 By default, the collection's playbooks run on the hosts in the inventory group `etcd`. To use another group, pass
-`-e etcd_inventory_group=GROUP`. The playbooks `site`, `adopt` and `unadopt` do not support that variable.
+`-e etcd_inventory_group=GROUP`. The variable does not work in the inventory. With another group, `site` changes neither
+the DNS hosts nor the discovery service, and refuses members that need records from the DNS hosts. To
+[choose the DNS hosts](dns.md#choose-the-dns-hosts), pass `-e etcd_dns_group=GROUP`.
+
+The playbooks warn about a variable whose name differs from a name on this page by one character, or by two swapped
+characters. `etcd_version` may begin with `v`, and a directory may end with a slash. Adding or removing either does not
+restart a member.
 
 `tests/tools/variables_page.py` generates this page from the roles' argument specifications.
 """

@@ -133,7 +133,8 @@ argument_specs:
         description:
           - The inventory hosts that serve the DNS records. The role P(quorum.etcd.dnsmasq#role) must have run on these
             hosts first, with the result of the filter P(quorum.etcd.dns_domains#filter).
-          - The playbooks use the group C(dns). Leave the list empty if DNS is managed elsewhere.
+          - The playbooks use the result of the lookup P(quorum.etcd.dns_hosts#lookup). Leave the list empty if DNS is
+            managed elsewhere.
         type: list
         elements: str
         default: []

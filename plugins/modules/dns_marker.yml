@@ -31,4 +31,10 @@ EXAMPLES: |
   - name: Remember that the host has records
     quorum.etcd.dns_marker:
       has_records: true
-RETURN: {}
+RETURN:
+  warnings:
+    description: Why the file could not be created or removed.
+    returned: if the directory cannot be changed
+    type: list
+    elements: str
+    sample: ["/srv/.etcd/dns/inventory.yml cannot be changed (Permission denied)."]

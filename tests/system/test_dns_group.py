@@ -12,6 +12,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, so
 @soak
 def test_the_group_dns_is_used_only_while_records_are_needed(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(members=1, spares=1, rolled_out=False, etcd_data_dir="/var/lib/etcd/")
+    cluster.inventory_file = cluster.directory / "inventory.json"  # the controller keeps its notes next to this file
     nameserver = cluster.hosts["etcd2"]
     cluster.inventory["dns"] = {"hosts": {"etcd2": {"ansible_host": nameserver.address}}}
     assert not cluster.site().remote_tasks("etcd2")

@@ -20,7 +20,7 @@
         __etcd_hosts: >-
           {{ (__site_members + __site_selected) | unique if __site_selected | intersect(__site_members)
           else __site_selected }}
-        __etcd_other_hosts: "{{ __etcd_discovery_hosts + __site_members | difference(__etcd_hosts) }}"
+        __etcd_other_hosts: "{{ [__etcd_discovery_hosts, __site_members | difference(__etcd_hosts)] | flatten }}"
         __etcd_discovery_hosts: "{{ groups['etcd_discovery'] | default([]) }}"
         __etcd_dns_hosts: "{{ query('quorum.etcd.dns_hosts') }}"
         __etcd_omits_services: "{{ not __site_has_services | default(false) }}"

@@ -50,17 +50,21 @@ from ..plugin_utils._ansible.dns_group import (
     marker_path,
 )
 
+if t.TYPE_CHECKING:
+    from ansible.parsing.dataloader import DataLoader
+    from ansible.template import Templar
+
 
 class LookupModule(LookupBase):
     """A lookup that returns the DNS hosts of the playbooks."""
 
-    def run(
-        self, _terms: t.Sequence[str], variables: t.Mapping[str, t.Any] | None = None, **_kwargs: t.Any
-    ) -> list[str]:
+    def run(self, terms: t.Sequence[str], variables: t.Mapping[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
         """Return the names of the DNS hosts.
 
         :raises LookupFailed: ``etcd_dns_group`` names no group, or is set in the inventory.
         """
+        if terms or kwargs:
+            raise LookupFailed("The lookup dns_hosts takes no arguments.")
         variables = variables or {}
         groups, hostvars = variables.get("groups", {}), variables.get("hostvars")
         members = list(groups.get(self._evaluate(variables, "etcd_inventory_group") or "etcd", ()))
@@ -80,14 +84,15 @@ class LookupModule(LookupBase):
 
     def _evaluate(self, variables: t.Mapping[str, t.Any], name: str) -> t.Any:
         """Return the value of a variable, or ``None`` if the variable or a variable that it uses is undefined."""
+        templar = t.cast("Templar", self._templar)
         with contextlib.suppress(AnsibleUndefinedVariable):
-            return self._templar.template(variables[name]) if name in variables else None
+            return templar.template(variables[name]) if name in variables else None
         return None
 
     def _refuse_inventory_variable(self, hostvars: t.Any, hosts: t.Iterable[str]) -> None:
         """Fail if the inventory sets ``etcd_dns_group``, because the plays would not select that group."""
         is_set = any(VARIABLE in raw_variables(hostvars, host) for host in dict.fromkeys(hosts))
-        if is_set and not is_extra_variable(self._loader, VARIABLE):
+        if is_set and not is_extra_variable(t.cast("DataLoader", self._loader), VARIABLE):
             raise LookupFailed(
                 f"{VARIABLE} is set in the inventory, but Ansible selects the hosts of a play without inventory "
                 f"variables. Pass it with -e, or replace it with a group {DEDICATED_GROUP} that has the DNS hosts. If "

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import operator
-import types
 import typing as t
 from pathlib import Path
 from unittest import mock
@@ -84,7 +83,7 @@ def test_a_dns_host_is_used_until_its_records_are_removed(tmp_path: Path) -> Non
     sources = [str(tmp_path / "production.yml")]
 
     def remember(*, has_records: bool, check_mode: bool = False) -> None:
-        action = DnsMarker(types.SimpleNamespace(check_mode=check_mode), *[mock.Mock()] * 5)
+        action = DnsMarker(mock.Mock(check_mode=check_mode), *[mock.Mock()] * 5)
         variables = {"inventory_hostname": "ns1", "groups": GROUPS, "ansible_inventory_sources": sources}
         assert action.act({"has_records": has_records}, variables) == {"changed": False}
 

@@ -49,6 +49,13 @@ class ResolvedHost(Host):
             self.restarts += 1
         return 0, "Global:\nLink 2 (tun0): ~vpn.example\n", ""
 
+    def repaired(self, *paths: str) -> ResolvedHost:
+        """Remove the files, let the host resolve names again, and return the host."""
+        for path in paths:
+            self.path(path).unlink()
+        self.resolves = True
+        return self
+
     def resolver(self) -> HostResolver:
         return HostResolver(
             self.resolv_conf(),
@@ -116,7 +123,7 @@ def test_a_change_that_does_not_work_is_rolled_back(host: ResolvedHost) -> None:
         "Check `resolvectl status`. DNSSEC and DNSOverTLS must not be required, and no network interface may have a "
         "more specific domain for these names.",
         host.route,
-        lambda: (setattr(host, "resolves", True), host.route()),
+        lambda: host.repaired().route(),
     )
 
 
@@ -133,7 +140,7 @@ def test_global_nameservers_with_their_own_zones_are_not_replaced(host: Resolved
         "Configure these zones on a network interface instead of in resolved.conf, or make the host's nameservers "
         "forward the cluster's domain and set dnsmasq_manage_resolv_conf to false.",
         host.route,
-        lambda: (host.path(zones).unlink(), host.route()),
+        lambda: host.repaired(zones).route(),
     )
 
 
@@ -144,5 +151,5 @@ def test_the_entry_resolve_in_nsswitch_conf_is_named(host: ResolvedHost) -> None
         "module_utils/_discovery/dns/resolv_conf.py",
         "Remove resolve and its [!UNAVAIL=return] from the line hosts: in /etc/nsswitch.conf.",
         lambda: host.route(domains=None),
-        lambda: (setattr(host, "resolves", True), host.route(domains=None)),
+        lambda: host.repaired().route(domains=None),
     )

@@ -18,6 +18,7 @@ from ..plugin_utils._ansible.compat import as_data, read_pipelining
 from ..plugin_utils._ansible.hosts import OBSERVED
 from ..plugin_utils._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from ..plugin_utils._desired.backup import digest, render_schedule_files, timer_environment, timer_options
+from ..plugin_utils._desired.deployed_paths import deployed_spellings
 from ..plugin_utils._desired.member import current_member_version, default_member_address
 from ..plugin_utils._desired.parse import variables_of_fields
 from ..plugin_utils._desired.settings_table import NEWEST
@@ -110,7 +111,7 @@ class ActionModule(ValidatingAction):
         if server is not None and is_up_to_date(server, options):
             observed = dict(earlier)
         else:
-            observed = self._observe(options, dict(own.raw))
+            observed = self._observe_as_deployed(options, dict(own.raw))
             if observed.get("failed"):  # a misspelled variable may be the cause
                 warned = [*result.get("warnings", ()), *observed.get("warnings", ())]
                 return {**observed, **({"warnings": warned} if warned else {})}
@@ -142,6 +143,16 @@ class ActionModule(ValidatingAction):
     def _options(self) -> Result:
         """Return a copy of the task's arguments, without validation."""
         return dict(self._task.args)
+
+    def _observe_as_deployed(self, options: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Observe the host, and observe it again if its files spell a directory differently than the options.
+
+        The host's scripts contain the directories, and would otherwise count as outdated in every run.
+        """
+        observed = self._observe(options, variables)
+        files = (observed.get("server") or {}).get("files") or {}
+        respelled = {**options, **deployed_spellings(options, files)}
+        return observed if respelled == options else self._observe(respelled, variables)
 
     def _observe(self, options: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
         """Run ``server_info``, and return its result with ``pipelining`` set to whether pipelining was used.

@@ -21,6 +21,8 @@ _SEVERE_LEVELS = ("error", "dpanic", *_FATAL_LEVELS)
 _FATAL_PREFIXES = ("panic:", "fatal error:", "Error: ", "docker: ")
 # These errors are root causes, so they take precedence over the errors that etcd logs after them.
 _ROOT_CAUSES = ("the member has been permanently removed from the cluster", "no space left on device")
+# Go appends this note to a panic that was caught and raised again.
+_RECOVERED = re.compile(r" \[recovered.*\]\Z")
 # Matches the usage hints that container engines print after an error.
 _USAGE_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
 
@@ -46,14 +48,16 @@ def summary(lines: t.Sequence[str]) -> str:
     The message comes from the last line of the first kind that occurs:
 
     1. A line whose ``error`` field says that the member was removed or that the disk is full.
-    2. A line that reports an error, a panic or a fatal error.
+    2. A line that reports an error, a panic or a fatal error. Go repeats the message of a logged panic without its
+       ``error`` field, and that repetition does not count.
     3. A line of any level that has an ``error`` field.
     4. Any line that is neither blank nor a usage hint.
 
     For a JSON line, the message is ``MSG: ERROR``. A final period is removed.
     """
     causes = [line for line in lines if any(cause in str(_parse_line(line).get("error")) for cause in _ROOT_CAUSES)]
-    severe = [line for line in lines if _is_severe(line)]
+    repetitions = {f"panic: {_parse_line(line).get('msg')}" for line in lines if _level(line) == "panic"}
+    severe = [line for line in lines if _is_severe(line) and _RECOVERED.sub("", line.strip()) not in repetitions]
     # etcd logs invalid settings as warnings before it exits.
     errors = [line for line in lines if _parse_line(line).get("error")]
     others = [line for line in lines if line.strip() and not _USAGE_HINT.match(line)]

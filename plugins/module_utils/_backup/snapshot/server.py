@@ -22,6 +22,7 @@ import tempfile
 import time
 import typing as t
 
+from ..._deployment.server_log import fatal_error
 from ..._machine.progress import (
     IDLE_SERVER_WORK_PER_SECOND,
     STALL_TIMEOUT_SECONDS,
@@ -95,7 +96,8 @@ class TemporaryServer:
         """
         if self._process.poll() is not None:
             self._log.seek(0)
-            reason = failure_reason(self._log.read().decode("utf-8", "replace"), self._process.returncode)
+            log = self._log.read().decode("utf-8", "replace")
+            reason = failure_reason(fatal_error(log.splitlines()) or log, self._process.returncode)
             raise SnapshotError(f"etcd does not start with this data: {reason}")
         if progress is not None and progress.stalled(time.monotonic(), measure_server_work(self._process.pid)):
             raise SnapshotError(

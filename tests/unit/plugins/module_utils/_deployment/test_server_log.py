@@ -63,3 +63,13 @@ def test_only_an_error_that_ends_the_server_is_fatal() -> None:
     assert fatal_error([survived]) == ""
     assert fatal_error(['{"level":"fatal","msg":"bad","error":"setting"}', survived]) == "bad: setting"
     assert fatal_error(["panic: tocommit(3) is out of range", "goroutine 1"]) == "panic: tocommit(3) is out of range"
+
+
+@pytest.mark.parametrize("note", ["", " [recovered]"])
+def test_a_panic_is_shown_with_the_error_that_etcd_has_logged(note: str) -> None:
+    lines = (
+        '{"level":"panic","msg":"failed to open database","error":"open db: permission denied"}',
+        f"panic: failed to open database{note}",
+        "goroutine 1 [running]:",
+    )
+    assert summary(lines) == fatal_error(lines) == "failed to open database: open db: permission denied"

@@ -17,7 +17,10 @@ import typing as t
 from .._core.errors import DataError, ServiceError
 from .._core.model import RunCommand
 from .files import reporting_os_errors, write_atomically
-from .pinned_paths import pinned_directory
+from .pinned_paths import descriptor_path, pinned_directory
+
+_ETCD_DIRECTORIES = ("member", "member/snap", "member/wal")
+_WAL_SUFFIXES = (".wal", ".tmp")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -110,7 +113,8 @@ def directory_problem(path: str, owner: Owner) -> str:
 
     Return a short description of the first problem, such as ``missing`` or ``mode 0755``, or an empty string.
 
-    The owner and group are checked only if this process is root, and also for the subdirectory ``member``.
+    The owner and group are checked only if this process is root, and also for the subdirectory ``member``. So is the
+    owner of etcd's files, which changes if root runs etcd or etcdutl on the directory.
     """
     try:
         status = os.stat(path)
@@ -124,8 +128,41 @@ def directory_problem(path: str, owner: Owner) -> str:
         return f"mode {stat.S_IMODE(status.st_mode):04o}"
     if owner.missing():
         return f"no user {owner.user}"
-    other = None if owner.unprivileged else _other_owner(path, owner.ids())
-    return "" if other is None else f"owner {other.user}:{other.group}"
+    return "" if owner.unprivileged else _describe_wrong_owner(path, owner.ids())
+
+
+def _describe_wrong_owner(path: str, ids: tuple[int, int]) -> str:
+    """Describe the first wrong owner in a data directory or a WAL directory, or return an empty string."""
+    other = _other_owner(path, ids)
+    if other is not None:
+        return f"owner {other.user}:{other.group}"
+    with contextlib.suppress(OSError), pinned_directory(path) as directory:
+        for name, descriptor in _foreign_entries(directory, ids[0]):
+            return f"{name} belongs to {Owner.of(os.fstat(descriptor)).user}"
+    return ""
+
+
+def _foreign_entries(directory: str, uid: int) -> t.Iterator[tuple[str, int]]:
+    """Yield the relative path and a descriptor of each of etcd's files and directories that ``uid`` does not own.
+
+    ``directory`` is a data directory or a WAL directory. Links of any kind and special files are left out, because
+    they could give the service user access to something outside the directory.
+    """
+    for path, folders, files, parent in os.fwalk(os.path.join(directory, ".")):
+        relative = os.path.relpath(path, directory)
+        folders[:] = [name for name in folders if os.path.normpath(os.path.join(relative, name)) in _ETCD_DIRECTORIES]
+        for name in [*folders, *(name for name in files if relative != "." or name.endswith(_WAL_SUFFIXES))]:
+            try:
+                descriptor = os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=parent)
+            except FileNotFoundError:  # a running server has removed the file
+                continue
+            try:
+                status = os.fstat(descriptor)
+                is_plain = stat.S_ISDIR(status.st_mode) or (stat.S_ISREG(status.st_mode) and status.st_nlink == 1)
+                if is_plain and status.st_uid != uid:
+                    yield os.path.normpath(os.path.join(relative, name)), descriptor
+            finally:
+                os.close(descriptor)
 
 
 def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
@@ -145,7 +182,8 @@ def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
 def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None:
     """Create a directory with mode 0700 for ``owner``, or correct the mode and owner of an existing directory.
 
-    If the owner was wrong, the owner of the content is changed too. Missing parents are created with mode 0755.
+    If the owner was wrong, the owner of the content is changed too. Otherwise, only etcd's files with another owner are
+    corrected. Missing parents are created with mode 0755.
 
     Owners are only changed if this process is root.
 
@@ -165,8 +203,13 @@ def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None
         with pinned_directory(path) as directory:
             if stat.S_IMODE(os.stat(directory).st_mode) != 0o700:
                 os.chmod(directory, 0o700)
-            if not owner.unprivileged and _other_owner(directory, owner.ids()) is not None:
+            if owner.unprivileged:
+                return
+            if _other_owner(directory, owner.ids()) is not None:
                 _chown_tree(directory, owner.ids())
+                return
+            for _name, descriptor in _foreign_entries(directory, owner.ids()[0]):
+                os.chown(descriptor_path(descriptor), *owner.ids())
 
 
 def _chown_tree(directory: str, ids: tuple[int, int]) -> None:

@@ -207,8 +207,32 @@ def test_data_of_another_user_in_a_directory_of_the_right_one(tmp_path: Path, mo
     monkeypatch.setattr(Owner, "unprivileged", False)
     monkeypatch.setattr(Owner, "ids", lambda _self: (7, 7))
     monkeypatch.setattr(os, "stat", stat)
+    monkeypatch.setattr(os, "fstat", lambda descriptor: stat(f"/proc/self/fd/{descriptor}"))
     monkeypatch.setattr(os, "chown", chown)
     assert directory_problem(str(tmp_path), Owner("etcd", "etcd")).startswith("owner ")
     make_directory(str(tmp_path), Owner("etcd", "etcd"))
     assert changed == [f"{tmp_path}/member/snap", f"{tmp_path}/member", str(tmp_path)]
     assert directory_problem(str(tmp_path), Owner("etcd", "etcd")) == ""
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can change owners")
+def test_files_that_root_has_left_are_corrected_but_no_link(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
+    owner, data = Owner("etcd", "etcd"), tmp_path / "data"
+    (data / "member/snap").mkdir(parents=True)
+    make_directory(str(data), owner)
+    (data / "member/wal").mkdir()
+    (data / ".aside-restored").mkdir()
+    corrected = [data / "member/snap/db", data / "member/wal/0.wal"]
+    kept = [tmp_path / "linked", tmp_path / "hard-linked", data / ".aside-restored/db"]
+    for path in (*corrected, *kept):
+        path.touch()
+    (data / "member/snap/link").symlink_to(kept[0])
+    os.link(kept[1], data / "member/snap/hard-link")
+
+    assert directory_problem(str(data), owner)
+    make_directory(str(data), owner)
+
+    assert {path.stat().st_uid for path in (*corrected, data / "member/wal")} == {4711}
+    assert {path.stat().st_uid for path in kept} == {0}
+    assert directory_problem(str(data), owner) == ""

@@ -513,10 +513,52 @@ server:
           sample: 25165824
         damage:
           description:
-            - The last error that the server has logged about damaged or outdated data. Empty if there is none.
+            - The last error that the server has logged about damaged or outdated data, or else
+              RV(server.data.salvage.fault). Empty if there is neither.
           type: str
           version_added: 1.0.0
           sample: ""
+        salvage:
+          description:
+            - What a restore can recover, if the files in the data directory are damaged. Null if no damage was found.
+            - The files are only examined while the server is not healthy.
+          type: dict
+          version_added: 1.1.0
+          contains:
+            fault:
+              description: What is wrong with the files.
+              type: str
+              sample: the WAL in /var/lib/etcd/member/wal is missing
+            source:
+              description:
+                - The files that can be used, which are V(database and WAL), V(database) or V(WAL). Empty if nothing
+                  can be recovered.
+              type: str
+              sample: database
+            term:
+              description: The Raft term of the last entry that can be recovered, or V(0) if it is unknown.
+              type: int
+              sample: 7
+            index:
+              description: The Raft index of the last entry that can be recovered.
+              type: int
+              sample: 918221
+            revision:
+              description: The revision of the database, or V(0) if the database is not used.
+              type: int
+              sample: 53201
+            entries:
+              description: The number of Raft entries that are replayed from the WAL.
+              type: int
+              sample: 0
+            loss:
+              description: Why later writes may be lost. Empty if every write of this member can be recovered.
+              type: str
+              sample: the WAL in /var/lib/etcd/member/wal is missing
+            peer_urls:
+              description: The peer URLs of the members that the database lists, by member ID.
+              type: dict
+              sample: {"8211f1d0f64f3269": ["https://192.0.2.11:2380"]}
         stuck_term:
           description:
             - The Raft term that the server has learned from other members, if the server has stored no entry of that

@@ -349,6 +349,23 @@ class DataMove:
 
 
 @dataclasses.dataclass(frozen=True)
+class ObservedSalvage:
+    """What is wrong with the files of a damaged data directory, and what a restore can recover from them.
+
+    See ``server.data.salvage`` in the module ``server_info`` for the fields.
+    """
+
+    fault: str
+    source: str = ""
+    term: int = 0
+    index: int = 0
+    revision: int = 0
+    entries: int = 0
+    loss: str = ""
+    peer_urls: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedData:
     """A data directory."""
 
@@ -379,6 +396,7 @@ class ObservedData:
     moves: t.Tuple[DataMove, ...] = ()
     stuck_term: int = 0
     branches: t.Tuple[str, ...] = ()
+    salvage: t.Optional[ObservedSalvage] = None
 
     @property
     def ids(self) -> t.Tuple[str, ...]:

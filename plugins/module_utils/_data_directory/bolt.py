@@ -7,7 +7,8 @@
 The file consists of pages of equal size. A page that needs more space overflows into the following pages. The pages
 form a B+ tree: branch pages hold the numbers of their child pages, and leaf pages hold entries. The entries of the
 top-level tree are buckets. Each bucket is either a tree of its own, or a single leaf that is stored inline in the
-entry. The first two pages are meta pages, which point to the root. The meta page with the newer transaction is valid.
+entry. The first two pages are meta pages, which point to the root. The intact meta page with the newer transaction
+counts.
 """
 
 from __future__ import annotations
@@ -24,6 +25,9 @@ _MAGIC, _VERSION = 0xED0CDAED, 2
 _BRANCH, _LEAF = 1, 2
 _PAGE = struct.Struct("<QHHI")  # page number, type, number of entries, overflow pages
 _META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root, sequence, free list, pages, transaction
+_META_CHECKSUM = struct.Struct("<Q")  # follows the fields of a meta page
+_FNV_OFFSET, _FNV_PRIME = 0xCBF29CE484222325, 0x100000001B3
+_PAGE_SIZES = tuple(512 << shift for shift in range(8))  # where the second meta page may be if the first is damaged
 _CHILD = struct.Struct("<IIQ")  # offset of the key, size of the key, page number
 _ENTRY = struct.Struct("<IIII")  # flags, offset of the key from this header, key size, value size
 _BUCKET = struct.Struct("<QQ")  # root, sequence
@@ -67,14 +71,13 @@ class Database:
             self._file = open_descriptor(path)
         except OSError as error:
             raise DataError(f"{path} cannot be read: {error.strerror}.") from error
-        try:
-            first = self._meta(0)
-            self._page_size = first[2]
-            newest = max(first, self._meta(self._page_size), key=lambda meta: meta[8])
-        except DataError:
+        first = self._meta(0)
+        metas = [meta for meta in (first, *map(self._meta, [first[2]] if first else _PAGE_SIZES)) if meta]
+        if not metas:
             self.close()
-            raise
-        self._root, self._pages = newest[4], newest[7]
+            raise DataError(f"{path} is not a database of etcd, or is incomplete.")
+        newest = max(metas, key=lambda meta: meta[8])
+        self._page_size, self._root, self._pages = newest[2], newest[4], newest[7]
 
     def close(self) -> None:
         os.close(self._file)
@@ -142,15 +145,27 @@ class Database:
         used = 2 + sum(size for root in (self._root, *filter(None, roots)) for _number, _kind, size in self._tree(root))
         return (self._pages - used) * self._page_size
 
-    def _meta(self, position: int) -> tuple[int, ...]:
-        """Return the fields of the meta page at a file offset, such as the page size, root page and transaction ID.
+    def verify(self) -> None:
+        """Check the header of every page in use. The content of a page has no checksum, and cannot be checked.
 
-        :raises DataError: the file is too short, or the magic number or the format version is wrong.
+        :raises DataError: a page is missing, overwritten or used twice.
         """
-        meta = _META.unpack(self.read(position + _PAGE.size, _META.size))
-        if meta[:2] != (_MAGIC, _VERSION):
-            raise DataError(f"{self._path} is not a database of etcd.")
-        return meta
+        file_pages = os.fstat(self._file).st_size // self._page_size
+        is_used = bytearray(file_pages)
+        roots = [_BUCKET.unpack_from(entry.value)[0] for entry in self._entries_below(self._root)]
+        for root in (self._root, *filter(None, roots)):
+            for page, _kind, size in self._tree(root):
+                if page + size > file_pages or is_used[page]:
+                    raise DataError(f"{self._path} is damaged: page {page} is not valid.")
+                is_used[page] = True
+
+    def _meta(self, position: int) -> tuple[int, ...]:
+        """Return the fields of the meta page at a file offset, or an empty tuple if no intact meta page is there."""
+        data = os.pread(self._file, _META.size + _META_CHECKSUM.size, position + _PAGE.size)
+        if data[_META.size :] != _META_CHECKSUM.pack(meta_checksum(data[: _META.size])):
+            return ()
+        meta = _META.unpack_from(data)
+        return meta if meta[:2] == (_MAGIC, _VERSION) else ()
 
     def _tree(self, root: int) -> t.Iterator[tuple[int, int, int]]:
         """Yield the page number, type and size in pages of ``root`` and of all its descendants, in key order."""
@@ -199,6 +214,14 @@ class Database:
         for child, following in itertools.zip_longest(children, children[1:]):
             if not since or following is None or following.first > since:
                 yield from self._entries_below(child.page, since)
+
+
+def meta_checksum(data: bytes) -> int:
+    """Return the checksum of the fields of a meta page, which is their 64-bit FNV-1a hash."""
+    value = _FNV_OFFSET
+    for byte in data:
+        value = (value ^ byte) * _FNV_PRIME % (1 << 64)
+    return value
 
 
 def _main_revision(key: bytes) -> int:

@@ -177,6 +177,7 @@ _DAMAGE_PATTERNS = (
     r"walp?b?: (?:crc mismatch|file not found|snapshot not found|snapshot mismatch|conflicting metadata found)",
     r"wal: (?:slice bounds out of range|file sequence numbers)",
     r"max entry size limit exceeded",
+    r"cannot use none as id",
     r"failed to find database snapshot file",
     r"snap: snapshot file doesn't exist",
     # the database

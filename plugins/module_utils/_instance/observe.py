@@ -46,6 +46,7 @@ from .._core.settings.flags import variable_for_flag
 from .._core.settings.unit import is_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
+from .._data_directory.assessment import assess
 from .._data_directory.catching_up import failed_to_publish, stuck_term
 from .._data_directory.datadir import find_damage_message
 from .._deployment import containers as _containers
@@ -187,6 +188,9 @@ def observe(
     )
     if unhealthy and data.initialised:
         state, data = _diagnose_unhealthy_server(service, state, data, process, local)
+    if unhealthy and data.state in ("initialised", "incomplete") and not hidden:
+        is_answering = local is not None and local.has_answered
+        data = _with_salvage(data, is_thorough=not is_answering and (last_entry or bool(data.damage)))
     if not data.initialised or data.unused:
         places = (instance.data_dir, wal_dir, data.path, data.wal_path)
         data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
@@ -258,6 +262,12 @@ def _diagnose_unhealthy_server(
         size = os.path.getsize(database) if os.path.isfile(database) else 0
         data = dataclasses.replace(data, held=_datadir.is_database_locked(data.path), size=size)
     return state, data
+
+
+def _with_salvage(data: ObservedData, *, is_thorough: bool) -> ObservedData:
+    """Return the data with what can be recovered from it, if its files are damaged."""
+    salvage = assess(data, is_thorough=is_thorough)
+    return data if salvage is None else dataclasses.replace(data, salvage=salvage, damage=data.damage or salvage.fault)
 
 
 def _measure_free_bytes(data: ObservedData) -> int | None:
@@ -610,7 +620,7 @@ def _observe_data(
     data = _datadir.observe(path, wal_path=wal, last_index=reads_log, v2_requests=v2_requests, v2_keys=v2_keys)
     if found is not None and found.doubt and not data.initialised:
         return dataclasses.replace(data, moves=(DataMove(path, found.places.data, problem=found.doubt),))
-    if finds_prepared and not data.initialised:
+    if finds_prepared and not data.initialised and assess(data) is None:
         # A restore may have been interrupted between moving the previous data aside and moving the new data in.
         prepared = _datadir.observe(_datadir.staging_path(path), last_index=True)
         return prepared if prepared.initialised else data

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database, meta_checksum
 
 SIZE = 512
 
@@ -33,7 +33,8 @@ def page(number: int, kind: int, length: int, content: bytes) -> bytes:
 
 
 def meta(number: int, root: int, transaction: int) -> bytes:
-    return page(number, 4, 0, struct.pack("<IIIIQQQQQ", 0xED0CDAED, 2, SIZE, 0, root, 0, 0, 9, transaction))
+    fields = struct.pack("<IIIIQQQQQ", 0xED0CDAED, 2, SIZE, 0, root, 0, 0, 9, transaction)
+    return page(number, 4, 0, fields + struct.pack("<Q", meta_checksum(fields)))
 
 
 @pytest.fixture
@@ -101,7 +102,7 @@ def test_files_that_are_no_database(file: Path, tmp_path: Path) -> None:
     for text, reason in (
         (b"", "incomplete"),
         (b"text" * 99, "not a database"),
-        (file.read_bytes()[:520], "incomplete"),
+        (file.read_bytes()[:60], "incomplete"),
     ):
         other.write_bytes(text)
         with pytest.raises(DataError, match=reason):
@@ -111,3 +112,11 @@ def test_files_that_are_no_database(file: Path, tmp_path: Path) -> None:
     other.write_bytes(data)
     with contextlib.closing(Database(str(other))) as database, pytest.raises(DataError, match="page 4 is not valid"):
         list(database.entries(b"key"))
+
+
+def test_a_torn_meta_page_is_ignored(file: Path) -> None:
+    """bbolt then uses the other meta page."""
+    with file.open("r+b") as stream:
+        stream.write(meta(0, 8, 99)[:-8])
+    with contextlib.closing(Database(str(file))) as database:
+        assert [entry.key for entry in database.entries(b"inline")] == [b"x"]

@@ -246,13 +246,14 @@ class Rollback:
 
         The first remedy that applies is returned:
 
-        1. If the request names failed peers, fix them.
+        1. If the request names failed peers and the log reports no damaged data, fix the peers.
         2. If the server rejects the leader's entries and was not ``rolled_back``, keep a copy of its data.
         3. If the server is alive, has an empty log and was not ``rolled_back``, restart it.
-        4. If the log reports damaged data and the member's name is known, replace the member.
+        4. If the log reports damaged data and the member's name is known, recover the data from what is left.
         5. Otherwise fix the cause that etcd reports.
         """
-        if self.request.failed_peers:
+        is_damaged = bool(find_damage_message(log))
+        if self.request.failed_peers and not is_damaged:
             return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."
         name = self.request.environment.get("ETCD_NAME", "")
         if isinstance(failure, RejectsLeader) and not rolled_back:
@@ -262,9 +263,25 @@ class Rollback:
             )
         if failure.alive and not rolled_back and not log:
             return "If it does not answer at all, restart its service. Then run again."
-        if find_damage_message(log) and name:
-            return (
-                "The member's data is damaged or outdated. If the other members have a quorum, they have all the data: "
-                f"replace the member with {variable_option('etcd_replace_members', [name])}."
-            )
+        if is_damaged and name:
+            return self._remedy_for_damage(name)
         return "Fix the cause that etcd reports, then run again."
+
+    def _remedy_for_damage(self, name: str) -> str:
+        """Return the remedy for the damaged data of the member ``name``, which depends on the other members."""
+        if not self.request.peers:
+            return (
+                "The member's data is damaged or outdated. To recover what is left of it, run quorum.etcd.restore "
+                "-e etcd_restore=survivors."
+            )
+        observed = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT_SECONDS)
+        if any(peer.healthy for peer in observed):
+            return (
+                "The member's data is damaged or outdated. The other members have a quorum and all the data. To "
+                f"replace the member, run quorum.etcd.site {variable_option('etcd_replace_members', [name])}."
+            )
+        return (
+            "The member's data is damaged or outdated, and no other member is healthy yet. To continue with the "
+            "members that have intact data, run quorum.etcd.site again. If that ends in the same way, run "
+            "quorum.etcd.restore -e etcd_restore=survivors."
+        )

@@ -233,18 +233,42 @@ def test_the_cause_of_a_failure(formed: Host) -> None:
         lambda: update(formed, request_for(formed, settings=bad, failed_peers=("infra2",))),
         lambda: update(formed, request_for(formed)),
     )
+
+
+def test_the_remedy_for_damaged_data_depends_on_the_other_members(formed: Host) -> None:
+    bad = {"ETCD_BEHAVE": "exit"}
     formed.log_lines = ("panic: invalid database",)
 
-    def replace() -> None:
+    def start_with_new_data() -> None:
         formed.process, formed.data_state = None, "absent"
         update(formed, first_start(formed))
 
+    def start_without_quorum() -> None:
+        context = dataclasses.replace(formed.context(), check_endpoints=lambda _clients, _timeout: ())
+        request = request_for(formed, settings=bad, wait_for_quorum=False, failed_peers=("infra2",))
+        ServerUpdate(context, request).run()
+
     tried(
         "module_utils/_rollout/rollback.py",
-        "The member's data is damaged or outdated. If the other members have a quorum, they have all the data: replace "
-        "the member with -e etcd_replace_members=infra1.",
+        "The member's data is damaged or outdated. The other members have a quorum and all the data. To replace the "
+        "member, run quorum.etcd.site -e etcd_replace_members=infra1.",
         lambda: update(formed, request_for(formed, settings=bad)),
-        replace,
+        start_with_new_data,
+    )
+    tried(
+        "module_utils/_rollout/rollback.py",
+        "The member's data is damaged or outdated. To recover what is left of it, run quorum.etcd.restore "
+        "-e etcd_restore=survivors.",
+        lambda: update(formed, request_for(formed, settings=bad, wait_for_quorum=False, peers=())),
+        start_with_new_data,
+    )
+    tried(
+        "module_utils/_rollout/rollback.py",
+        "The member's data is damaged or outdated, and no other member is healthy yet. To continue with the members "
+        "that have intact data, run quorum.etcd.site again. If that ends in the same way, run quorum.etcd.restore "
+        "-e etcd_restore=survivors.",
+        start_without_quorum,
+        start_with_new_data,
     )
 
 

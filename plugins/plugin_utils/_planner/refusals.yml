@@ -499,6 +499,19 @@ Data:
       reason: "{loss}"
       remedy: ""
 
+  member-data-damaged:
+    page: |
+      The files in a member's data directory are damaged or do not fit together. etcd would exit, or would run without
+      writes that the member has acknowledged. If the other members have a quorum, replace the member with
+      `-e etcd_replace_members=NAME`. Otherwise, [recover what is left](damaged-data.md) with
+      `-e etcd_restore=survivors`.
+    member:
+      reason: "{damage}"
+      remedy: "The other members have a quorum and all the data. To replace the member, run quorum.etcd.site {option}."
+    quorum:
+      reason: "{damage}"
+      remedy: ""
+
   quorum-lost:
     page: |
       The cluster has lost its quorum, and starting the members would not bring it back, because too few of them still
@@ -515,6 +528,14 @@ Data:
       remedy: >-
         Restore the missing disks and run again. If they are permanently lost, run quorum.etcd.restore with -e
         etcd_restore=latest.
+    damaged:
+      reason: the cluster cannot start, because no member is known to have intact data
+      remedy: To recover what is left in the files, run quorum.etcd.restore -e etcd_restore=survivors.
+    gone:
+      reason: the cluster cannot start, and nothing can be recovered from the files in its data directories
+      remedy: >-
+        Without a backup, the data is gone. To restore the newest backup, run quorum.etcd.restore -e etcd_restore=latest
+        -e etcd_allow_data_loss=true.
     member:
       reason: "{subject} ({name}) has its data and {state}"
       remedy: ""
@@ -576,11 +597,18 @@ Data:
     page: |
       The playbook cannot read a member's data directory. If permissions are the cause, run the playbook with
       `become: true`. If the disk is damaged, repair the disk or
-      [replace the member](membership.md#replace-a-member-that-lost-its-disk).
-    reason: "the data of {subject} in {path} cannot be read: {problem}"
-    remedy: >-
-      If permissions are missing, run with become: true. If the disk is damaged, repair it, or stop the server and
-      replace the member: {option}.
+      [replace the member](membership.md#replace-a-member-that-lost-its-disk). In a cluster without a quorum,
+      [recover what is left](damaged-data.md) instead.
+    member:
+      reason: "the data of {subject} in {path} cannot be read: {problem}"
+      remedy: >-
+        If permissions are missing, run with become: true. If the disk is damaged, repair it, or stop the server and
+        replace the member: {option}.
+    quorum:
+      reason: "the data of {subject} in {path} cannot be read: {problem}"
+      remedy: >-
+        If permissions are missing, run with become: true. If the disk is damaged, repair it, or recover what is left:
+        run quorum.etcd.restore -e etcd_restore=survivors.
 
   data-dir-changed:
     page: |

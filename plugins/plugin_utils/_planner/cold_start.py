@@ -10,9 +10,10 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import quorum
-from ...module_utils._core.model import Desired
+from ...module_utils._core.model import Desired, ObservedHost
 from .bootstrap import has_only_initial_entries
 from .cluster_identity import choose_cluster, cluster_id_on, leave_other_clusters
+from .damaged_data import describe_damage, is_damaged, refuse_cluster_without_intact_data
 from .data_directory import check_data_move, describe_loss
 from .draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
 from .last_membership import count_voters, find_last_member_list, find_moved_members, list_members_in_data, log_end
@@ -28,10 +29,10 @@ from .view import ClusterView
 def draft_cold_start(view: ClusterView) -> Draft:
     """Draft the start of the members that have their data, in a cluster without a quorum.
 
-    If the hosts have data of several clusters, one cluster is chosen. Hosts with a copy of another member's data do not
-    start. Members with new addresses wait if the other members form a quorum; otherwise the plan also updates the
-    member list. Voters that were added but have never started are bootstrapped if the quorum needs them. Fewer members
-    than a quorum only start if absent hosts may complete the quorum.
+    If the hosts have data of several clusters, one cluster is chosen. Hosts with damaged data or a copy of another
+    member's data do not start. Members with new addresses wait if the other members form a quorum; otherwise the plan
+    also updates the member list. Voters that were added but have never started are bootstrapped if the quorum needs
+    them. Fewer members than a quorum only start if absent hosts may complete the quorum.
 
     :raises PlanRefused: too few members have their data, these members cannot start as desired, or hosts have copied
         data or data of several clusters, and etcd_replace_members does not resolve that.
@@ -84,12 +85,22 @@ def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], li
 
     :raises PlanRefused: there are several clusters, and etcd_replace_members does not choose between them.
     """
-    with_data = [desired for desired in view.desired if view.observed[desired.host].data.initialised]
+    with_data = [desired for desired in view.desired if _has_intact_data(view.observed[desired.host])]
     view = choose_cluster(view, with_data)
     own = [desired for desired in with_data if cluster_id_on(view, desired.host) == view.cluster_id]
     view, warnings = leave_other_clusters(view, with_data)
     view = view.with_desired(desired for desired in view.desired if desired in own or desired not in with_data)
     return view, own, warnings
+
+
+def _has_intact_data(observed: ObservedHost) -> bool:
+    """Return whether a host has a member's data, in which no damage was found."""
+    return observed.data.initialised and not is_damaged(observed)
+
+
+def _describe_unusable_data(desired: Desired, observed: ObservedHost) -> str:
+    """Return a sentence that says that a member's data is damaged, or else that it is missing."""
+    return describe_damage(desired, observed) if is_damaged(observed) else describe_loss(desired, observed)
 
 
 def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
@@ -106,12 +117,14 @@ def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _warn_of_missing_data(view: ClusterView, first_starts: t.Sequence[Step]) -> t.Iterator[Message]:
-    """Warn of each desired member that stays down because it has no data and no step in ``first_starts``."""
+    """Warn of each desired member that stays down because it has no intact data and no step in ``first_starts``."""
     starting = {step.host for step in first_starts}
     for desired in view.desired:
         observed = view.observed[desired.host]
-        if not observed.data.initialised and desired.host not in starting:
-            yield PlanWarning(f"{describe_loss(desired, observed)}; it stays down until the cluster has quorum")
+        if not _has_intact_data(observed) and desired.host not in starting:
+            yield PlanWarning(
+                f"{_describe_unusable_data(desired, observed)}; it stays down until the cluster has quorum"
+            )
 
 
 def _start_together(
@@ -199,13 +212,17 @@ def _draft_minority_start(
 def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
     """Yield one refusal for each host, and then one refusal for the cluster's lost quorum.
 
-    A host's refusal says whether the host has lost its data, is down, runs without a quorum, or is absent.
+    A host's refusal says whether the host has damaged data, has lost its data, is down, runs without a quorum, or
+    is absent.
 
     :param size: the number of voters in the cluster.
     """
     for desired in view.desired:
-        if desired not in with_data:
-            loss = describe_loss(desired, view.observed[desired.host])
+        observed = view.observed[desired.host]
+        if is_damaged(observed):
+            yield Refusal.of("member-data-damaged/quorum", desired.host, damage=describe_damage(desired, observed))
+        elif desired not in with_data:
+            loss = describe_loss(desired, observed)
             yield Refusal.of("member-data-lost/quorum", desired.host, loss=loss)
     for desired in with_data:
         state = "is down" if view.observed[desired.host].process is None else "runs without quorum"
@@ -213,7 +230,8 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
     for missing in view.absent:
         yield Refusal.of("hosts-missing/quorum", missing.host, why=missing.why)
     code = "quorum-lost/cluster" if with_data else "quorum-lost/nothing-left"
-    yield Refusal.of(code, view.options.cluster, count=len(with_data), size=size, needed=quorum(size))
+    general = Refusal.of(code, view.options.cluster, count=len(with_data), size=size, needed=quorum(size))
+    yield general if with_data else next(refuse_cluster_without_intact_data(view), general)
 
 
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:

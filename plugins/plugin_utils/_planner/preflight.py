@@ -12,6 +12,7 @@ from ...module_utils._client.gateway_failures import needs_grpc
 from ...module_utils._core.address import url_host
 from ...module_utils._core.model import Desired, ObservedHost
 from .adoption import start_hint
+from .damaged_data import is_damaged, refuse_damaged_member
 from .data_directory import move_aside_hint
 from .matching import replace_option
 from .messages import Message, PlanWarning
@@ -76,21 +77,26 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
 
 
 def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Refusal]:
-    """Refuse each host whose data cannot be read, or else whose member is unmanaged and not healthy.
+    """Refuse each host whose data is damaged or cannot be read, or else whose member is unmanaged and not healthy.
 
-    An unmanaged member is accepted if it is stopped, and this cluster lists it.
+    Without a quorum, damaged data is left to the cold start, which may not need that member. An unmanaged member is
+    accepted if it is stopped, and this cluster lists it.
 
     :param exempt: the names of members that are to be replaced or removed, which are not checked. Such a member is
         still refused for unreadable data if it is healthy or was not observed as root, because its data may be intact.
     """
     for desired in view.desired:
         observed = view.observed[desired.host]
+        if is_damaged(observed):
+            if view.members is not None and desired.name not in exempt:
+                yield refuse_damaged_member(view, desired)
+            continue
         is_inconclusive = observed.data.problem and (observed.system.uid or view.is_healthy(desired.host))
         if desired.name in exempt and not is_inconclusive:
             continue
         if observed.data.problem:
             yield Refusal.of(
-                "data-unreadable",
+                "data-unreadable/quorum" if view.members is None else "data-unreadable/member",
                 desired.host,
                 path=observed.data.path,
                 problem=observed.data.problem.rstrip("."),

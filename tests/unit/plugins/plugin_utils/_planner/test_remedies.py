@@ -70,6 +70,11 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_adoption import packaged, unmanaged
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_cold_start import denying
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_damaged_data import (
+    GONE,
+    RECOVERABLE,
+    damaged,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_fencing import after_failover
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_other_clusters import parted, taken
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_space import GIB, QUOTA, grown
@@ -768,7 +773,21 @@ CASES: dict[str, Case] = {
             "-e etcd_replace_members=etcd1 if it is etcd1": again,
         },
     ),
-    "data-unreadable": Case(
+    "member-data-damaged/member": Case(
+        lambda: damaged(Scene(), RECOVERABLE, 2), {"run quorum.etcd.site -e etcd_replace_members=etcd2": again}
+    ),
+    "quorum-lost/damaged": Case(
+        lambda: damaged(Scene(1), RECOVERABLE, 1), {"run quorum.etcd.restore -e etcd_restore=survivors": again}
+    ),
+    "quorum-lost/gone": Case(
+        lambda: damaged(Scene(1), GONE, 1),
+        {"run quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true": again},
+    ),
+    "data-unreadable/quorum": Case(
+        lambda: Scene().down(1, 2, 3).change(2, "data", problem="broken", member_id=""),
+        {"run with become: true": reset, "run quorum.etcd.restore -e etcd_restore=survivors": again},
+    ),
+    "data-unreadable/member": Case(
         lambda: Scene().down(2).change(2, "data", problem="broken", member_id=""),
         {"run with become: true": reset, "-e etcd_replace_members=etcd2": again},
     ),

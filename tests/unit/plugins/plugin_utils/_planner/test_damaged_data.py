@@ -1,0 +1,36 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A member with damaged data is never started, and does not keep the other members from starting."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+
+RECOVERABLE = ObservedSalvage("db is truncated", "WAL", term=2, index=100, entries=100)
+GONE = ObservedSalvage("db is truncated", loss="the WAL does not reach back to the first write")
+
+
+def damaged(scene: Scene, salvage: ObservedSalvage, *numbers: int) -> Scene:
+    """Stop these members, and let their data be damaged."""
+    scene.down(*numbers)
+    for number in numbers:
+        scene.change(number, "data", salvage=salvage, damage=salvage.fault)
+    return scene
+
+
+def test_a_cold_start_leaves_out_a_member_whose_wal_is_unreadable() -> None:
+    scene = damaged(Scene().down(1, 3), RECOVERABLE, 2).change(2, "data", problem="empty", member_id="", cluster_id="")
+    assert [step.host for turn in scene.plan().turns for step in turn.steps] == ["etcd1", "etcd3"]
+
+
+def test_a_damaged_majority_is_not_started_and_not_replaced() -> None:
+    refused = damaged(Scene().down(1), RECOVERABLE, 2, 3).refused(replace=("etcd2", "etcd3"))
+    assert {refusal.code for refusal in refused.refusals} == {"member-data-damaged", "quorum-lost"}
+
+
+def test_the_only_member_is_not_told_to_rely_on_other_members() -> None:
+    for salvage in (RECOVERABLE, GONE):
+        assert "etcd_replace_members" not in damaged(Scene(1), salvage, 1).refused().remedy

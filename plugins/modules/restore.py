@@ -73,6 +73,12 @@ options:
         ago, the module fails and restores nothing.
     type: bool
     default: false
+  allow_data_loss:
+    description:
+      - Whether O(source=data) may use damaged data that possibly lacks the last writes of the member.
+    type: bool
+    default: false
+    version_added: 1.1.0
   copy_to:
     description:
       - The directory to which O(state=provided) copies the snapshot. It must belong to the user that Ansible connects
@@ -225,7 +231,8 @@ progress:
       other clusters that have backups there, and says how to restore one of those clusters instead.
     - It also names any backup that has a later time than the snapshot, but a lower revision.
     - For O(source=convert), what the snapshot was made from, and what it may lack.
-  returned: if O(state) is V(listed), or O(source) is V(restic) or V(convert)
+    - For O(source=data), the revision that was recovered, and why later writes may be lost.
+  returned: if O(state) is V(listed), or O(source) is V(restic), V(convert) or V(data)
   type: str
   sample: "cluster etcd: the snapshot belongs to 9f31c5b1aa3e7d02, infra1"
   version_added: 1.1.0
@@ -251,6 +258,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._backup import restore
 from ..module_utils._backup.formats.convert import convert
 from ..module_utils._backup.point_in_time import snapshot_from_archive, snapshot_from_repository
+from ..module_utils._backup.salvage import snapshot_of_data
 from ..module_utils._backup.schedule import Schedule
 from ..module_utils._backup.snapshot.binaries import Binaries, instance_binaries
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
@@ -311,6 +319,7 @@ def argument_spec() -> ArgumentSpec:
         "backups": {"type": "path"},
         "moment": {"type": "float"},
         "complete": {"type": "bool", "default": False},
+        "allow_data_loss": {"type": "bool", "default": False},
         "copy_to": {"type": "path"},
         "keep": {"type": "bool", "default": False},
         "size": {"type": "int"},
@@ -429,7 +438,7 @@ def provide_snapshot(module: AnsibleModule) -> Result:
 def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Result:
     """Build the snapshot in ``file`` from the option ``source``, and return fields for the module's result.
 
-    * ``data``: use the data directory in ``backups``, or else ``data_dir``. Returns no fields.
+    * ``data``: use the data directory in ``backups``, or else ``data_dir``. Returns a ``progress`` message.
     * ``convert``: use the backup in ``snapshot``. Returns a ``progress`` message if the user should know more.
     * ``restic``: use the repository, as of ``moment`` if that is set. See ``_build_from_repository``.
     * Otherwise, use the local WAL archive. If ``moment`` is unset or after the end of the archive, the archiver is
@@ -442,8 +451,11 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
     cluster, moment = params["cluster"], params["moment"]
     identity = _identity(params)
     if params["source"] == "data":
-        restore.snapshot_of_data(programs, params["backups"] or params["data_dir"], params["wal_dir"] or "", file)
-        return {}
+        data_dir, wal_dir = params["backups"] or params["data_dir"], params["wal_dir"] or ""
+        allow_data_loss = params["allow_data_loss"] or module.check_mode
+        salvaged = snapshot_of_data(programs, data_dir, wal_dir, file, allow_data_loss=allow_data_loss)
+        text = f"cluster {cluster}: revision {salvaged.revision:,} comes back from the {salvaged.source}"
+        return {"progress": text + (f". Later writes may be lost, because {salvaged.loss}" if salvaged.loss else "")}
     if params["source"] == "convert":
         note = convert(params["snapshot"], file, lambda: programs)
         return {"progress": f"cluster {cluster}: {note}"} if note else {}

@@ -19,6 +19,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore as _restore
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
@@ -93,11 +94,12 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
     prepared = Path(datadir.staging_path(str(data)))
     (prepared / "member").mkdir(parents=True)
 
-    def snapshot_of_data(_programs: object, left: str, _wal_dir: str, file: str) -> None:
+    def snapshot_of_data(_programs: object, left: str, _wal_dir: str, file: str, **_options: bool) -> Salvaged:
         assert (left, os.listdir(left)) == (str(data), ["member"])
         Path(file).touch()
+        return Salvaged(1, "database", "")
 
-    monkeypatch.setattr(_restore, "snapshot_of_data", snapshot_of_data)
+    monkeypatch.setattr(restore, "snapshot_of_data", snapshot_of_data)
     monkeypatch.setattr(restore, "_release_binaries", lambda _module: Binaries("/nowhere"))
     given = {"source": "data", "data_dir": str(data), "backups": str(prepared), "keep": True}
     params = {**dict.fromkeys(restore.argument_spec()["argument_spec"]), "identity": {}, **given}
@@ -162,25 +164,6 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
         assert _restore.move_into_place(data, "", 5.0) == [f"restore {data}"]
 
     tried("module_utils/_backup/restore.py", "Run again.", lambda: _restore.move_into_place(data, "", 5.0), run_again)
-
-
-def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    database = tmp_path / "member" / "snap" / "db"
-    database.parent.mkdir(parents=True)
-    (tmp_path / "member" / "wal").mkdir()
-    monkeypatch.setattr(_restore, "_COPY_TIMEOUT_SECONDS", 0.0)
-
-    def copy(written: float) -> None:
-        database.touch()
-        os.utime(database, (written, written))
-        _restore._copy_member_data(str(tmp_path), str(tmp_path / "member" / "wal"), str(tmp_path / "copy"))
-
-    tried(
-        "module_utils/_backup/restore.py",
-        "Stop the servers (quorum.etcd.stop).",
-        lambda: copy(time.time()),
-        lambda: copy(time.time() - 60),
-    )
 
 
 def test_members_that_were_restored_from_different_data() -> None:

@@ -32,7 +32,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     ENTRY,
     crc32c,
+    decode_frame_length,
     encode_message,
+    number,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import cpu_seconds
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
@@ -50,8 +52,12 @@ AT_ONCE = 10_000
 def extend(log: str, revisions: int) -> None:
     """Add a put for each revision to the log of a member that is stopped, as etcd writes them."""
     path = wal.segments(log)[-1]
-    (end, checksum, _state), (term, last) = wal._find_valid_end(path), wal.last_entry(log)
-    os.truncate(path, end)
+    term, last = wal.last_entry(log)
+    checksum = number(list(wal.frames(path))[-1].get(2))
+    start = wal._frame_offsets(path)[-1]
+    with open(path, "rb") as written:
+        written.seek(start)
+        os.truncate(path, start + 8 + sum(decode_frame_length(int.from_bytes(written.read(8), "little"))))
     with open(path, "ab") as stream:
         for first in range(0, revisions, AT_ONCE):
             frames = []

@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a million keys and a long log cost beside etcdctl and cp, in one run on loopback.
+"""What a million keys cost beside etcdctl, in one run on loopback.
 
 tests/bench/keys.py
 """
@@ -23,11 +23,9 @@ sys.path.insert(0, str(ROOT / ".cache"))
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory import test_wal as log
 
 VERSION = "3.6.16"
 KEYS, STEP = 1_000_000, 10_000
-FILES, FILE_SIZE = 5, 64 << 20
 
 _MODULE = """
 import json, runpy, sys
@@ -45,11 +43,6 @@ with tempfile.TemporaryFile() as output:
         output.seek(0)
         sys.exit(print(output.read(2000).decode(errors="replace")) or 1)
     print(time.monotonic() - began, usage.ru_maxrss)
-"""
-_COMPLETE = """
-import sys
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
-print(wal.last_entry(sys.argv[1]), wal.commit_all_entries(sys.argv[1]))
 """
 
 
@@ -125,23 +118,8 @@ def measure_keys(url: str) -> None:
     report("delete 100,000", deleted, "etcdctl in ten steps", Cost(seconds, memory))
 
 
-def measure_log(directory: Path) -> None:
-    """A log of 320 MiB, with entries of a kibibyte. Only its end needs valid checksums."""
-    wal = directory / "wal"
-    wal.mkdir()
-    frame = log.frame(*log.entry(2, 1, bytes(1000)), 0)
-    for number in range(FILES - 1):
-        (wal / f"{number:016x}-{number:016x}.wal").write_bytes(frame * (FILE_SIZE // len(frame)))
-    end = log.write(str(directory), [[log.entry(2, index, bytes(1000)) for index in range(1, 17_000)]])
-    text = Path(end).read_bytes()
-    (wal / f"{FILES:016x}-{FILES:016x}.wal").write_bytes(frame * ((FILE_SIZE - len(text)) // len(frame)) + text)
-    copy = run("cp", "-r", str(wal), str(directory / "copy"))
-    report("complete a log of 320 MiB", run(sys.executable, "-c", _COMPLETE, str(wal)), "cp", copy)
-
-
 def main() -> None:
     with tempfile.TemporaryDirectory(dir=ROOT / ".cache") as directory:
-        measure_log(Path(directory))
         cluster = Cluster(Path(directory, "cluster"), VERSION)
         try:
             cluster.bootstrap(1, ETCD_MAX_TXN_OPS=str(STEP), ETCD_MAX_REQUEST_BYTES=str(8 << 20))

@@ -25,9 +25,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import
     move_into_place,
     prepare,
     publish_base_snapshot,
-    snapshot_of_data,
     stage_base_snapshot,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import snapshot_of_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot

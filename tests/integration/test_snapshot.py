@@ -17,13 +17,14 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import salvage
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
     NewMember,
     move_into_place,
     prepare,
-    snapshot_of_data,
     verify_cluster,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import snapshot_of_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
@@ -36,7 +37,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.re
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, NoSpace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
@@ -231,14 +231,22 @@ def test_the_disk_of_a_learner_gives_every_write(
     assert hash_snapshot(tools, file, str(tmp_path)).revision == revision
 
 
-def test_no_lease_ends_while_a_log_is_applied(clusters: t.Callable[..., Cluster]) -> None:
-    """Clients have kept it alive. Its keys would be missing, and the content would differ from that of the members."""
+def test_no_lease_ends_while_a_log_is_applied(
+    clusters: t.Callable[..., Cluster], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Clients have kept the lease alive, so its keys must be in the snapshot."""
     cluster = clusters("3.6.16").bootstrap(1)
     client = cluster.client()
     client.write_if([Write(b"/leader", b"n1", 0, client.lease_grant(2))])
     server, revision = cluster.servers["n1"], client.status().revision
     server.kill()
-    index = wal.commit_all_entries(str(server.data / "member" / "wal"))
-    with apply_wal(Binaries(str(release("3.6.16"))), str(server.data), index, alone=True) as replayed:
-        time.sleep(6)  # on a busy machine, or with many keys, it takes so long to read their hash
-        assert replayed.hash().revision == revision
+
+    @contextlib.contextmanager
+    def apply_slowly(*arguments: t.Any) -> t.Iterator[None]:
+        with apply_wal(*arguments):
+            time.sleep(6)  # a long WAL takes so long
+            yield
+
+    monkeypatch.setattr(salvage, "apply_wal", apply_slowly)
+    tools = Binaries(str(release("3.6.16")))
+    assert snapshot_of_data(tools, str(server.data), "", str(tmp_path / "snapshot.db")).revision == revision

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Restore a member's data from a snapshot, and create a snapshot from the data of a cluster without quorum.
+"""Restore a member's data from a snapshot.
 
 The new data is prepared in a staging directory next to the current data, so that writes stop only for as long as it
 takes to restart the members. Nothing is deleted: the previous data is moved aside.
@@ -26,14 +26,7 @@ from .._data_directory.bolt import Database
 from .._data_directory.restore_note import date_last_restore
 from .._deployment.containers import ENGINES, Engine
 from .._machine.files import list_directory, move_atomically, no_space_error, remove_path, sync, verify_free
-from .._machine.owner_files import (
-    copy_files,
-    copy_stream,
-    create_entry,
-    create_private_directory,
-    open_directory,
-    open_file,
-)
+from .._machine.owner_files import copy_stream, create_entry, create_private_directory, open_directory, open_file
 from .._machine.pinned_paths import descriptor_path
 from .._machine.service_user import Owner, make_directory
 from .._machine.waiting import Waiting
@@ -42,17 +35,14 @@ from .snapshot.binaries import Binaries, copy_image_binaries
 from .snapshot.directory import is_safe
 from .snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, required_space
 from .snapshot.server import Hash
-from .snapshot.unprivileged import Ids, scratch_directory
+from .snapshot.unprivileged import Ids
 from .snapshot.verification import MAX_STALL_SECONDS, hash_snapshot
 from .wal_archive.pieces import format_timestamp
-from .wal_archive.replay import apply_wal
 
 KEY = b"/quorum.etcd/restored"
 _NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
 _BLOCK_BYTES = 1 << 20
 _MAX_COMPARED_BYTES = 256 << 20  # the hashes of larger databases are not compared after a restore
-_IDLE_SECONDS = 0.3  # a database that was not modified for this long counts as idle
-_COPY_TIMEOUT_SECONDS = 300.0
 _RETRY_SECONDS = 0.05
 
 
@@ -307,25 +297,6 @@ def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
     return done
 
 
-def snapshot_of_data(programs: Binaries, data_dir: str, wal_dir: str, file: str) -> None:
-    """Write a snapshot to ``file`` from a copy of the data of a member whose cluster has lost its quorum.
-
-    The member does not know which of its last WAL entries were committed, so all entries of the copy are treated as
-    committed. No write on this disk is lost. An unacknowledged write may appear, as after any lost connection.
-
-    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
-    :raises DataError: the data is incomplete, or is still changing.
-    :raises SnapshotError: etcd does not start with the data.
-    """
-    with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
-        copy = os.path.join(temporary, "data")
-        _copy_member_data(data_dir, wal_dir or os.path.join(data_dir, "member", "wal"), copy)
-        index = wal.commit_all_entries(os.path.join(copy, "member", "wal"))
-        with apply_wal(programs, copy, index, alone=True):
-            pass
-        pack_snapshot(copy, file)
-
-
 def pack_snapshot(data_dir: str, file: str) -> None:
     """Turn the database of a stopped server into the snapshot ``file`` by appending its SHA-256 checksum.
 
@@ -339,35 +310,6 @@ def pack_snapshot(data_dir: str, file: str) -> None:
         stream.write(digest.digest())
     os.chmod(database, 0o600)
     shutil.move(database, file)  # the scratch directory may be on another file system
-
-
-def _copy_member_data(data_dir: str, log_dir: str, copy: str) -> None:
-    """Replace the directory ``copy`` with a copy of a member's database, raft snapshots and WAL.
-
-    The copy only starts when the database has not changed for ``_IDLE_SECONDS``, and is repeated if the database
-    changes meanwhile. A server without quorum may keep running, because it only writes while it applies its last
-    entries.
-
-    :param log_dir: the member's WAL directory.
-    :raises DataError: the database still changes after ``_COPY_TIMEOUT_SECONDS``, or the data cannot be copied.
-    """
-    database = os.path.join(data_dir, "member", "snap", "db")
-    waiting = Waiting("the end of all writes", time.monotonic(), _COPY_TIMEOUT_SECONDS)
-    try:
-        while True:
-            before = os.stat(database)
-            if time.time() - before.st_mtime > _IDLE_SECONDS:
-                shutil.rmtree(copy, ignore_errors=True)
-                copy_files(log_dir, os.path.join(copy, "member", "wal"))
-                copy_files(os.path.dirname(database), os.path.join(copy, "member", "snap"))
-                after = os.stat(database)
-                if (after.st_mtime_ns, after.st_size) == (before.st_mtime_ns, before.st_size):
-                    return
-            if waiting.is_over(time.monotonic()):
-                raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
-            time.sleep(_IDLE_SECONDS)
-    except (OSError, shutil.Error) as error:
-        raise DataError(f"The data in {data_dir} cannot be copied: {error}.") from error
 
 
 def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> list[str]:

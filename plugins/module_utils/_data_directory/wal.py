@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read etcd's write-ahead log (WAL), and mark the entries in a copy of a WAL as committed.
+"""Read etcd's write-ahead log (WAL).
 
 A WAL file (``member/wal/SEQUENCE-INDEX.wal``) is a sequence of records, see ``wal_record``. The files are preallocated,
 so they end with zeros. Every file begins with a checksum record and a metadata record, which holds the member ID and
@@ -12,7 +12,6 @@ the cluster ID.
 from __future__ import annotations
 
 import array
-import bisect
 import os
 import re
 import struct
@@ -30,16 +29,12 @@ from .wal_record import (
     Fields,
     crc32c,
     decode_frame_length,
-    encode_message,
-    fast_crc32c,
     fields,
-    frame,
     message,
     number,
 )
 
 _RECORD_HEAD_BYTES = 512  # enough for all fields of a record except an entry's data
-_MAX_UNSYNCED_BYTES = 16 << 20  # this much of the end of a WAL may not have reached the disk when the machine stopped
 
 _BLOCK_BYTES = 1 << 20
 _LENGTH = struct.Struct("<Q")
@@ -86,23 +81,20 @@ def identity(wal: str) -> tuple[str, str]:
     return format(number(ids.get(1)), "x"), format(number(ids.get(2)), "x")
 
 
-def last_entry(wal: str, end: int | None = None) -> tuple[int, int]:
+def last_entry(wal: str) -> tuple[int, int]:
     """Return the term and raft index at the end of the WAL, or ``(0, 0)`` if the WAL has neither entry nor snapshot.
 
     ``wal`` is the WAL directory. The end is the last written entry, which replaces all earlier entries from its index
     on, or a later raft snapshot with a higher index. Files before the newest file with an entry are not read.
-
-    :param end: the offset at which the valid part of the last file ends, if the rest of the file must be ignored.
     """
     marks: list[tuple[int, int]] = []
     for segment in reversed(segments(wal)):
-        for record in _read_backwards(segment, end):
+        for record in _read_backwards(segment):
             if record.get(1) in (ENTRY, SNAPSHOT):
                 mark = fields(message(record, 3))
                 marks.append((number(mark.get(2)), number(mark.get(3 if record[1] == ENTRY else 1))))
                 if record[1] == ENTRY:
                     return max(reversed(marks), key=lambda mark: mark[1])
-        end = None
     return max([(0, 0), *reversed(marks)], key=lambda mark: mark[1])
 
 
@@ -120,62 +112,6 @@ def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
     return {(term, at) for term, at in recorded if at <= committed}
 
 
-def commit_all_entries(wal: str) -> int:
-    """Mark all entries of a copied WAL as committed, and append an empty entry. Return the index before that entry.
-
-    Without its peers, a member cannot know whether its last entries were committed. Acknowledged entries must be
-    applied, and etcd's guarantees allow unacknowledged entries to be applied too.
-
-    The last file in the directory ``wal`` is changed in place, and is not synced. The new records overwrite any
-    incomplete or damaged records at its end.
-
-    :raises DataError: the WAL has no readable entries.
-    :raises IndexError: the directory is missing or has no WAL file.
-    """
-    path = segments(wal)[-1]
-    end, checksum, state = _find_valid_end(path)
-    term, index = last_entry(wal, end)
-    if not state and not index:
-        raise DataError(f"{path} has no entries.")
-    empty = encode_message({1: 0, 2: term, 3: index + 1})
-    data = encode_message({1: number(state.get(1)), 2: number(state.get(2)), 3: max(index + 1, number(state.get(3)))})
-    with open(path, "r+b", opener=open_pinned) as stream:
-        stream.seek(end)
-        stream.write(frame(ENTRY, empty, checksum) + frame(STATE, data, crc32c(empty, checksum)))
-        stream.write(bytes(8))  # zeros mark the end of the WAL
-    return index
-
-
-def _find_valid_end(path: str) -> tuple[int, int, Fields]:
-    """Return the offset at which the valid records of a WAL file end, the checksum there, and the last raft hard state.
-
-    The valid records end before the first record that is incomplete or has a wrong checksum. Checksums are only
-    verified in the last ``_MAX_UNSYNCED_BYTES`` of the records, because the earlier part has been synced. Without valid
-    records, the result is ``(0, 0, {})``.
-    """
-    starts = _frame_offsets(path)
-    end, checksum, state = 0, 0, t.cast("Fields", {})
-    with open(path, "rb", opener=open_pinned) as stream:
-        written = _read_record(stream, starts[-1], _RECORD_HEAD_BYTES)[1] if starts else 0
-        verified = bisect.bisect_right(starts, written - _MAX_UNSYNCED_BYTES)
-        for start in reversed(starts[:verified]):
-            record, record_end = _read_record(stream, start, _RECORD_HEAD_BYTES)
-            if not end:
-                end, checksum = record_end, number(record.get(2))
-            if record.get(1) == STATE:
-                state = fields(message(record, 3))
-                break
-        for start in starts[verified:]:
-            record, record_end = _read_record(stream, start)
-            data = message(record, 3)
-            if record.get(1) != CHECKSUM and fast_crc32c(data, checksum) != number(record.get(2)):
-                break
-            if record.get(1) == STATE:
-                state = fields(data)
-            end, checksum = record_end, number(record.get(2))
-    return end, checksum, state
-
-
 def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
     """Yield the decoded records of a WAL file, or only the records of the type ``kind`` unless that is 0.
 
@@ -183,7 +119,7 @@ def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
     """
     with open(path, "rb", opener=open_pinned) as stream:
         for start in _frame_offsets(path, kind):
-            yield _read_record(stream, start, _RECORD_HEAD_BYTES)[0]
+            yield _read_record_head(stream, start)
 
 
 def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
@@ -191,25 +127,19 @@ def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
     return (message(record, 3) for path in files for record in frames(path, ENTRY))
 
 
-def _read_backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
-    """Yield the records of a WAL file like ``frames``, but last first, and only those before the offset ``end``.
-
-    If ``end`` is ``None``, all records are yielded.
-    """
+def _read_backwards(path: str) -> t.Iterator[Fields]:
+    """Yield the records of a WAL file like ``frames``, but last first."""
     starts = _frame_offsets(path)
     with open(path, "rb", opener=open_pinned) as stream:
-        for start in reversed(starts if end is None else starts[: bisect.bisect_left(starts, end)]):
-            yield _read_record(stream, start, _RECORD_HEAD_BYTES)[0]
+        for start in reversed(starts):
+            yield _read_record_head(stream, start)
 
 
-def _read_record(stream: t.BinaryIO, start: int, most: int | None = None) -> tuple[Fields, int]:
-    """Decode at most ``most`` bytes of the record at the offset ``start``. Return its fields and its end offset.
-
-    If ``most`` is ``None``, the whole record is decoded.
-    """
+def _read_record_head(stream: t.BinaryIO, start: int) -> Fields:
+    """Decode the first ``_RECORD_HEAD_BYTES`` bytes of the record at the offset ``start``."""
     stream.seek(start)
-    size, padding = decode_frame_length(int.from_bytes(stream.read(8), "little"))
-    return fields(stream.read(size if most is None else min(size, most))), start + 8 + size + padding
+    size, _padding = decode_frame_length(int.from_bytes(stream.read(8), "little"))
+    return fields(stream.read(min(size, _RECORD_HEAD_BYTES)))
 
 
 def _frame_offsets(path: str, kind: int = 0) -> t.Sequence[int]:

@@ -15,7 +15,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal as _wal
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_record
 
@@ -90,35 +89,3 @@ def test_the_last_entry_is_that_of_the_whole_log(files: list[list[Record]], bloc
     with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_BLOCK_BYTES", block):
         write(directory, files)
         assert _wal.last_entry(directory) == read_all(files)
-
-
-@pytest.mark.long
-@given(_FILES, st.sampled_from([0, 100, 1 << 20]))
-def test_a_completed_log_has_all_entries_committed(files: list[list[Record]], unsynced: int) -> None:
-    index = read_all(files)[1]
-    states = [wal_record.fields(data) for kind, data in files[-1] if kind == wal_record.STATE]
-    with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_MAX_UNSYNCED_BYTES", unsynced):
-        path = write(directory, files)
-        if not index and not states:
-            with pytest.raises(DataError, match="no entries"):
-                _wal.commit_all_entries(directory)
-            return
-        assert _wal.commit_all_entries(directory) == index
-        *records, last, added = _wal.frames(path)
-    term, vote, commit = (wal_record.number(states[-1].get(field)) for field in (1, 2, 3)) if states else (0, 0, 0)
-    data = message(term, vote, max(commit, index + 1))
-    assert len(records) == 2 + len(files[-1])
-    assert last[3] == message(0, read_all(files)[0], index + 1), "without content"
-    assert added == {1: wal_record.STATE, 2: wal_record.crc32c(data, wal_record.number(last[2])), 3: data}
-
-
-@pytest.mark.parametrize("lost", [1, 30, 2000])
-def test_an_entry_that_did_not_reach_the_disk_is_not_committed(tmp_path: Path, lost: int) -> None:
-    """etcd would not start with it."""
-    entries = [entry(2, 5, b"x" * 100), state(2, 4), entry(2, 6, b"x" * 100), entry(2, 7, b"x" * 2001)]
-    path = Path(write(str(tmp_path), [[entry(1, 4)], entries]))
-    text = path.read_bytes().rstrip(b"\0")
-    path.write_bytes(text[:-lost] + bytes(lost + 64))
-    assert _wal.last_entry(str(tmp_path)) == (2, 7)
-    assert _wal.commit_all_entries(str(tmp_path)) == 6
-    assert _wal.last_entry(str(tmp_path)) == (2, 7), "without content"

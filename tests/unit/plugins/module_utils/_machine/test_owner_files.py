@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore, salvage
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_gauges
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
@@ -124,7 +124,7 @@ def test_the_copy_of_a_survivor_follows_no_link(tmp_path: Path, secret: Path) ->
     (member / "snap" / "db").touch()
     (member / "snap" / "link").symlink_to(secret)
     with pytest.raises(DataError, match="Not a regular file"):
-        restore._copy_member_data(str(member.parent), str(member / "wal"), str(tmp_path / "copy"))
+        salvage._copy_member_data(str(member.parent), str(member / "wal"), str(tmp_path / "copy"))
     assert not list((tmp_path / "copy").rglob("link"))
 
 

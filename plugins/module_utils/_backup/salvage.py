@@ -1,0 +1,220 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Create a snapshot from the data of a member whose cluster has lost its quorum, even if the data is damaged.
+
+Only etcd's own tools write to the database. ``etcdutl snapshot restore`` turns a copy of the database into a new data
+directory, and a temporary etcd server applies the WAL entries that the database lacks. The member's files are only
+read.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+import os
+import shutil
+import time
+import typing as t
+
+from .._core.errors import DataError, Refused
+from .._data_directory import wal
+from .._data_directory.assessment import Recovery, describe_total_loss, find_recoveries, read_newest_database
+from .._data_directory.wal_record import (
+    CHECKSUM,
+    ENTRY,
+    METADATA,
+    SNAPSHOT,
+    STATE,
+    Fields,
+    encode_message,
+    fields,
+    frame,
+    message,
+    number,
+)
+from .._data_directory.wal_scan import read_entries
+from .._machine.files import verify_free
+from .._machine.owner_files import copy_files
+from .._machine.waiting import Waiting
+from .restore import pack_snapshot
+from .snapshot.binaries import Binaries
+from .snapshot.files import SnapshotError
+from .snapshot.server import serving
+from .snapshot.unprivileged import scratch_directory
+from .wal_archive.replay import apply_wal
+
+_IDLE_SECONDS = 0.3  # a database that was not modified for this long counts as idle
+_COPY_TIMEOUT_SECONDS = 300.0
+_RESERVE_BYTES = 420 << 20  # for the WAL files that etcd preallocates, and the reserve that a replay keeps free
+_UNKNOWN_ID = 1  # a server with this member ID never becomes the leader, which would expire leases
+_TERM = 2
+# The fields of an InternalRaftRequest that refer to the previous members: a v2 request, the cluster version, the
+# attributes of a member, and a downgrade.
+_MEMBERSHIP_FIELDS = frozenset({2, 1300, 1301, 1302})
+
+
+@dataclasses.dataclass(frozen=True)
+class Salvaged:
+    """The state in a snapshot of a member's data. See ``Recovery`` for ``source`` and ``loss``."""
+
+    revision: int
+    source: str
+    loss: str
+
+
+def snapshot_of_data(
+    programs: Binaries, data_dir: str, wal_dir: str, file: str, *, allow_data_loss: bool = False
+) -> Salvaged:
+    """Write a snapshot to ``file`` with the newest state that a copy of a member's data yields.
+
+    The member does not know which of its last WAL entries were committed, so all entries are treated as committed. An
+    unacknowledged write may appear, as after any lost connection.
+
+    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
+    :raises Refused: writes of this member may be lost, and ``allow_data_loss`` is false. Or disk space is lacking.
+    :raises DataError: the data is still changing, or nothing can be recovered from it.
+    """
+    wal_dir = wal_dir or os.path.join(data_dir, "member", "wal")
+    with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
+        copy = os.path.join(temporary, "copy")
+        copied_wal = os.path.join(copy, "member", "wal")
+
+        def with_original_paths(text: str) -> str:
+            """Return a text with the paths of the member's files in place of the paths of their copies."""
+            return text.replace(copied_wal, wal_dir).replace(copy, data_dir)
+
+        _copy_member_data(data_dir, wal_dir, copy)
+        database = read_newest_database(copy, verifies=True)
+        failures = []
+        for recovery in find_recoveries(database, copied_wal):
+            replayed = os.path.join(temporary, "replayed")
+            try:
+                revision = _replay(programs, recovery, replayed)
+            except SnapshotError as error:
+                failures.append(f"with the {recovery.source}, {error.message.rstrip('.')}")
+                shutil.rmtree(replayed, ignore_errors=True)
+                continue
+            salvaged = Salvaged(revision, recovery.source, with_original_paths(recovery.loss))
+            verify_consent(salvaged, allow_data_loss=allow_data_loss)
+            pack_snapshot(os.path.join(replayed, "data"), file)
+            return salvaged
+        reason = with_original_paths("; ".join(failures) or describe_total_loss(database, copied_wal))
+    raise DataError(
+        f"Nothing could be recovered from {data_dir}: {reason}.",
+        remedy="If another member still has data, rename this directory and run again. Otherwise, restore a backup: "
+        "run quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true.",
+    )
+
+
+def verify_consent(salvaged: Salvaged, *, allow_data_loss: bool) -> None:
+    """Raise ``Refused`` if the recovered state may lack writes, unless the user has allowed that."""
+    if salvaged.loss and not allow_data_loss:
+        raise Refused(
+            f"Revision {salvaged.revision:,} can be recovered from the {salvaged.source}. Later writes may be lost, "
+            f"because {salvaged.loss}.",
+            remedy="To restore that revision, add -e etcd_allow_data_loss=true.",
+        )
+
+
+def _replay(programs: Binaries, recovery: Recovery, directory: str) -> int:
+    """Create the data directory ``data`` with the recovered state in the new ``directory``, and return its revision.
+
+    :raises SnapshotError: etcd or etcdutl fails with this data.
+    :raises Refused: there is not enough disk space, which says nothing about the data.
+    """
+    os.mkdir(directory, 0o700)
+    database = recovery.database.path if recovery.database else _create_empty_database(programs, directory)
+    verify_free(directory, os.path.getsize(database) + _RESERVE_BYTES, "recovering a copy of the data")
+    data_dir = os.path.join(directory, "data")
+    programs.restore(database, data_dir, "--skip-hash-check")
+    entries = read_entries(recovery.scan, recovery.stretch, recovery.base_index) if recovery.stretch else ()
+    index = _replace_wal(os.path.join(data_dir, "member", "wal"), filter(None, map(_client_request, entries)))
+    with apply_wal(programs, data_dir, index):
+        pass
+    return max(read_newest_database(data_dir, verifies=False).revision, 1)  # an empty cluster has the revision 1
+
+
+def _create_empty_database(programs: Binaries, directory: str) -> str:
+    """Let etcd create the database of a new cluster below ``directory``, and return the path of the database."""
+    data_dir = os.path.join(directory, "empty")
+    os.mkdir(data_dir, 0o700)
+    with serving(programs, data_dir):
+        pass
+    shutil.rmtree(os.path.join(data_dir, "member", "wal"))
+    return os.path.join(data_dir, "member", "snap", "db")
+
+
+def _client_request(entry: Fields) -> bytes:
+    """Return the request in a raft entry, or ``b""`` if it concerns the members, which a restore replaces."""
+    is_membership_change = bool(number(entry.get(1)))
+    request = message(entry, 4)
+    return b"" if is_membership_change or not _MEMBERSHIP_FIELDS.isdisjoint(fields(request)) else request
+
+
+def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
+    """Replace the WAL of restored data with a WAL of committed requests. Return the raft index of the last request.
+
+    The requests get new raft indexes, which follow the raft snapshot of the restored data.
+    """
+    (path,) = wal.segments(directory)
+    snapshot = message(list(wal.frames(path, SNAPSHOT))[-1], 3)
+    index = number(fields(snapshot).get(1))
+    checksum = 0
+    with open(path, "wb") as stream:
+
+        def write(kind: int, data: bytes) -> None:
+            """Append a record that continues the checksum."""
+            nonlocal checksum
+            encoded = frame(kind, data, checksum)
+            stream.write(encoded)
+            checksum = number(fields(encoded[8:24]).get(2))
+
+        write(CHECKSUM, b"")
+        write(METADATA, encode_message({1: _UNKNOWN_ID, 2: _UNKNOWN_ID}))
+        write(SNAPSHOT, snapshot)
+        # etcd takes a raft snapshot only every second entry, so an empty entry follows the last request.
+        for request in itertools.chain(requests, [b""]):
+            index += 1
+            write(ENTRY, encode_message({1: 0, 2: _TERM, 3: index, 4: request}))
+        write(STATE, encode_message({1: _TERM, 2: 0, 3: index}))
+        stream.write(bytes(8))  # zeros mark the end of the WAL
+    return index - 1
+
+
+def _copy_member_data(data_dir: str, wal_dir: str, copy: str) -> None:
+    """Replace the directory ``copy`` with a copy of a member's database and WAL, as far as they exist.
+
+    The copy only starts when the database has not changed for ``_IDLE_SECONDS``, and is repeated if the database
+    changes meanwhile. A server without quorum may keep running, because it only writes while it applies its last
+    entries.
+
+    :raises DataError: the database still changes after ``_COPY_TIMEOUT_SECONDS``, or the data cannot be copied.
+    """
+    database = os.path.join(data_dir, "member", "snap", "db")
+    waiting = Waiting("the end of all writes", time.monotonic(), _COPY_TIMEOUT_SECONDS)
+    try:
+        while True:
+            modified = _modification_time(database)
+            # After a power cut, the clock may be behind the time of the file.
+            if abs(time.time() - modified) > _IDLE_SECONDS:
+                shutil.rmtree(copy, ignore_errors=True)
+                for name, source in (("wal", wal_dir), ("snap", os.path.dirname(database))):
+                    if os.path.lexists(source):
+                        copy_files(source, os.path.join(copy, "member", name))
+                if _modification_time(database) == modified:
+                    return
+            if waiting.is_over(time.monotonic()):
+                raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
+            time.sleep(_IDLE_SECONDS)
+    except (OSError, shutil.Error) as error:
+        raise DataError(f"The data in {data_dir} cannot be copied: {error}.") from error
+
+
+def _modification_time(path: str) -> float:
+    """Return when a file was last modified, in seconds since the epoch, or 0 if it does not exist."""
+    try:
+        return os.stat(path).st_mtime
+    except FileNotFoundError:
+        return 0.0

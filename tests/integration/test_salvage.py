@@ -1,0 +1,145 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The damaged data directories of real members yield every key that their files still hold."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged, snapshot_of_data
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import open_database
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.assessment import assess
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
+from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
+
+SOAK = "SOAK" in os.environ
+VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3") if SOAK else ("3.6.16",)
+EARLIER_KEYS, KEYS = 30, 100
+VALUE = b"v" * 300
+
+
+@dataclasses.dataclass(frozen=True)
+class Member:
+    """The data of a stopped member with ``KEYS`` keys, and an earlier copy with ``EARLIER_KEYS`` keys."""
+
+    version: str
+    data: Path
+    earlier: Path
+
+    def damaged(self, directory: Path, *damages: Damage) -> Path:
+        """Return a damaged copy of the data in ``directory``."""
+        copy(self.data, directory / "data")
+        for damage in damages:
+            damage.apply(directory / "data", self.earlier)
+        return directory / "data"
+
+    def salvage(self, data: Path, *, allow_data_loss: bool = False) -> tuple[Salvaged, int]:
+        """Recover a data directory, and return the result and the number of keys, which must have no gap."""
+        file = str(data.parent / "snapshot.db")
+        binaries = Binaries(str(release(self.version)))
+        salvaged = snapshot_of_data(binaries, str(data), "", file, allow_data_loss=allow_data_loss)
+        with open_database(file) as database:
+            written = [
+                (each.key, each.revision, database.read(each.position, each.size)) for each in revisions(database)
+            ]
+        assert written == [(b"key%03d" % number, number + 2, VALUE) for number in range(len(written))]
+        assert salvaged.revision == len(written) + 1
+        return salvaged, len(written)
+
+
+@pytest.fixture(scope="module", params=VERSIONS)
+def member(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Member:
+    directory = tmp_path_factory.mktemp("member")
+    with contextlib.closing(Cluster(directory, request.param)) as cluster:
+        server = cluster.bootstrap(1, ETCD_SNAPSHOT_COUNT="20").servers["n1"]
+        for numbers, name in ((range(EARLIER_KEYS), "earlier"), (range(EARLIER_KEYS, KEYS), "later")):
+            if not server.running:
+                server.start()
+                cluster.wait_healthy()
+            client = cluster.client()
+            for number in numbers:
+                client.put(b"key%03d" % number, VALUE)
+            server.stop()
+            copy(server.data, directory / name)
+    return Member(request.param, directory / "later", directory / "earlier")
+
+
+def assessed(data: Path) -> ObservedSalvage | None:
+    """Assess a data directory as after a start at which etcd has logged damage."""
+    observed = datadir.observe(str(data), last_index=True)
+    return assess(dataclasses.replace(observed, damage="logged"), is_thorough=True)
+
+
+def fingerprint(data: Path) -> dict[Path, tuple[int, int]]:
+    return {path: (path.stat().st_size, path.stat().st_ctime_ns) for path in data.rglob("*")}
+
+
+def test_intact_data_is_not_called_damaged(member: Member) -> None:
+    assert assessed(member.data) is None
+
+
+@pytest.mark.parametrize("damage", DAMAGES, ids=str)
+def test_one_damaged_kind_of_file_loses_no_key(member: Member, damage: Damage, tmp_path: Path) -> None:
+    data = member.damaged(tmp_path, damage)
+    before, salvage = fingerprint(data), assessed(data)
+    # Without the end of the WAL, nothing shows that the database has the last write.
+    may_lose = damage.files == "wal" and damage.kind != "overwritten"
+
+    salvaged, keys = member.salvage(data, allow_data_loss=may_lose)
+
+    assert (keys, bool(salvaged.loss)) == (KEYS, may_lose)
+    assert fingerprint(data) == before
+    if damage.files == "raft_snapshots":
+        assert salvage is None, "etcd starts with the whole WAL instead"
+    else:
+        assert salvage is not None
+        assert (salvage.source, salvage.loss) == (salvaged.source, salvaged.loss)
+        assert salvage.revision <= salvaged.revision <= salvage.revision + salvage.entries + 1
+
+
+@pytest.mark.parametrize("database", ["outdated", "missing"])
+def test_the_start_of_a_truncated_wal_is_only_used_with_consent(member: Member, database: str, tmp_path: Path) -> None:
+    data = member.damaged(tmp_path, Damage("database", database), Damage("wal", "truncated"))
+    with pytest.raises(Refused):
+        member.salvage(data)
+    assert not (tmp_path / "snapshot.db").exists()
+    assert EARLIER_KEYS < member.salvage(data, allow_data_loss=True)[1] < KEYS
+
+
+def test_the_wal_is_used_if_etcd_rejects_a_database_with_intact_pages(member: Member, tmp_path: Path) -> None:
+    data = member.damaged(tmp_path)
+    database = data / "member/snap/db"
+    database.write_bytes(database.read_bytes().replace(b"\x0a\x06key050", b"\xff" * 8))
+    salvaged, keys = member.salvage(data)
+    assert (salvaged.source, keys) == ("WAL", KEYS)
+
+
+def test_nothing_is_recovered_without_the_database_and_the_wal(member: Member, tmp_path: Path) -> None:
+    data = member.damaged(tmp_path, Damage("database", "truncated"), Damage("wal", "empty"))
+    assert t.cast("ObservedSalvage", assessed(data)).source == ""
+    with pytest.raises(DataError):
+        member.salvage(data, allow_data_loss=True)
+
+
+def test_the_wal_of_a_restored_cluster_does_not_replace_the_database(member: Member, tmp_path: Path) -> None:
+    """The WAL begins at the first raft index, but the restored keys are only in the database."""
+    restored = tmp_path / "restored"
+    Binaries(str(release(member.version))).restore(
+        str(member.damaged(tmp_path) / "member/snap/db"), str(restored), "--skip-hash-check"
+    )
+    assert assessed(restored) is None
+    Damage("database", "missing").apply(restored, member.earlier)
+    assert t.cast("ObservedSalvage", assessed(restored)).source == ""

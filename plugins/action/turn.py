@@ -19,6 +19,7 @@ from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.transfer import TransferringAction
 from ..plugin_utils._controller_state.tls.directory import CLIENTS, PEERS, open_ca_directory
 from ..plugin_utils._controller_state.tls.secure import make_signer
+from ..plugin_utils._pipeline.default_remedies import with_remedy
 from ..plugin_utils._pipeline.module_calls import (
     Calls,
     Sign,
@@ -69,7 +70,7 @@ class ActionModule(TransferringAction):
         )
         passwords = {name: arguments[name] for name in ("password", "new_password") if arguments[name]}
         login = {"user": spec["auth_user"], **passwords} if spec["auth_user"] else {}
-        result = self._call_all(calls, login, variables, arguments["restic"])
+        result = with_remedy(self._call_all(calls, login, variables, arguments["restic"]), planned["action"])
         if result.get("needs") and self._task.check_mode:
             release = result["needs"]["release"]
             ends = f"The test restore ends here, because this host lacks {release}, which a real restore installs."
@@ -148,7 +149,7 @@ class ActionModule(TransferringAction):
         except StopIteration:
             pass
         except QuorumError as error:
-            result = {"failed": True, "msg": str(error)}
+            result = {"failed": True, "msg": str(error), "remedy": error.remedy}
             merged.pop("snapshot", None)  # the error may be that the snapshot is not acceptable
         return {**result, **merged, **{name: values for name, values in lists.items() if values}}
 

@@ -19,13 +19,14 @@ from ...module_utils._machine import config_file_exchange
 from ...module_utils._machine.files import read_text
 from .compat import CORE
 from .host_tool_builder import build_archive, tool_checksum
-from .injected_facts import refuse_injected_facts
+from .injected_facts import is_in_own_role, refuse_injected_facts
 from .output import show
 from .progress import ProgressReporter, describe_module_call
 from .results import escape_control_characters, filter_result
 
 Result = t.Dict[str, t.Any]
 _PRINTS_LINES = CORE >= (2, 19)  # older versions print a multi-line message as one line of JSON
+_DEFAULT_REMEDY = "Fix this cause, and run the same command again."
 _MODULES = os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(__file__))), "modules")
 
 
@@ -43,8 +44,10 @@ class Action(ActionBase):
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
         """Validate the options and return the result of ``act``, or a failed result if it raises ``QuorumError``.
 
-        Inside the collection's roles, the task fails before ``act`` if a fact has replaced a role variable. Progress
-        lines are printed while ``act`` runs. Control characters in the result's message and warnings are escaped.
+        Inside the collection's roles, the task fails before ``act`` if a fact has replaced a role variable, and a
+        failure without a remedy gets a default remedy. Progress lines are printed while ``act`` runs. Control
+        characters in the result's message and warnings are escaped.
+
         Before ansible-core 2.19, a multi-line failure message is also printed, because Ansible would show it as one
         line of JSON.
         """
@@ -53,8 +56,12 @@ class Action(ActionBase):
             refuse_injected_facts(self._task, task_vars or {})
             with self._progress.watching((task_vars or {}).get("inventory_hostname", "")):
                 result = self.act(self._options(), task_vars or {})
+            lacks_remedy = bool(result.get("failed")) and result.get("remedy") == ""
         except QuorumError as error:
             result = {"failed": True, "msg": str(error), **error.details}
+            lacks_remedy = not error.remedy
+        if lacks_remedy and is_in_own_role(task_vars or {}):
+            result.update(msg=f"{result.get('msg')} {_DEFAULT_REMEDY}", remedy=_DEFAULT_REMEDY)
         # The controller's own messages contain values from hosts, too.
         result.update({key: escape_control_characters(result[key]) for key in ("msg", "warnings") if key in result})
         text = str(result.get("msg", ""))

@@ -31,6 +31,11 @@ _INVENTORY_VARIABLES = (
 )
 
 
+def is_in_own_role(variables: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a task with these variables belongs to one of the collection's roles."""
+    return str(variables.get("ansible_role_name")).startswith("quorum.etcd.")
+
+
 def refuse_injected_facts(task: t.Any, variables: t.Mapping[str, t.Any]) -> None:
     """Verify that no fact has the name of a variable that the roles rely on, unless ``set_fact`` has set the fact.
 
@@ -39,7 +44,7 @@ def refuse_injected_facts(task: t.Any, variables: t.Mapping[str, t.Any]) -> None
 
     :raises Refused: a task of the roles runs with such a fact.
     """
-    if not str(variables.get("ansible_role_name")).startswith("quorum.etcd."):
+    if not is_in_own_role(variables):
         return
     if not setting_with_origin("INJECT_FACTS_AS_VARS")[0]:
         return

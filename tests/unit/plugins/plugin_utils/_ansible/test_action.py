@@ -154,3 +154,25 @@ def test_only_calls_that_need_the_host_tool_get_it(module: str, options: dict[st
 def test_options_get_their_defaults_in_the_class_that_mitogen_derives() -> None:
     derived = type("quorum.etcd.validate", (validate.ActionModule,), {"__module__": "ansible_mitogen.strategy"})
     assert make_plugin(derived)._options() == {"required_tag": None}
+
+
+def test_a_failure_in_a_role_always_has_a_remedy(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_arguments: {})
+
+    class Returning(action.Action):
+        def __init__(self, result: dict[str, t.Any]) -> None:
+            self._task: t.Any = types.SimpleNamespace(args={})
+            self._result = result
+
+        def act(self, options: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
+            return dict(self._result)
+
+    failure, in_role = {"failed": True, "msg": "It broke.", "remedy": ""}, {"ansible_role_name": "quorum.etcd.etcd"}
+    tried(
+        "plugin_utils/_ansible/action.py",
+        "Fix this cause, and run the same command again.",
+        lambda: Returning(failure).run(task_vars=in_role),
+        lambda: Returning({"changed": True}).run(task_vars=in_role),
+    )
+    assert Returning({**failure, "remedy": "Mend it."}).run(task_vars=in_role)["remedy"] == "Mend it."
+    assert Returning(failure).run(task_vars={}) == failure

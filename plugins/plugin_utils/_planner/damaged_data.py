@@ -39,3 +39,17 @@ def refuse_cluster_without_intact_data(view: ClusterView) -> t.Iterator[Refusal]
         yield Refusal.of("quorum-lost/damaged", view.options.cluster)
     elif any(salvages) and not view.absent:
         yield Refusal.of("quorum-lost/gone", view.options.cluster)
+
+
+def has_recoverable_data(observed: ObservedHost) -> bool:
+    """Return whether a restore from the survivors can use a host's data."""
+    data = observed.data
+    return bool(data.salvage.source) if data.salvage else data.initialised and not data.problem
+
+
+def refuse_possible_loss(view: ClusterView) -> Refusal:
+    """Return the refusal for a restore from surviving data that may lack writes because of damage."""
+    source = view.options.source
+    code = "data-would-be-lost/newer-backup" if source.is_backup_newer else "data-would-be-lost/damaged"
+    note = f". The newest backup may have later writes: {source.other_backup}" if source.other_backup else ""
+    return Refusal.of(code, source.host, source=source, loss=source.loss, backup=source.other_backup, note=note)

@@ -74,6 +74,9 @@ class Source:
     :ivar origin: the position of the source's state, which may be in an earlier cluster than ``cluster``.
     :ivar restore: what the restore overwrites. The planner adds the new cluster ID and the time.
     :ivar foreign: a description of the backup's cluster if that is another cluster; otherwise empty.
+    :ivar loss: for surviving data, why damage may have destroyed later writes; otherwise empty.
+    :ivar other_backup: with a ``loss``, a description of a backup that may have a later state; otherwise empty.
+    :ivar is_backup_newer: whether ``other_backup`` certainly has a later state.
     """
 
     kind: str = ""
@@ -91,6 +94,9 @@ class Source:
     origin: Position = dataclasses.field(default_factory=Position)
     restore: Restore = dataclasses.field(default_factory=Restore)
     foreign: str = ""
+    loss: str = ""
+    other_backup: str = ""
+    is_backup_newer: bool = False
 
     def __str__(self) -> str:
         return self.text

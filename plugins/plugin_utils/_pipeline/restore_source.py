@@ -52,7 +52,7 @@ from .cluster_history import (
     list_host_backups,
     select_backups,
 )
-from .surviving_data import find_survivor_source
+from .surviving_data import compare_with_backup, find_survivor_source, with_recoverable_data
 
 LATEST, SURVIVORS, RESTIC = "latest", "survivors", "restic"
 _WITH_CLUSTER_ID = re.compile(r"(latest|survivors|restic(?:@.+)?|\d{4}-.+)@([0-9a-f]{6,16})")
@@ -95,12 +95,13 @@ def is_snapshot_path(setting: str) -> bool:
 def point_in_time_to_restore(setting: str) -> float | None:
     """Return the point in time that a value of ``etcd_restore`` selects, in seconds since the epoch.
 
-    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future, and the suffix ``@ID`` is
-    ignored. Any other value that is not a valid time, including ``restic@TIME``, gives ``None``.
+    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future, and so does ``survivors``,
+    whose data is compared with the backups. The suffix ``@ID`` is ignored. Any other value that is not a valid time,
+    including ``restic@TIME``, gives ``None``.
     """
     setting = _split_cluster_id(setting)[0]
     with contextlib.suppress(ValueError):  # the plan reports an invalid time
-        return _FAR_FUTURE_SECONDS if setting == LATEST else parse_time_or_none(setting)
+        return _FAR_FUTURE_SECONDS if setting in (LATEST, SURVIVORS) else parse_time_or_none(setting)
     return None
 
 
@@ -155,8 +156,9 @@ def find_source(
     passing = os.path.join(
         temporary, f"restore-{cluster.replace(os.sep, '_')}{process_mark(os.getppid())}", "restore.db"
     )
-    search = _Search(cluster, observed, passing, max(host.clock for host in observed.values()), log_every)
     setting, named = _split_cluster_id(setting)
+    observed = with_recoverable_data(observed) if setting == SURVIVORS else observed
+    search = _Search(cluster, observed, passing, max(host.clock for host in observed.values()), log_every)
     history = build_history(observed, name=cluster)
     current_id = find_current_id(observed, history, identity.ids[0]) if identity.ids else ""
     wanted = describe_wanted(identity, history, current_id, seeks_original=declared == COPY)
@@ -164,6 +166,9 @@ def find_source(
     if setting == SURVIVORS:
         source = find_survivor_source(observed, history, named, passing, search.now)
         current_id = source.origin.cluster_id
+        if source.loss:
+            backup = _find_backup_source(search, LATEST, existing_path(directory), wanted, named)
+            source = compare_with_backup(source, backup, observed)
     elif word == RESTIC:
         source = _make_restic_source(when if at else None, passing, search.now)
         foreign = f"{cluster} ({named})" if named and named not in wanted.ids else ""

@@ -13,6 +13,15 @@ Backups and restores:
       A restore also needs this option if the members have
       [keys of the v2 API](backup.md#keys-of-the-v2-api-are-not-included), because it discards these keys even with
       `etcd_restore=survivors` and in a failover.
+
+      A restore with `etcd_restore=survivors` needs the same option if [damaged data](damaged-data.md) may lack the last
+      writes.
+    damaged:
+      reason: "{source} can be restored, but later writes may be lost: {loss}{note}"
+      remedy: To restore that state, run quorum.etcd.restore -e etcd_restore=survivors -e etcd_allow_data_loss=true.
+    newer-backup:
+      reason: "{source} can be restored, but a backup is newer: {backup}. Later writes may be lost: {loss}"
+      remedy: To restore the backup, run quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true.
     revisions:
       reason: the cluster is running at revision {revision}, and {lost} would be lost
       remedy: To restore anyway, add -e etcd_allow_data_loss=true.
@@ -58,10 +67,15 @@ Backups and restores:
         Set etcd_restore to the path of a snapshot on the controller, to restic for the newest snapshot in the restic
         repository, or to survivors to use the data that remains on the hosts.
     nothing-left:
-      reason: no snapshot of the cluster was found on its hosts or on the controller, and no host has data
+      reason: no snapshot of the cluster was found on its hosts or on the controller, and no host has readable data
       remedy: >-
         If a disk is not mounted, mount it. Otherwise, set etcd_restore to the path of a snapshot on the controller, or
         to restic for the newest snapshot in the restic repository.
+    gone:
+      reason: nothing can be recovered from the damaged data on the hosts, and this run has found no snapshot
+      remedy: >-
+        If you have a backup, set etcd_restore to latest, to restic or to the path of a snapshot on the controller.
+        Otherwise, the data is gone: quorum.etcd.destroy and quorum.etcd.site then create an empty cluster.
     uncertain:
       reason: it is not certain which cluster's backup to restore. There are backups of {clusters}
       remedy: >-

@@ -16,6 +16,7 @@ from ...module_utils._core.model import ObservedHost, encode
 from ...module_utils._core.text import printable, variable_option
 from ...module_utils._core.version import Version
 from .bootstrap import fresh_token
+from .damaged_data import has_recoverable_data, refuse_possible_loss
 from .data_directory import make_space
 from .draft import Draft
 from .fencing import find_latest_id
@@ -85,8 +86,10 @@ def check_source(view: ClusterView) -> t.Iterator[Refusal]:
         return
     if source.text:
         code = "snapshot-missing/uncertain"
-    elif any(observed.data.initialised for observed in view.observed.values()):
+    elif any(map(has_recoverable_data, view.observed.values())):
         code = "snapshot-missing/none"
+    elif any(observed.data.salvage for observed in view.observed.values()) and not view.absent:
+        code = "snapshot-missing/gone"
     else:
         code = "snapshot-missing/nothing-left"
     yield Refusal.of(code, view.options.cluster, clusters=source.text)
@@ -105,6 +108,8 @@ def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
     source = view.options.source
     place_options = {"file": "snapshot", "convert": "snapshot", "data": "backups", "moment": "backups"}
     options: dict[str, t.Any] = {"source": source.kind, **destination}
+    if source.kind == "data" and view.options.allow_data_loss:
+        options["allow_data_loss"] = True
     if source.kind == "restic":
         options["identity"] = encode(source.wanted)
     elif source.kind == "moment":
@@ -274,10 +279,12 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
 def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
     """Yield the refusals that etcd_allow_data_loss overrides.
 
-    The first does not apply if the source is a member's data. It says that the restore would replace the data of a
-    running cluster if a voter is healthy, or else names the hosts whose data may be newer. The second is about keys of
-    the v2 API, and the third says that a majority of the hosts is absent.
+    For a member's data, the first says that damage may have destroyed writes. For a backup, it says that the restore
+    would replace the data of a running cluster if a voter is healthy, or else names the hosts whose data may be newer.
+    The second is about keys of the v2 API, and the third says that a majority of the hosts is absent.
     """
+    if view.options.source.loss:
+        yield refuse_possible_loss(view)
     if view.options.source.kind != "data":
         newer = [desired.host for desired in view.desired if _may_have_newer_data(view.observed[desired.host])]
         if view.healthy_voters():
@@ -315,6 +322,8 @@ def _may_have_newer_data(observed: ObservedHost) -> bool:
     The data of an unused server that a package has started does not count. Nor does restored data that has never
     served: its host has no configuration yet, or the data is still in term 1.
     """
+    if observed.data.salvage is not None:
+        return True
     # The first leader begins the second term.
     is_unchanged = observed.files.environment is None or observed.data.last_term == 1
     never_started = observed.data.restored > 0 and is_unchanged

@@ -10,9 +10,11 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster_history import build_history
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.surviving_data import (
     compare_with_backup,
     find_survivor_source,
@@ -31,7 +33,9 @@ def stopped_at(index: int) -> Scene:
 
 def lose_wal(scene: Scene, number: int, index: int, entries: int = 0) -> Scene:
     """Leave a member with only a database that has the raft index ``index``, and the revision 40."""
-    urls = {each.data.member_id or "1": ("http://192.0.2.1:2380",) for each in Scene().observed.values()}
+    urls: dict[str, tuple[str, ...]] = {
+        each.data.member_id: ("http://192.0.2.1:2380",) for each in Scene().observed.values()
+    }
     salvage = ObservedSalvage("no WAL", "database", 2, index, 40, entries, "no WAL", urls)
     lost = {"state": "incomplete", "member_id": "", "cluster_id": "", "last_index": None, "last_term": 0}
     return scene.change(number, "data", salvage=salvage, **lost)
@@ -56,6 +60,11 @@ def test_databases_without_any_wal_keep_the_id_of_their_cluster() -> None:
         lose_wal(scene, number, index)
     source = choose(scene)
     assert (source.host, source.origin.cluster_id) == ("etcd2", cluster_id)
+
+
+def test_a_failover_has_no_directory_with_backups_to_compare() -> None:
+    source = find_source("survivors", "etcd", lose_wal(stopped_at(50), 2, 51).observed, "", Identity())
+    assert (source.host, bool(source.loss), source.other_backup) == ("etcd2", True, "")
 
 
 def test_a_complete_recovery_loses_nothing() -> None:

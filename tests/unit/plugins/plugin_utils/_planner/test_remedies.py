@@ -410,6 +410,21 @@ CASES: dict[str, Case] = {
         {"-e etcd_allow_data_loss=true": again},
         {"operation": RESTORE, "source": SURVIVOR},
     ),
+    "data-would-be-lost/damaged": Case(
+        lambda: damaged(Scene(), RECOVERABLE, 1, 2, 3),
+        {"-e etcd_restore=survivors -e etcd_allow_data_loss=true": again},
+        {"operation": RESTORE, "source": dataclasses.replace(SURVIVOR, loss="the WAL is missing")},
+    ),
+    "data-would-be-lost/newer-backup": Case(
+        lambda: damaged(Scene(), RECOVERABLE, 1, 2, 3),
+        {"-e etcd_restore=latest -e etcd_allow_data_loss=true": again},
+        {"operation": RESTORE, "source": dataclasses.replace(SURVIVOR, loss="no WAL", is_backup_newer=True)},
+    ),
+    "snapshot-missing/gone": Case(
+        lambda: damaged(Scene(), GONE, 1, 2, 3),
+        {"to the path of a snapshot": lambda _scene: {"source": SNAPSHOT, "allow_data_loss": True}},
+        {"operation": RESTORE},
+    ),
     "snapshot-missing/none": Case(
         lambda: Scene().down(1, 2, 3),
         {

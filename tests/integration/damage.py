@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 import typing as t
 from pathlib import Path
@@ -41,14 +40,11 @@ class Damage(t.NamedTuple):
                     stream.truncate(used_bytes // 2 if self.kind == "truncated" else 0)
             if self.kind in ("missing", "outdated"):
                 path.unlink()
-            elif self.kind == "root_owned":
-                os.chown(path, 0, 0)
         for path in self.paths(earlier) if self.kind == "outdated" else ():
             copy(path, data / path.relative_to(earlier))
 
 
 DAMAGES = tuple(Damage(files, kind) for files in _PATTERNS for kind in _KINDS)
-ROOT_OWNED = tuple(Damage(files, "root_owned") for files in _PATTERNS)
 
 
 def copy(source: Path, target: Path) -> None:

@@ -73,6 +73,17 @@ def test_a_wiped_member_is_replaced_without_its_name_unless_a_mount_is_missing(
     assert [name for name in after if after[name].id != before[name].id] == [victim.name]
 
 
+def test_files_that_belong_to_root_are_given_back(cluster: Cluster) -> None:
+    """On each member, other files belong to root."""
+    before = {name: member.id for name, member in cluster.state().items()}
+    everywhere(cluster.hosts.values(), "systemctl stop etcd")
+    cluster.hosts["etcd1"].run("/etc/etcd/release/etcdutl defrag --data-dir /var/lib/etcd")
+    cluster.hosts["etcd2"].run("chown root: /var/lib/etcd/member/wal/*")
+    cluster.hosts["etcd3"].run("chown -R root: /var/lib/etcd/member/snap")
+    cluster.site()
+    assert {name: member.id for name, member in cluster.state().items()} == before
+
+
 @soak
 def test_no_new_cluster_is_made_where_one_was(cluster: Cluster) -> None:
     first, *others = cluster.hosts.values()

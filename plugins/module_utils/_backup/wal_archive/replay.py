@@ -48,7 +48,6 @@ from .pieces import Content, Piece, committed_index, read_content, read_piece
 PORTION_BYTES = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
 _FILE = f"{0:016x}-{0:016x}.wal"
 _UNKNOWN_MEMBER_ID = 1  # a member ID that no cluster has
-_LEADERLESS_SECONDS = 20  # a longer time would extend the shorter leases among the last entries
 _RESERVE_BYTES = 256 << 20  # left free for a member on the same disk
 # etcd may need these settings to start with a member's data. They have no other effect on the replay.
 _TOLERANT_SETTINGS: dict[str, t.Any] = {
@@ -159,17 +158,13 @@ def write_next_portion(
 
 
 @contextlib.contextmanager
-def apply_wal(
-    programs: Binaries, data_dir: str, index: int, *, alone: bool = False, **settings: t.Any
-) -> t.Iterator[TemporaryServer]:
+def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) -> t.Iterator[TemporaryServer]:
     """Start a temporary server on ``data_dir``, and yield it once it has applied and stored the WAL up to ``index``.
 
     Without peers, etcd does not write its most recently applied entries to the database when it exits. It does write
     them before it takes a raft snapshot, so this function waits for that raft snapshot. The server runs with
     ``_TOLERANT_SETTINGS``, and without etcd's check for data of the v2 API.
 
-    :param alone: set this if the WAL is a member's own. The server then elects no leader for about
-        ``_LEADERLESS_SECONDS``. A learner never elects a leader, so the WAL must mark its entries as committed.
     :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: etcd does not start with this data, does not apply the WAL, or the disk fills up.
     """
@@ -178,7 +173,6 @@ def apply_wal(
     with serving(
         programs,
         data_dir,
-        leaderless=_LEADERLESS_SECONDS if alone else 0,
         ETCD_SNAPSHOT_COUNT="1",
         **_TOLERANT_SETTINGS,
         **skips,

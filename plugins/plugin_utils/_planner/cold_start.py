@@ -13,7 +13,7 @@ from ...module_utils._cluster.quorum import quorum
 from ...module_utils._core.model import Desired, ObservedHost
 from .bootstrap import has_only_initial_entries
 from .cluster_identity import choose_cluster, cluster_id_on, leave_other_clusters
-from .damaged_data import describe_damage, is_damaged, refuse_cluster_without_intact_data
+from .damaged_data import describe_damage, is_damaged, refuse_too_few_members
 from .data_directory import check_data_move, describe_loss
 from .draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
 from .last_membership import count_voters, find_last_member_list, find_moved_members, list_members_in_data, log_end
@@ -229,9 +229,7 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
         yield Refusal.of("quorum-lost/member", desired.host, name=desired.name, state=state)
     for missing in view.absent:
         yield Refusal.of("hosts-missing/quorum", missing.host, why=missing.why)
-    code = "quorum-lost/cluster" if with_data else "quorum-lost/nothing-left"
-    general = Refusal.of(code, view.options.cluster, count=len(with_data), size=size, needed=quorum(size))
-    yield general if with_data else next(refuse_cluster_without_intact_data(view), general)
+    yield refuse_too_few_members(view, len(with_data), size)
 
 
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:

@@ -6,8 +6,7 @@
 
 from __future__ import annotations
 
-import typing as t
-
+from ...module_utils._cluster.quorum import quorum
 from ...module_utils._core.model import Desired, ObservedHost
 from .matching import replace_option
 from .plan import condition
@@ -32,13 +31,19 @@ def refuse_damaged_member(view: ClusterView, desired: Desired) -> Refusal:
     return Refusal.of("member-data-damaged/member", desired.host, damage=damage, option=replace_option(view, desired))
 
 
-def refuse_cluster_without_intact_data(view: ClusterView) -> t.Iterator[Refusal]:
-    """Yield the refusal for a cluster in which only damaged data is left, or nothing if no host has damaged data."""
+def refuse_too_few_members(view: ClusterView, intact: int, size: int) -> Refusal:
+    """Return the refusal for a cluster in which only ``intact`` of ``size`` voters have intact data.
+
+    Absent hosts may have intact data, so the refusal then calls the data neither gone nor only damaged.
+    """
     salvages = [view.observed[desired.host].data.salvage for desired in view.desired]
-    if any(salvage and salvage.source for salvage in salvages):
-        yield Refusal.of("quorum-lost/damaged", view.options.cluster)
-    elif any(salvages) and not view.absent:
-        yield Refusal.of("quorum-lost/gone", view.options.cluster)
+    if intact or (any(salvages) and view.absent):
+        code = "quorum-lost/cluster"
+    elif any(salvage and salvage.source for salvage in salvages):
+        code = "quorum-lost/damaged"
+    else:
+        code = "quorum-lost/gone" if any(salvages) else "quorum-lost/nothing-left"
+    return Refusal.of(code, view.options.cluster, count=intact, size=size, needed=quorum(size))
 
 
 def has_recoverable_data(observed: ObservedHost) -> bool:
@@ -50,6 +55,7 @@ def has_recoverable_data(observed: ObservedHost) -> bool:
 def refuse_possible_loss(view: ClusterView) -> Refusal:
     """Return the refusal for a restore from surviving data that may lack writes because of damage."""
     source = view.options.source
-    code = "data-would-be-lost/newer-backup" if source.is_backup_newer else "data-would-be-lost/damaged"
+    offers_backup = source.is_backup_newer and not view.options.failover_to  # a failover only uses surviving data
+    code = "data-would-be-lost/newer-backup" if offers_backup else "data-would-be-lost/damaged"
     note = f". The newest backup may have later writes: {source.other_backup}" if source.other_backup else ""
     return Refusal.of(code, source.host, source=source, loss=source.loss, backup=source.other_backup, note=note)

@@ -18,7 +18,7 @@ Backups and restores:
       writes.
     damaged:
       reason: "{source} can be restored, but later writes may be lost: {loss}{note}"
-      remedy: To restore that state, run quorum.etcd.restore -e etcd_restore=survivors -e etcd_allow_data_loss=true.
+      remedy: To restore that state, add -e etcd_allow_data_loss=true.
     newer-backup:
       reason: "{source} can be restored, but a backup is newer: {backup}. Later writes may be lost: {loss}"
       remedy: To restore the backup, run quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true.

@@ -168,7 +168,7 @@ def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other
     1. The data of the running server is missing.
     2. The endpoint has answered. The result is the endpoint's problem, if there is any.
     3. The endpoint has not answered. The result names the error of the request, the error with which the server last
-       exited, and any disk problems.
+       exited, and any damaged files and disk problems.
     4. No endpoint was observed. The result says why the server cannot be observed or is down, and names any disk
        problems. A member that has never started and has no queued start is not reported as down.
 
@@ -184,7 +184,8 @@ def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other
             return local.problem
         error = observed.service.error
         exits = [f"its server exits and is restarted (etcd logged: {error})"] if error else []
-        causes = [*exits, *_describe_disk_problems(data)]
+        faults = [f"its data is damaged or outdated ({data.salvage.fault})"] if data.salvage else []
+        causes = [*exits, *faults, *_describe_disk_problems(data)]
         return ", and ".join([local.problem.rstrip("."), *causes]) if causes else local.problem
     is_unstarted = member is not None and not member.started and not observed.service.queued
     causes = [why_unobservable(observed) or ("" if is_unstarted else _why_down(observed))]

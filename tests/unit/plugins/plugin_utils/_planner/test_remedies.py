@@ -412,7 +412,7 @@ CASES: dict[str, Case] = {
     ),
     "data-would-be-lost/damaged": Case(
         lambda: damaged(Scene(), RECOVERABLE, 1, 2, 3),
-        {"-e etcd_restore=survivors -e etcd_allow_data_loss=true": again},
+        {"-e etcd_allow_data_loss=true": again},
         {"operation": RESTORE, "source": dataclasses.replace(SURVIVOR, loss="the WAL is missing")},
     ),
     "data-would-be-lost/newer-backup": Case(

@@ -17,7 +17,6 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.convert import convert
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
@@ -71,9 +70,7 @@ def test_a_newer_etcd_loses_no_write_of_an_older_wal(clusters: t.Callable[..., C
     """etcd 3.7 cannot read the v2 requests with which members of etcd 3.5 publish themselves."""
     crashed = crash(clusters("3.5.35").bootstrap(1), tmp_path / "data")
     file = str(tmp_path / "snapshot.db")
-    with pytest.raises(SnapshotError, match=r"etcd 3\.5"):
-        convert(str(crashed.data), file, lambda: Binaries(str(release("3.7.3"))))
-    programs = Binaries(str(release("3.6.16")))
+    programs = Binaries(str(release("3.7.3")))
     convert(str(crashed.data), file, lambda: programs)
     assert hash_snapshot(programs, file, str(tmp_path)).revision == crashed.written
 

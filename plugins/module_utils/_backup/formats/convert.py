@@ -12,12 +12,13 @@ import shutil
 import tempfile
 import typing as t
 
-from ..._core.errors import QuorumError
+from ..._core.errors import QuorumError, Refused
 from ..._core.version import Version
 from ..._data_directory import datadir
 from ..._data_directory.bolt import Database
 from ..._machine.files import reporting_os_errors, verify_free
-from ..restore import pack_snapshot, snapshot_of_data
+from ..restore import pack_snapshot
+from ..salvage import Salvaged, snapshot_of_data
 from ..snapshot.binaries import Binaries
 from ..snapshot.database import open_database, read_cluster_version, verify_structure
 from ..snapshot.files import DAMAGED, PARTIAL, DamagedBackup, SnapshotError, is_intact
@@ -87,9 +88,10 @@ def _convert_data_directory(backup: Unpacked, file: str, find_binaries: FindBina
     elif find_binaries is None:
         problem = "Only a restore replays the WAL."
     else:
-        problem = _replay_wal(backup, file, find_binaries)
-    if not problem:
-        return "The backup is a data directory, and the writes in its WAL are included."
+        replayed = _replay_wal(backup, file, find_binaries)
+        if isinstance(replayed, Salvaged):
+            return _describe_replay(backup, replayed)
+        problem = replayed
     if not os.path.exists(backup.database):
         raise SnapshotError(
             f"{backup.location.path} is a data directory without a database. {problem}", remedy="Use another backup."
@@ -100,8 +102,16 @@ def _convert_data_directory(backup: Unpacked, file: str, find_binaries: FindBina
     ).strip()
 
 
-def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> str:
-    """Write the database and the WAL to the snapshot ``file``. Return why that failed, or an empty string.
+def _describe_replay(backup: Unpacked, salvaged: Salvaged) -> str:
+    """Return sentences that say whether a snapshot has all writes of the data directory that it was made from."""
+    if not salvaged.loss:
+        return "The backup is a data directory, and the writes in its WAL are included."
+    loss = salvaged.loss.replace(os.path.join(backup.directory, ""), "")
+    return f"The backup is a data directory, but the last writes may be missing, because {loss}."
+
+
+def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> Salvaged | str:
+    """Write the database and the WAL to the snapshot ``file``. Return what was recovered, or why that failed.
 
     :raises SnapshotError: the user can remove the obstacle, which is a full disk or the wrong version of etcd. Falling
         back to the database would then lose writes needlessly.
@@ -114,7 +124,9 @@ def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> str
     needed_bytes = _measure(backup.directory) + _REPLAY_RESERVE_BYTES
     verify_free(os.path.realpath(backup.directory), needed_bytes, "replaying the WAL", SnapshotError)
     try:
-        snapshot_of_data(programs, backup.directory, "", file)
+        return snapshot_of_data(programs, backup.directory, "", file, allow_data_loss=True)
+    except Refused:  # the disk is full
+        raise
     except QuorumError as error:
         written_by = read_cluster_version(backup.database)
         if written_by is not None and installed is not None and written_by[:2] != installed[:2]:
@@ -125,7 +137,6 @@ def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> str
                 "in the WAL, name its file member/snap/db instead.",
             ) from None
         return f"Its WAL cannot be replayed: {error.message}"
-    return ""
 
 
 def _measure(directory: str) -> int:

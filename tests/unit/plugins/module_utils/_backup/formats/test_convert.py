@@ -24,6 +24,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats import convert as conversion
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.convert import convert, open_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.recognize import needs_conversion
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DamagedBackup, SnapshotError
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
     PAGE_BYTES,
@@ -90,10 +91,11 @@ def converted(tmp_path: Path) -> Convert:
 def replay(monkeypatch: pytest.MonkeyPatch) -> None:
     """Replace the replay of a WAL with a fake that only accepts etcd 3.6, and the WAL in ``DATA``."""
 
-    def snapshot_of_data(programs: t.Any, data_dir: str, _wal_dir: str, file: str) -> None:
+    def snapshot_of_data(programs: t.Any, data_dir: str, _wal_dir: str, file: str, **_options: bool) -> Salvaged:
         if not programs.version.startswith("3.6") or Path(data_dir, "member/wal", WAL_FILE).read_bytes() != b"entries":
             raise SnapshotError("etcd does not start with this data.")
         Path(file).write_bytes(REPLAYED)
+        return Salvaged(1, "database and WAL", "")
 
     monkeypatch.setattr(conversion, "snapshot_of_data", snapshot_of_data)
 

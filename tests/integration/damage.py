@@ -37,7 +37,8 @@ class Damage(t.NamedTuple):
                     stream.seek(used_bytes // 4)
                     stream.write(b"\xa5" * (used_bytes // 2))
                 elif self.kind in ("empty", "truncated"):
-                    stream.truncate(used_bytes // 2 if self.kind == "truncated" else 0)
+                    # WAL records are aligned to 8 bytes, and a cut between two records cannot be detected.
+                    stream.truncate(used_bytes // 16 * 8 + 4 if self.kind == "truncated" else 0)
             if self.kind in ("missing", "outdated"):
                 path.unlink()
         for path in self.paths(earlier) if self.kind == "outdated" else ():

@@ -18,7 +18,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from hypothesis import configuration, settings
+from hypothesis import HealthCheck, configuration, settings
 
 _CACHE = Path(__file__).resolve().parents[2] / ".cache"
 
@@ -56,7 +56,7 @@ def _compile_templates_once() -> None:
 with contextlib.suppress(ImportError):  # the tests of host-side code may run without Jinja
     _compile_templates_once()
 
-settings.register_profile("repeatable", deadline=None, derandomize=True)
+settings.register_profile("repeatable", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])
 settings.register_profile("quick", settings.get_profile("repeatable"), max_examples=20)
 settings.register_profile("search", deadline=None, max_examples=1000, database=None)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "repeatable"))

@@ -146,13 +146,17 @@ class World:
         chosen = history.choose(wanted)
         assert current_id in chosen, "production is chosen or offered"
         if len(chosen) > 1:
-            assert self._has_undeclared_restore or self._was_used_by_copy(wanted), "nothing else is a reason to ask"
+            assert self._has_undeclared_restore or self._has_unclear_copy(history, wanted), (
+                "nothing else is a reason to ask"
+            )
             assert history.choose(WantedCluster((current_id,))) == [current_id], "the answer ends the question"
         return current_id
 
-    def _was_used_by_copy(self, wanted: WantedCluster) -> bool:
+    def _has_unclear_copy(self, history: History, wanted: WantedCluster) -> bool:
+        """Return whether a copy has used the wanted address, or all records that link it to production have expired."""
         copies = [trace for trace in self.repository if trace.cluster_id not in self._served_since]
-        return any(trace.identity.addresses == wanted.addresses for trace in copies)
+        family = history.family(self.production.ids[:1])
+        return any(trace.identity.addresses == wanted.addresses or trace.cluster_id not in family for trace in copies)
 
     # --- What clusters do ---
 

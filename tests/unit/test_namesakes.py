@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import refuse_lost_members
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.dns_group import marker_path
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
     claim_copies,
@@ -80,6 +81,14 @@ def remedies(place: Path) -> None:
         inventories.append(Inventory(str(place / cluster.inventories[0]), DataLoader()))
         inventories[-1].record(Attempt("etcd", "quorum.etcd.site", len(inventories)))
     assert [[attempt.time for attempt in inventory.attempts()] for inventory in inventories] == [[1], [2]]
+
+
+def dns_markers(place: Path) -> None:
+    paths = set()
+    for cluster in BOTH:
+        (place / cluster.inventories[0]).touch()
+        paths.add(marker_path({"ansible_inventory_sources": [place / cluster.inventories[0]]}, "ns1"))
+    assert len(paths) == 2
 
 
 def snapshots(place: Path) -> None:
@@ -165,6 +174,7 @@ def names(_place: Path) -> None:
 PLACES = {
     "`.etcd/pki/CLUSTER`": authorities,
     "`.etcd/backups/CLUSTER`": copies,
+    "`.etcd/dns`": dns_markers,
     "`.etcd/remedies.json`": remedies,
     "`/var/backups/etcd`": snapshots,
     "`CLUSTER.log`": logs,

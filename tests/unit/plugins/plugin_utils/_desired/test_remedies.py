@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import dataclasses
 import datetime as dt
+import gzip
 import os
 import random
 import re
@@ -253,7 +254,7 @@ def for_clients(path: str) -> list[object]:
 
 def restoring(setting: str, *, observed: t.Any = None, place: str = "") -> list[object]:
     """``etcd_restore``, while etcd1 has the log of some hours."""
-    Path("snapshot.db").touch()
+    Path("snapshot.db").write_bytes(gzip.compress(b"a backup"))
     Path("copies").touch()
     shown = observed or {
         host: dataclasses.replace(one, clock=2e9)

@@ -224,7 +224,7 @@ def test_modules_use_the_python_that_has_the_library(
     monkeypatch.setattr(_dns, "HAS_DNSPYTHON", False)
     monkeypatch.setattr(_dns, "probe_interpreters_for_module", lambda pythons, _name: pythons[1])
     monkeypatch.setattr(_dns, "respawn_module", respawn)
-    monkeypatch.setattr(resolv_conf, "host_resolv_conf", lambda _module: None)
+    monkeypatch.setattr(resolv_conf, "host_resolver", lambda _module: None)
     with pytest.raises(SystemExit, match="/usr/bin/python3"):
         module.act(types.SimpleNamespace(params=params))
     monkeypatch.setattr(_dns, "has_respawned", lambda: True)

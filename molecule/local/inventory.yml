@@ -26,6 +26,8 @@ local:
       - --regid={{ user }}
       - --clear-groups
       - --no-new-privs
+      # Otherwise access(2), with which Ansible checks an inventory file, ignores the capability.
+      - --securebits=+no_setuid_fixup
       - --inh-caps=-all,+dac_read_search
       - --ambient-caps=-all,+dac_read_search
       - --bounding-set=-all,+dac_read_search

@@ -448,7 +448,8 @@ argument_specs:
       etcd_data_dir:
         description:
           - The data directory. It must be unique on a machine. If you change it, the next run moves the data when it
-            restarts the member.
+            restarts the member. Do not keep other files in it, because a run changes the owner of the whole
+            directory, and moves it aside or deletes it with all its content.
           - By default, a directory named after O(etcd_service) in C(/var/lib), or below O(etcd_procfile_dir) for a
             Procfile.
         type: str

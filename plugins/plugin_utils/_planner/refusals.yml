@@ -96,8 +96,9 @@ Backups and restores:
   cluster-serves-elsewhere:
     page: |
       The hosts in the inventory have data of a cluster with a standby data center, and that cluster still serves on
-      machines that are not in the inventory. A restore on these hosts would [fence](datacenters.md#fencing-no-split-brain)
-      the serving members. This happens if you use a former member's machine for a drill without erasing its data.
+      machines that are not in the inventory. A restore on these hosts would
+      [fence](datacenters.md#fencing-no-split-brain) the serving members. This happens if you use a former member's
+      machine for a drill without erasing its data.
     reason: the hosts have data of a cluster that still serves on {members}, which this restore would stop
     remedy: >-
       For a drill, run quorum.etcd.destroy on these hosts first. To stop the other members on purpose, add

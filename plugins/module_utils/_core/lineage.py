@@ -185,7 +185,7 @@ class History:
         recorded = parse_branches(sorted({text for trace in everything for text in trace.branches}))
         recorded.sort(key=lambda branch: branch.time)
         self._recorded = list({(branch.cluster_id, branch.parent_id): branch for branch in recorded}.values())
-        self._branches = self._recorded
+        self._branches = self._recorded  # _infer_branches follows the recorded branches
         self._branches = [*self._recorded, *self._infer_branches()]
 
     def _infer_branches(self) -> list[Branch]:
@@ -254,7 +254,10 @@ class History:
         return periods
 
     def _end_of_parent(self, branch: Branch) -> float:
-        """Return until when the parent is the past of the branch. The hosts' own cluster has precedence."""
+        """Return the time until which the parent's backups belong to the history of the restored cluster.
+
+        If the restore has also replaced another cluster, the time is at most when that cluster's backups begin.
+        """
         replaced = [other.parent_id for other in self._to(branch.cluster_id) if other.kind == REPLACEMENT]
         if branch.kind == REPLACEMENT or not replaced:
             return branch.time
@@ -411,8 +414,10 @@ class History:
 
     def _supersedes(self, branch: Branch) -> bool:
         """Return whether the branch has taken its parent's place."""
-        if branch.kind == COPY or not self._is_outlived(branch):
-            return branch.kind != COPY
+        if branch.kind == COPY:
+            return False
+        if not self._is_outlived(branch):
+            return True
         # A lost data center keeps making backups until it learns of the failover.
         if branch.kind != REPLACEMENT or not has_successor_id(branch.parent_id, branch.cluster_id):
             return False

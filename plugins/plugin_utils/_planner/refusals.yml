@@ -550,7 +550,7 @@ Data:
       reason: the cluster cannot start, and nothing can be recovered from the files in its data directories
       remedy: >-
         Without a backup, the data is gone. To restore the newest backup, run quorum.etcd.restore -e etcd_restore=latest
-        -e etcd_allow_data_loss=true.
+        -e etcd_allow_data_loss=true. If the backups are in a restic repository, use etcd_restore=restic instead.
     member:
       reason: "{subject} ({name}) has its data and {state}"
       remedy: ""

@@ -2,15 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validate and format host names, IP addresses, URLs and discovery tokens. This module does no I/O."""
+"""Parse, validate and format host names, IP addresses, URLs and discovery tokens. This module does no I/O."""
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import functools
 import ipaddress
 import re
-from urllib.parse import SplitResult, urlsplit
+from urllib.parse import SplitResult, unquote, urlsplit
 
 from .errors import InvalidInput
 
@@ -131,6 +132,39 @@ def addresses_overlap(host: str, another: str) -> bool:
     )
 
 
+@dataclasses.dataclass(frozen=True)
+class Url:
+    """The parts of a URL.
+
+    ``netloc`` is ``HOST:PORT`` as written, including any credentials. ``host`` is in lower case and without brackets,
+    and is empty if the URL has no host. ``path`` is percent-decoded.
+    """
+
+    scheme: str
+    netloc: str
+    host: str
+    path: str
+
+    @property
+    def port(self) -> int | None:
+        """Return the port, or ``None`` if the URL has no port.
+
+        The port is validated only here, because the name of a Unix socket may have any text after its colon.
+
+        :raises ValueError: the port is not a number from 0 to 65535.
+        """
+        return SplitResult(self.scheme, self.netloc, "", "", "").port
+
+
+def parse_url(url: str) -> Url:
+    """Split a URL of any scheme into its parts.
+
+    :raises ValueError: the host is malformed, such as an IPv6 address without its closing bracket.
+    """
+    parts = urlsplit(url)
+    return Url(parts.scheme, parts.netloc, parts.hostname or "", unquote(parts.path))
+
+
 def url_host(url: str) -> str:
     """Return the host of a URL, or an empty string if the URL is invalid. The scheme may be missing.
 
@@ -138,8 +172,8 @@ def url_host(url: str) -> str:
     """
     url = url.strip()
     try:
-        parts = urlsplit(url if "://" in url else f"http://{url}")
-        return (parts.hostname or "") if parts.scheme in ("http", "https") else without_credentials(url)
+        parts = parse_url(url if "://" in url else f"http://{url}")
+        return parts.host if parts.scheme in ("http", "https") else without_credentials(url)
     except ValueError:
         return ""
 

@@ -10,11 +10,14 @@ import contextlib
 import datetime as dt
 import re
 
+HOUR_SECONDS = 3600
+DAY_SECONDS = 24 * HOUR_SECONDS
+
 _DATE_TIME = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?\Z")
 _UNIX_TIME = re.compile(r"\d{10}(\.\d+)?\Z")  # Unix times have ten digits since 2001
 # The formats of times that are written without separators, by their number of digits.
 _COMPACT_FORMATS = {8: "%Y%m%d", 12: "%Y%m%d%H%M", 14: "%Y%m%d%H%M%S"}
-_SECONDS_PER_UNIT = {"m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
+_SECONDS_PER_UNIT = {"m": 60, "h": HOUR_SECONDS, "d": DAY_SECONDS, "w": 7 * DAY_SECONDS}
 
 
 def parse_duration(text: str) -> int:
@@ -33,7 +36,7 @@ def duration_text(seconds: float) -> str:
 
     The unit is the largest of days, hours and minutes that fits at least twice, or else seconds.
     """
-    for unit, length in (("days", 86400), ("h", 3600), ("min", 60)):
+    for unit, length in (("days", DAY_SECONDS), ("h", HOUR_SECONDS), ("min", 60)):
         if seconds >= 2 * length:
             return f"{seconds / length:.0f} {unit}"
     return f"{seconds:.0f} s"

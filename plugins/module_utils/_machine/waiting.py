@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide when to give up a wait, and run slow calls in threads or with a timeout."""
+"""Poll, decide when to give up a wait, and run slow calls in threads or with a timeout."""
 
 from __future__ import annotations
 
@@ -12,6 +12,8 @@ import socket
 import threading
 import time
 import typing as t
+
+from .._core.model import Clock
 
 Item = t.TypeVar("Item")
 Result = t.TypeVar("Result")
@@ -97,19 +99,37 @@ def call_with_timeout(seconds: float, call: t.Callable[[], Result]) -> Result:
         raise socket.timeout("timed out") from None
 
 
+def attempts(seconds: float, pause: float, *, clock: Clock | None = None) -> t.Iterator[None]:
+    """Run the body of a ``for`` loop every ``pause`` seconds, until ``seconds`` have passed.
+
+    The body runs at least once, and is never interrupted. If the loop ends without ``break`` or ``return``, the wait
+    has timed out. Use ``math.inf`` to wait without a timeout.
+    """
+    clock = clock or time
+    deadline = clock.monotonic() + seconds
+    yield
+    while clock.monotonic() < deadline:
+        clock.sleep(pause)
+        yield
+
+
 def poll_until(
-    look: t.Callable[[], Result], is_over: t.Callable[[Result], object], seconds: float, pause: float
+    look: t.Callable[[], Result],
+    is_over: t.Callable[[Result], object],
+    seconds: float,
+    pause: float,
+    *,
+    clock: Clock | None = None,
 ) -> Result:
     """Call ``look`` every ``pause`` seconds until ``is_over`` accepts its result or ``seconds`` have passed.
 
-    Return the last result in both cases.
+    Return the last result in both cases. If an attempt needs several statements, write a loop over ``attempts``.
     """
-    waiting = Waiting("a result", time.monotonic(), seconds)
-    while True:
+    for _attempt in attempts(seconds, pause, clock=clock):
         result = look()
-        if is_over(result) or waiting.is_over(time.monotonic()):
-            return result
-        time.sleep(pause)
+        if is_over(result):
+            break
+    return result
 
 
 def in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -> list[Result]:

@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.address import (
     certificate_name,
     is_loopback,
     parse_ip,
+    parse_url,
     unreachable_reason,
     url_host,
     url_password,
@@ -178,3 +179,24 @@ def test_meet(one: str, other: str, expected: bool) -> None:
 )
 def test_names_of_certificates(text: str, name: str) -> None:
     assert certificate_name(text) == name
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("https://Etcd.example:2379", ("https", "Etcd.example:2379", "etcd.example", 2379, "")),
+        ("http://me:pw@[::1]/v2", ("http", "me:pw@[::1]", "::1", None, "/v2")),
+        ("file:///srv/etcd%20releases", ("file", "", "", None, "/srv/etcd releases")),
+        ("", ("", "", "", None, "")),
+    ],
+)
+def test_a_url_is_split_into_its_parts(text: str, expected: tuple[object, ...]) -> None:
+    url = parse_url(text)
+    assert (url.scheme, url.netloc, url.host, url.port, url.path) == expected
+
+
+def test_an_invalid_port_fails_only_when_it_is_read() -> None:
+    url = parse_url("unix://localhost:2379001")
+    assert url.host == "localhost"
+    with pytest.raises(ValueError, match="Port"):
+        _port = url.port

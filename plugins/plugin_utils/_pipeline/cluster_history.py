@@ -84,8 +84,20 @@ def build_history(observed: ObservedHosts, other_traces: t.Iterable[Trace] = (),
 
 def list_data(observed: ObservedHosts) -> dict[str, ObservedData]:
     """Return the members' data by host. The staged data of an interrupted restore only counts if there is no other."""
-    data_by_host = {host: each.data for host, each in observed.items() if each.data.cluster_id and not each.unused}
+    data_by_host = {
+        host: _with_shared_ids(each) for host, each in observed.items() if each.data.cluster_id and not each.unused
+    }
     return {host: data for host, data in data_by_host.items() if not is_staging_path(data.path)} or data_by_host
+
+
+def _with_shared_ids(observed: ObservedHost) -> ObservedData:
+    """Return a host's data with the previous IDs of its cluster.
+
+    A member that joined after a restore, as every standby member does, has these IDs only in its fence record.
+    """
+    if observed.data.restored or observed.data.former_ids or observed.fence is None:
+        return observed.data
+    return dataclasses.replace(observed.data, former_ids=observed.fence.record.former_ids)
 
 
 def trace_data(data_by_host: t.Mapping[str, ObservedData]) -> list[Trace]:

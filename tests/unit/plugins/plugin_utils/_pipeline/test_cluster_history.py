@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
     is_successor,
     parse_branches,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedBackup, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
@@ -103,3 +103,12 @@ def test_a_restore_follows_the_restores_that_its_hosts_have_missed(tmp_path: Pat
     new_id, options = plan_restore(scene, snapshot.path, identity, recorded_ids=(missed_id, "abcdef", OLD_ID))
     assert is_successor(missed_id, new_id)
     assert options["former_ids"] == [OLD_ID, missed_id]
+
+
+def test_a_member_that_joined_after_a_restore_passes_on_the_previous_ids(tmp_path: Path) -> None:
+    """A standby member has no restore note, but its data is all that a failover has."""
+    scene = Scene(1).down(1).change(1, "data", cluster_id=NEW_ID)
+    scene = scene.change(1, fence=ObservedFence(FenceRecord(former_ids=(OLD_ID,))))
+    snapshot = write(tmp_path, 1000.0, cluster_id=NEW_ID)
+    _new_id, options = plan_restore(scene, snapshot.path, Identity((NEW_ID,), ("10.0.0.1:2380",), ("etcd1",)))
+    assert options["former_ids"] == [NEW_ID, OLD_ID]

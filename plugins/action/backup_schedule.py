@@ -16,7 +16,7 @@ from ..module_utils._core.model import ValidationError
 from ..modules.backup_schedule import argument_spec
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._desired import backup
-from ..plugin_utils._desired.validate_host import check_directory, check_line, check_service
+from ..plugin_utils._desired.validation.validate_host import check_directory, check_line, check_service
 
 _FILES = ("ca_path", "client_cert", "client_key")
 

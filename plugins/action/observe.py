@@ -21,7 +21,7 @@ from ..plugin_utils._desired.backup import digest, render_schedule_files, timer_
 from ..plugin_utils._desired.deployed_paths import deployed_spellings
 from ..plugin_utils._desired.member import current_member_version, default_member_address
 from ..plugin_utils._desired.parse import variables_of_fields
-from ..plugin_utils._desired.settings_table import NEWEST
+from ..plugin_utils._desired.settings.settings_table import NEWEST
 from ..plugin_utils._desired.variables import CONTAINERS, MemberSpec, connect_options
 from ..plugin_utils._pipeline.restore_source import point_in_time_to_restore
 

@@ -24,7 +24,7 @@ from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import evaluate_spec_fields, require_linear_strategy, variables_in
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
 from ..plugin_utils._desired.errors import fatal
-from ..plugin_utils._desired.settings_table import NEWEST
+from ..plugin_utils._desired.settings.settings_table import NEWEST
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run, plan_cluster
 from ..plugin_utils._pipeline.split_by_host import list_task_files

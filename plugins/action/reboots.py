@@ -18,7 +18,7 @@ from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import require_linear_strategy, variables_in
 from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._pipeline.gather_clusters import read_spec
-from ..plugin_utils._planner.reboots import ALL, Group, Place, Reboots, plan_reboots
+from ..plugin_utils._planner.maintenance.reboots import ALL, Group, Place, Reboots, plan_reboots
 
 
 class ActionModule(Action):

@@ -12,7 +12,7 @@ from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import read_observations
 from ..plugin_utils._ansible.inventory_addresses import name_addresses
 from ..plugin_utils._desired.users import list_users
-from ..plugin_utils._planner.client_impact import warn_of_changed_users
+from ..plugin_utils._planner.clients.client_impact import warn_of_changed_users
 
 _CONNECTION = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
 

@@ -53,7 +53,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors
 from ansible_collections.quorum.etcd.plugins.modules.server import build_request, server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, collect_members, peers

@@ -16,11 +16,16 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import setting_checks
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import settings_table as _settings_table
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import environment, gates, names, setting
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import setting_checks
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import settings_table as _settings_table
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import (
+    environment,
+    gates,
+    names,
+    setting,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, role_settings
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make ``plugins/plugin_utils/_desired/settings_table.json`` from real etcd binaries, one of each minor line.
+"""Make ``plugins/plugin_utils/_desired/settings/settings_table.json`` from an etcd binary of each minor version.
 
     .venv/bin/python tests/tools/settings_table.py 3.4.23=.../etcd 3.5.35=.../etcd 3.6.16=.../etcd 3.7.3=.../etcd
 
@@ -21,7 +21,7 @@ import subprocess
 import sys
 import typing as t
 
-TABLE = pathlib.Path(__file__).parents[2] / "plugins" / "plugin_utils" / "_desired" / "settings_table.json"
+TABLE = pathlib.Path(__file__).parents[2] / "plugins" / "plugin_utils" / "_desired" / "settings" / "settings_table.json"
 
 # Flags that exist without being in --help of the versions that have them.
 UNDOCUMENTED = (

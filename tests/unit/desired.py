@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 
 V34, V35, V36, V37 = (Version.parse(text) for text in ("3.4.23", "3.5.35", "3.6.16", "3.7.3"))

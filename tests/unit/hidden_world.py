@@ -36,9 +36,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import cluster_identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import Group, Place, plan_reboots
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.reboots import Group, Place, plan_reboots
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
 from ansible_collections.quorum.etcd.tests.unit import simulation

@@ -205,7 +205,7 @@ def followed() -> collections.Counter[tuple[str, str]]:
     """Count how often tests call ``tried`` with each file and remedy.
 
     The ``ways`` in the tables of each ``test_remedies.py`` also count if their key is a whole remedy. They apply to all
-    files in the directory that the table tests.
+    files in the package that the table tests, including its subpackages.
     """
     calls: collections.Counter[tuple[str, str]] = collections.Counter()
     for path in (ROOT / "tests/unit").rglob("test_*.py"):
@@ -231,7 +231,7 @@ def not_followed() -> list[str]:
     calls = followed()
     left = []
     for remedy, count in printed().items():
-        places = remedy.file, str(Path(remedy.file).parent)
+        places = remedy.file, *map(str, Path(remedy.file).parents)
         seen = sum(number for (place, text), number in calls.items() if place in places and remedy.matches(text))
         if seen < count:
             left.append(f"{remedy} ({count} places, {seen} followed)")

@@ -55,7 +55,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Result, Timing, take_turn
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.membership_checks import max_learners
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.changes.membership_checks import max_learners
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -67,7 +67,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     find_restart_changes,
     plan,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.versions import CANCEL
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.versions import CANCEL
 
 Environment = t.Dict[str, str]
 RELEASES = ("3.5.18", "3.5.19", "3.5.35", "3.6.14", "3.6.16", "3.7.3")

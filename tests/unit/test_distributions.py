@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import system
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit, template
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.desired import VARIABLES
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_plan import in_checkout, played

@@ -318,6 +318,13 @@ def test_the_page_lists_the_layers_in_order() -> None:
     assert re.findall(r"(?m)^\| `((?:module|plugin)_utils/\w+)` \|", page) == list(PACKAGES)
 
 
+def test_no_package_has_more_than_20_files() -> None:
+    """A package that outgrows the limit is divided into subpackages by subject."""
+    packages = {path.parent for path in SOURCES if layer_of(path) in PACKAGES}
+    file_counts = {package: sum(path.is_file() for path in package.iterdir()) for package in packages}
+    assert [str(package.relative_to(PLUGINS)) for package, count in file_counts.items() if count > 20] == []
+
+
 def test_module_utils_are_private() -> None:
     places = (PLUGINS / "module_utils").iterdir()
     assert [path.name for path in places if not path.name.startswith("_")] == []

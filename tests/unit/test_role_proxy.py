@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import NEWEST
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import NEWEST
 from ansible_collections.quorum.etcd.tests.unit.roles import rendered, value_of
 
 

@@ -16,10 +16,10 @@ from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.model import ObservedEndpoint, ObservedHost
 from ...module_utils._core.settings.flags import is_proxy
 from ...module_utils._core.settings.unit import conflicting_drop_ins
-from .._desired.settings_table import LINES
-from .._planner.adoption import SHARED_NAME_REMEDY, listens_on_loopback_only, start_hint
+from .._desired.settings.settings_table import LINES
+from .._planner.hosts.adoption import SHARED_NAME_REMEDY, listens_on_loopback_only, start_hint
+from .._planner.hosts.split import group_by_cluster
 from .._planner.refusals import Refusals
-from .._planner.split import group_by_cluster
 from .inventory import ObservedServer
 from .standby import allows_standby_members, standby_datacenter
 from .variables import own_member

@@ -21,11 +21,18 @@ from ...module_utils._core.model import Member, ObservedHost, ObservedPath
 from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.version import Version
 from .._desired.member import default_member_address
-from .._desired.setting_checks import INTEGER, RESERVED_SETTINGS
-from .._desired.settings import effective_value, environment_variable, format_nanoseconds, format_value, names, setting
+from .._desired.settings.setting_checks import INTEGER, RESERVED_SETTINGS
+from .._desired.settings.settings import (
+    effective_value,
+    environment_variable,
+    format_nanoseconds,
+    format_value,
+    names,
+    setting,
+)
 from .._desired.tls import USER_TLS_SETTINGS, is_managed
 from .._desired.variables import Connections, MemberSpec, role_settings
-from .._planner.adoption import must_move_data, separate_config_dir
+from .._planner.hosts.adoption import must_move_data, separate_config_dir
 
 Variables = t.Dict[str, object]
 

@@ -16,10 +16,10 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.validation import check_type_int
 from ansible.module_utils.common.yaml import yaml_load
 
-from .._desired.misspellings import find_misspellings
 from .._desired.parse import TYPES
 from .._desired.proxy import proxy_errors
-from .._desired.settings_table import NEWEST
+from .._desired.settings.settings_table import NEWEST
+from .._desired.validation.misspellings import find_misspellings
 from .action import Action, Result
 from .compat import as_data, connection_variable_names, is_vaulted, with_facts
 from .results import filter_facts

@@ -19,7 +19,7 @@ from ...module_utils._core.model import ObservedHost, ValidationError, decode
 from .errors import invalid
 from .parse import tls_mode, to_dict, to_list
 from .tls import NONE, SCHEMES, TLS, USER_TLS_SETTINGS, server_environment
-from .validate_host import check_dns_variables
+from .validation.validate_host import check_dns_variables
 from .variables import normalize_host_name, served_addresses, str_list
 
 Variables = t.Mapping[str, t.Any]

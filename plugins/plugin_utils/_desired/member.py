@@ -16,10 +16,10 @@ from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, fill
 from ...module_utils._core.settings.unit import DIGEST, digest
 from ...module_utils._core.version import Version
-from . import settings
 from .datacenters import STANDS_BY
-from .settings import environment_variable
-from .settings_table import NEWEST
+from .settings import settings
+from .settings.settings import environment_variable
+from .settings.settings_table import NEWEST
 from .tls import server_environment
 from .unit import render_unit
 from .variables import READS_NEWER_DATA, MemberSpec, member_settings, peer_url, str_list

@@ -14,7 +14,7 @@ import typing as t
 
 from ...module_utils._core.address import bracketed, is_loopback
 from ...module_utils._core.settings.container_mappings import containing_volume
-from . import settings
+from .settings import settings
 from .variables import MemberSpec, listen_address, parse_listeners, str_list
 
 # --- Privileges that a server's settings require from its unit or container ---

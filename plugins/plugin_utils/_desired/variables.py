@@ -16,7 +16,7 @@ from ...module_utils._core.address import bracketed, is_host, is_loopback, parse
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.version import Version
-from . import settings
+from .settings import settings
 
 CONTAINERS = ("docker", "podman")
 

@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._core.model import Desired
 from .._ansible.inventory_addresses import name_addresses
 from .._controller_state.tls.client_ca import ClientCaChange
-from .._planner.client_impact import Circumstances, warn_of_affected_clients, warn_of_dead_urls
+from .._planner.clients.client_impact import Circumstances, warn_of_affected_clients, warn_of_dead_urls
 from .._planner.plan import CONVERGE, Plan
 from .split_by_host import Cluster
 

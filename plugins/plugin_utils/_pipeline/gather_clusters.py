@@ -20,14 +20,14 @@ from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import common_default_directory
 from .._desired.datacenters import with_standby_roles
 from .._desired.errors import fatal, invalid
-from .._desired.former_settings import translate_settings
 from .._desired.member import joining_address, unset_version, with_newer_data
 from .._desired.parse import read
-from .._desired.validate_cluster import check_clusters
+from .._desired.settings.former_settings import translate_settings
+from .._desired.validation.validate_cluster import check_clusters
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER, AbsentHost
 from .._planner.refusals import refusal_headline
-from .._planner.upgrade_steps import list_intermediate_versions
+from .._planner.upgrades.upgrade_steps import list_intermediate_versions
 from .split_by_host import Cluster
 
 # Takes a host, an etcd version and a default address, and returns the host's variables by the field names of its spec.

@@ -27,8 +27,9 @@ from .._controller_state.tls.secure import with_connections
 from .._desired.datacenters import check_failover, check_switchover
 from .._desired.member import desired_member
 from .._desired.tls import next_change
-from .._desired.validate_cluster import check_proxies, warnings
+from .._desired.validation.validate_cluster import check_proxies, warnings
 from .._desired.variables import MemberSpec
+from .._planner.backups.v2_keys import describe_omitted_v2_keys
 from .._planner.plan import (
     BACKUP,
     CONVERGE,
@@ -43,7 +44,6 @@ from .._planner.plan import (
     Plan,
 )
 from .._planner.planner import members_text, plan, plan_text
-from .._planner.v2_keys import describe_omitted_v2_keys
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_complete, raise_if_invalid, read_spec
 from .prepare_tls import (

@@ -29,12 +29,12 @@ from .._controller_state.tls.shared import find_ca_directory
 from .._desired.backup import check_timers
 from .._desired.member import desired_member
 from .._desired.tls import NONE, TlsChange, inventory_address, next_change
-from .._desired.validate_cluster import check_steps
+from .._desired.validation.validate_cluster import check_steps
 from .._desired.variables import MemberSpec, cluster_identity
-from .._planner.fencing import find_lost_members
+from .._planner.datacenters.lost_members import find_lost_members
 from .._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from .._planner.refusals import Refusals
-from .._planner.upgrade_steps import plan_steps
+from .._planner.upgrades.upgrade_steps import plan_steps
 from .gather_clusters import is_complete, raise_if_invalid
 from .split_by_host import Cluster
 

@@ -13,8 +13,8 @@ from ...module_utils._cluster.quorum import initial_cluster_for_join
 from ...module_utils._core.model import Change, Desired, FenceRecord, Member
 from .messages import Message, PlanWarning
 from .plan import Step, Turn, find_file_changes, find_restart_changes
-from .version_checks import forgets_promotions
-from .versions import VersionPath
+from .upgrades.version_checks import forgets_promotions
+from .upgrades.versions import VersionPath
 from .view import ClusterView
 
 

@@ -12,12 +12,12 @@ import typing as t
 
 from ...module_utils._core.address import url_host
 from ...module_utils._core.model import ObservedHost
-from .addresses import address_warnings
+from .checks.addresses import address_warnings
+from .checks.start_checks import check_start
 from .draft import Draft
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused
 from .plan import Plan, Step, Turn
-from .start_checks import check_start
-from .versions import VersionPath
+from .upgrades.versions import VersionPath
 from .view import ClusterView
 
 _UNUSED_SERVER_REASON = "the package's unused etcd is stopped and disabled, and its data moved aside"

@@ -27,7 +27,7 @@ from ...module_utils._core.settings.environment import changes as environment_ch
 from ...module_utils._core.settings.flags import flag_changes
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
-from .fencing import fencing_drift
+from .datacenters.lost_members import fencing_drift
 
 _PRIVATE_MODE = "0700"
 

@@ -18,22 +18,16 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.model import Desired, Member, ObservedHost
-from .alarms import handle_alarms
-from .backup import append_version_backup, draft_backup
-from .bootstrap import draft_bootstrap
-from .cluster_identity import (
-    choose_cluster_by_data,
-    find_hosts_with_quorum,
-    leave_other_clusters,
-    leave_split_clusters,
-    read_member_list,
-)
-from .cold_start import draft_cold_start
-from .defragment import draft_defragmentation
-from .destroy import draft_destruction
-from .downgrade import cancel_downgrade
-from .draft import Draft
-from .failover import (
+from .backups.backup import append_version_backup, draft_backup
+from .backups.keys import draft_key_restore, draft_usage
+from .backups.restore import draft_restore
+from .changes.member_changes import find_member_changes
+from .changes.membership_checks import allow_for_unknown_members, check_foreign_cluster, check_learner_limit
+from .changes.order import order_changes
+from .changes.removals import find_removals, separate_leaving_hosts
+from .checks.peer_tls import check_peer_trust, check_tls_transition
+from .checks.preflight import check_data, check_loopback_names, check_named_members, check_paths, check_quorum_is_lost
+from .datacenters.failover import (
     check_lost_members_stay_fenced,
     describe_unreached_hosts,
     draft_failover,
@@ -42,16 +36,23 @@ from .failover import (
     select_survivors,
     share_fence_record,
 )
-from .fencing import describe_problems
+from .datacenters.lost_members import describe_problems
+from .datacenters.switchover import draft_switchover
+from .draft import Draft
 from .finish import finish_plan
-from .keys import draft_key_restore, draft_usage
-from .matching import check_copies, match_members
-from .member_changes import find_member_changes
-from .membership_checks import allow_for_unknown_members, check_foreign_cluster, check_learner_limit
+from .hosts.cluster_identity import (
+    choose_cluster_by_data,
+    find_hosts_with_quorum,
+    leave_other_clusters,
+    leave_split_clusters,
+    read_member_list,
+)
+from .hosts.matching import check_copies, match_members
+from .hosts.participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
+from .maintenance.alarms import handle_alarms
+from .maintenance.defragment import draft_defragmentation
+from .maintenance.destroy import draft_destruction
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused, select_refusals, warn_of_absent_hosts
-from .order import order_changes
-from .participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
-from .peer_tls import check_peer_trust, check_tls_transition
 from .plan import (
     BACKUP,
     CONVERGE,
@@ -69,12 +70,11 @@ from .plan import (
     find_restart_changes,
     with_name,
 )
-from .preflight import check_data, check_loopback_names, check_named_members, check_paths, check_quorum_is_lost
-from .removals import find_removals, separate_leaving_hosts
-from .restore import draft_restore
-from .switchover import draft_switchover
+from .startup.bootstrap import draft_bootstrap
+from .startup.cold_start import draft_cold_start
 from .text import members_text, plan_text, step_text
-from .version_checks import check_join_versions, check_version_changes, warn_of_removal_bug
+from .upgrades.downgrade import cancel_downgrade
+from .upgrades.version_checks import check_join_versions, check_version_changes, warn_of_removal_bug
 from .view import ClusterView
 
 __all__ = (

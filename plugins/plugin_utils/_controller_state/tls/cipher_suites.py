@@ -10,7 +10,7 @@ Without such a suite, no TLS 1.2 client can connect. Health checks do not notice
 from __future__ import annotations
 
 from ....module_utils._core.model import ObservedHost, ValidationError
-from ..._desired import settings
+from ..._desired.settings import settings
 from ..._desired.tls import is_managed
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs
 from . import certificates

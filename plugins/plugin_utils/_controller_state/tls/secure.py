@@ -15,7 +15,7 @@ from ....module_utils._core.duration import duration_text
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
-from ..._desired import settings
+from ..._desired.settings import settings
 from ..._desired.tls import TlsChange, is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from ..._planner.refusals import Refusals

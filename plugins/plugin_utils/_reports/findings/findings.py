@@ -38,7 +38,7 @@ from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.version import Version
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
 from ..._desired.datacenters import STANDS_BY
-from ..._desired.settings import effective_value, environment_variable
+from ..._desired.settings.settings import effective_value, environment_variable
 
 # --- Prometheus histograms ---
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.model import ObservedHost
-from ..._planner.connected import NameAddresses, count_unlisted, describe_clients, list_clients
+from ..._planner.clients.connected import NameAddresses, count_unlisted, describe_clients, list_clients
 
 
 def summarize_clients(

@@ -15,7 +15,7 @@ from ....module_utils._machine.systemd_jobs import queued_text
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import observed_cluster_id
-from ..._planner.data_directory import describe_missing_mounts
+from ..._planner.hosts.data_directory import describe_missing_mounts
 
 _WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file
 HIDDEN = "cannot be observed without become: true"

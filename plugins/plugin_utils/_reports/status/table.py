@@ -13,7 +13,7 @@ from ....module_utils._core.duration import duration_text, time_text
 from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
-from ..._planner.defragment import MIN_FREE_PERCENT, MIN_SIZE_BYTES
+from ..._planner.maintenance.defragment import MIN_FREE_PERCENT, MIN_SIZE_BYTES
 from .rows import HIDDEN, Row
 from .status import ClusterChange, ClusterStatus
 

@@ -22,8 +22,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import hidden_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.adoption import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.adoption import (
     changes_in_effect,
     find_adoption_obstacles,
 )

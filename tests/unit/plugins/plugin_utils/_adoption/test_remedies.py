@@ -21,8 +21,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.t
     content,
     refused,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_adoption import unmanaged
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_adoption import unmanaged
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_remedies import SNAPSHOT
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 

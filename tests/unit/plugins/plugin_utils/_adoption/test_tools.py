@@ -22,9 +22,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory im
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.variables import role_defaults, server_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.adoption import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.adoption import (
     changes_in_effect,
     find_adoption_obstacles,
 )

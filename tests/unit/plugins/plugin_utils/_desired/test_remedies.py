@@ -45,7 +45,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_timers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
     check,
     check_clusters,
     check_proxies,

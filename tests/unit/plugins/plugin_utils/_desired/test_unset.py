@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
     joining_address,
     unset_version,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import LINES, NEWEST
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import LINES, NEWEST
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run

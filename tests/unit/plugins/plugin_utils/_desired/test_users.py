@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import convert_field, read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.users import list_users, without_secrets
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check, warnings
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check, warnings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.action import observe, plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import NEWEST
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import NEWEST
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import (
     gather_cluster,

@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import plan_reboots
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     CONVERGE,
@@ -49,11 +50,34 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Source,
     with_name,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.reboots import plan_reboots
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, texts
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import plan_steps
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import plan_steps
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner import test_reboots as machines
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.test_lost_members import (
+    after_failover,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_adoption import (
+    packaged,
+    unmanaged,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_damaged_data import (
+    GONE,
+    RECOVERABLE,
+    damaged,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_other_clusters import (
+    parted,
+    taken,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_split import restored_on_each
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.maintenance import (
+    test_reboots as machines,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.maintenance.test_space import (
+    GIB,
+    QUOTA,
+    grown,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     ELSEWHERE,
     OLD,
@@ -68,17 +92,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     mixed,
     with_tls,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_adoption import packaged, unmanaged
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_cold_start import denying
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_damaged_data import (
-    GONE,
-    RECOVERABLE,
-    damaged,
-)
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_fencing import after_failover
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_other_clusters import parted, taken
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_space import GIB, QUOTA, grown
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_split import restored_on_each
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.test_cold_start import denying
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
 
 Options = t.Dict[str, t.Any]
@@ -1314,7 +1328,7 @@ def test_the_advice_of_a_note(name: str) -> None:
 
 
 def test_every_refusal_has_its_remedy_tried() -> None:
-    source = "".join(path.read_text() for path in Path(planner.__file__).parent.glob("*.py"))
+    source = "".join(path.read_text() for path in Path(planner.__file__).parent.rglob("*.py"))
     written = {
         f"{code}/{name}" if isinstance(case, dict) else code: case if isinstance(case, dict) else entry
         for code, entry in texts().items()

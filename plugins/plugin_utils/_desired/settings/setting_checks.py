@@ -1,0 +1,388 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Validate the name and the value of a single etcd setting for a given version.
+
+etcd only logs a warning about an unknown environment variable, and exits on an unknown flag. This validation finds both
+before any host is changed. A problem that it cannot find, such as an unreadable certificate, appears when the member
+restarts, and the update is then rolled back. This module does no I/O.
+"""
+
+from __future__ import annotations
+
+import difflib
+import re
+import typing as t
+import urllib.parse
+
+from ....module_utils._core.address import parse_ip
+from ....module_utils._core.model import ValidationError
+from ....module_utils._core.settings.envfile import too_large, unprintable
+from ....module_utils._core.version import Version
+from . import settings_table as table
+from .settings import (
+    describe_replacement,
+    duration_seconds,
+    environment_variable,
+    first_release,
+    format_nanoseconds,
+    format_value,
+    gates,
+    in_range,
+    minor_version,
+    names,
+    setting,
+)
+
+# Settings that other variables control, and what to use instead.
+RESERVED_SETTINGS: dict[str, str] = {
+    "config-file": (
+        "With it etcd ignores all other settings, including the re-bootstrap guard. List the settings here."
+    ),
+    "force-new-cluster": "It discards the other members. Restore a snapshot, or start etcd manually once.",
+    "initial-advertise-peer-urls": "Use etcd_address and etcd_peer_port.",
+    "initial-cluster": "The members are the hosts with the same etcd_cluster_name.",
+    "initial-cluster-state": "It is derived from the observed hosts.",
+    "initial-cluster-token": "Use etcd_bootstrap_token.",
+    "name": "Use etcd_name.",
+    "proxy": "A member cannot be a proxy at the same time. Use the role proxy.",
+}
+_DISCOVERY_REMEDY = "Use etcd_bootstrap and the etcd_discovery_ and etcd_dns_ variables."
+
+# No leading zeros: etcd mostly parses 010 as 8, but sometimes as 10.
+INTEGER = re.compile(r"[+-]?(?:0|[1-9][0-9]{0,99})\Z")
+_DURATION = re.compile(r"[+-]?(?:(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:ns|us|µs|μs|ms|s|m|h))+\Z|[+-]?0\Z")
+# HTTP/2 requires one of these cipher suites. Without one, no TLS listener starts. Remedies name the first suite first,
+# because the collection's certificates have ECDSA keys.
+_HTTP2_SUITES = ("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256")
+_CIPHER_SUITE = re.compile(r"TLS_[A-Z0-9_]+\Z")
+_INT64_LIMIT = 2**63
+_MIN_LIKELY_NANOSECONDS = 10**6  # A number this large must mean nanoseconds: in seconds, it would be 11 days.
+_MAX_VALUES = {"max-concurrent-streams": 2**32 - 1}
+_MIN_VERSION_FOR_NAME_LISTS = Version(3, 5, 15)
+
+
+def check_setting(name: object, value: object, version: Version) -> list[ValidationError]:
+    """Return the errors in one of the user's settings, or an empty list if the setting is valid.
+
+    The list has at most one error: the name is unknown, is managed by the collection or is not in this version, or else
+    the value is invalid. The value ``None`` removes a setting, so only the name is checked in that case.
+    """
+    if not isinstance(name, str):
+        return [_unknown_name(str(name), version)]
+    error = _check_name(name, value, version)
+    if error is not None:
+        return [error]
+    return [] if value is None else _check_value(name, value, version)
+
+
+def _check_name(name: str, value: object, version: Version) -> ValidationError | None:
+    """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``.
+
+    The checks apply in that order. Discovery settings count as managed by the collection, and so does ``proxy``, unless
+    it is ``off`` or this version lacks it. The version is not checked if ``value`` is ``None``. A version error names
+    the setting's replacement or previous name, if there is one.
+    """
+    described = setting(name)
+    if described is None:
+        return _unknown_name(name, version)
+    if name in RESERVED_SETTINGS and not (name == "proxy" and (value == "off" or not described.known(version))):
+        return ValidationError(name, "cannot be set here.", RESERVED_SETTINGS[name])
+    if name.startswith("discovery"):
+        return ValidationError(name, "cannot be set here.", _DISCOVERY_REMEDY)
+    if value is None or described.known(version):
+        return None
+    if described.until and minor_version(described.until) < (version.major, version.minor):
+        gone = minor_version(described.until)
+        remedy = f"Use {describe_replacement(name)}." if described.replaced_by else "Remove it."
+        return ValidationError(
+            name, f"was removed in {gone[0]}.{gone[1] + 1}." + (f" {described.note}" if described.note else ""), remedy
+        )
+    needed = first_release(described.since, version)
+    previous = [old for old, new in table.REPLACED_BY.items() if new == name and old in names(version)]
+    return ValidationError(
+        name,
+        f"needs etcd {needed} or newer, but {version} is desired.",
+        f"Use {previous[0]}." if previous else "Remove it.",
+    )
+
+
+def _unknown_name(name: str, version: Version) -> ValidationError:
+    """Build the error for an unknown setting, and suggest the correct spelling or a similar name."""
+    plain = name.strip().lstrip("-").lower().replace("_", "-")
+    for spelling in (plain, plain[len("etcd-") :] if plain.startswith("etcd-") else plain):
+        if spelling in table.SETTINGS:
+            return ValidationError(
+                name, "is not the name of a setting.", f"Use {spelling}, the flag's name without leading dashes."
+            )
+    near = difflib.get_close_matches(plain, names(version), n=1) or difflib.get_close_matches(
+        plain, table.SETTINGS, n=1
+    )
+    return ValidationError(
+        name, f"is not a setting of etcd {version}.", f"Did you mean {near[0]}?" if near else "Remove it."
+    )
+
+
+def _check_value(name: str, value: object, version: Version) -> list[ValidationError]:
+    """Return a list with the first error in the value of a known setting, or an empty list.
+
+    The value must have a suitable YAML type, must not be empty, and must be printable and fit into an environment
+    variable. It must then pass the check for the setting's kind, and any check for that particular setting.
+    """
+    kind = table.SETTINGS[name][0]
+    problem = _check_type(kind, value)
+    if problem is None:
+        text = format_value(name, value)
+        if text == "":
+            problem = "is empty, which etcd treats as not set.", "Use null to remove a setting."
+        elif unprintable(text):
+            problem = "contains control characters.", "Remove them."
+        elif too_large(environment_variable(name), text):
+            problem = "is too long for an environment variable (128 KiB).", "Shorten it."
+        else:
+            problem = _CHECKS_BY_KIND[kind](name, text, version) or _CHECKS_BY_NAME.get(name, _accept)(
+                name, text, version
+            )
+    return [ValidationError(name, *problem)] if problem else []
+
+
+_Problem = t.Optional[t.Tuple[str, str]]
+
+
+def _check_type(kind: str, value: object) -> _Problem:
+    """Return a problem and its remedy if the value's YAML type does not fit the kind of setting, or else ``None``.
+
+    Strings and numbers fit every kind. A boolean only fits a boolean setting, a mapping to booleans only feature gates,
+    and a list of valid items only a setting that takes a list. Other types never fit.
+    """
+    if isinstance(value, t.Mapping):
+        return _check_mapping(kind, value)
+    if isinstance(value, (list, tuple)):
+        return _check_list(kind, value)
+    if isinstance(value, bool) and kind != "bool":
+        return f"is {str(value).lower()}, but this setting is not a boolean.", "Quote it if it is meant as a string."
+    if isinstance(value, (bool, int, float, str)):
+        return None
+    return f"has the unsupported type {type(value).__name__}.", "Use a string, a number or a list."
+
+
+def _check_mapping(kind: str, value: t.Mapping[object, object]) -> _Problem:
+    """Return a problem and its remedy unless the setting is ``feature-gates`` and all values are booleans."""
+    if kind != "feature-gates":
+        return "is a mapping.", "Use a single value."
+    if not all(isinstance(item, bool) for item in value.values()):
+        return "must set each feature gate to true or false.", "Use the form {CompactHashCheck: true}."
+    return None
+
+
+def _check_list(kind: str, value: t.Sequence[object]) -> _Problem:
+    """Return a problem and its remedy unless the setting takes a list and all items are valid.
+
+    Settings for strings, URLs and feature gates take a list. An item must be an integer, or a string that is not blank
+    and has no comma. Booleans are invalid.
+    """
+    if kind not in ("strings", "urls", "feature-gates"):
+        return "is a list.", "Use a single value."
+    for item in value:
+        if not isinstance(item, (str, int)) or isinstance(item, bool) or not str(item).strip() or "," in str(item):
+            return f"has the invalid item {item!r}.", "Each item must be a string without commas."
+    return None
+
+
+def _accept(_name: str, _text: str, _version: Version) -> _Problem:
+    """Accept any value. This is the check for settings that have no further rules."""
+    return None
+
+
+def _pattern_check(pattern: str, problem: str, remedy: str) -> t.Callable[[str, str, Version], _Problem]:
+    """Build a check that returns ``problem`` and ``remedy`` unless a value starts with a match of ``pattern``.
+
+    ``problem`` is a format string that receives the value.
+    """
+    return lambda _name, text, _version: None if re.match(pattern, text) else (problem.format(text), remedy)
+
+
+def _check_number(name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy unless the value is an integer in the range of the setting's type.
+
+    The type is a signed or unsigned 64-bit integer, but ``max-concurrent-streams`` has 32 bits. Leading zeros are
+    invalid.
+    """
+    is_unsigned = table.SETTINGS[name][0] == "uint"
+    if not INTEGER.match(text) or (is_unsigned and text.startswith("+")):
+        return f"{text!r} is not a whole number.", "Write digits only."
+    if is_unsigned and int(text) < 0:
+        return f"{text} is below zero.", "Use 0 or a positive number."
+    largest = _MAX_VALUES.get(name, (2 if is_unsigned else 1) * _INT64_LIMIT - 1)
+    if not -_INT64_LIMIT <= int(text) <= largest:
+        return f"{text} is too large.", f"The largest number is {largest}."
+    return None
+
+
+def _check_duration(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``.
+
+    ``0`` needs no unit. A duration of more than 292 years, which is etcd's limit, is a problem too.
+    """
+    if _DURATION.match(text):
+        is_too_long = abs(duration_seconds(text)) >= _INT64_LIMIT / 10**9
+        return (f"{text} is too long.", "etcd counts in nanoseconds, up to 292 years.") if is_too_long else None
+    if INTEGER.match(text) and abs(int(text)) >= _MIN_LIKELY_NANOSECONDS:
+        meant = format_nanoseconds(int(text))
+        return f"{text} has no unit.", f"Use {meant}: etcd's configuration files have durations in nanoseconds."
+    if INTEGER.match(text):
+        return f"{text} has no unit.", f"Use {text}s, or another unit (ns, us, ms, s, m, h)."
+    return f"{text!r} is not a valid duration.", "Use a value such as 500ms, 30s or 1h30m."
+
+
+def _check_choice(name: str, text: str, version: Version) -> _Problem:
+    """Return a problem and its remedy unless the value is one of the setting's choices in this version."""
+    choices = table.CHOICES[name]
+    allowed = [choice for choice, (since, until) in choices.items() if in_range(since, until, version)]
+    if text in allowed:
+        return None
+    problem = f"{text!r} is not a valid value"
+    if text in choices:
+        since, until = choices[text]
+        problem += f" in etcd {version}" + (
+            f" (last supported in {until})" if until else f" (needs {first_release(since, version)})"
+        )
+    return f"{problem}.", f"Use {' or '.join(allowed)}."
+
+
+def _check_strings(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy if a comma-separated list has an empty item."""
+    if all(item.strip() for item in text.split(",")):
+        return None
+    return "has an empty item.", "Remove the extra comma."
+
+
+def _check_urls(name: str, text: str, _version: Version) -> _Problem:
+    """Return the problem and the remedy for the first invalid URL in a comma-separated list, or ``None``.
+
+    The setting ``cors`` may also be ``*``. The URLs of a ``listen-*`` setting need an IP address or ``localhost``.
+    """
+    if name == "cors" and text == "*":
+        return None
+    for url in text.split(","):
+        problem = _check_url(url.strip(), listening=name.startswith("listen-"))
+        if problem:
+            return problem
+    return None
+
+
+def _check_url(url: str, *, listening: bool) -> _Problem:
+    """Return a problem and its remedy unless the URL is a Unix socket or has the form ``http(s)://HOST:PORT``.
+
+    :param listening: whether etcd listens on the URL, which requires an IP address or ``localhost``.
+    """
+    try:
+        parts = urllib.parse.urlsplit(url)
+        host, port = parts.hostname or "", parts.port
+    except ValueError:
+        return f"{url!r} is not a valid URL.", "Use the form http://10.0.0.1:2379."
+    if parts.scheme in ("unix", "unixs"):
+        return None
+    if parts.scheme not in ("http", "https"):
+        return f"{url!r} does not begin with http:// or https://.", "Use the form http://10.0.0.1:2379."
+    if port is None or port == 0:
+        return f"{url!r} has no port.", "Use the form http://10.0.0.1:2379."
+    if parts.path or parts.query or parts.fragment or parts.username is not None:
+        return (
+            f"{url!r} has more than a scheme, a host and a port.",
+            "Use the form http://10.0.0.1:2379, without a trailing slash.",
+        )
+    if not host:
+        return f"{url!r} has no host.", "Use the form http://10.0.0.1:2379."
+    if listening and host != "localhost" and parse_ip(host) is None:
+        return (
+            f"{url!r} has a host name, but etcd can only listen on IP addresses and localhost.",
+            "Use an IP address, such as 127.0.0.1 or 0.0.0.0.",
+        )
+    return None
+
+
+def _check_gates(_name: str, text: str, version: Version) -> _Problem:
+    """Return a problem and its remedy unless each item sets a feature gate of this version to true or false."""
+    gate_names = gates(version)
+    for item in text.split(","):
+        gate, equals, value = (part.strip() for part in item.partition("="))
+        if not equals or value.lower() not in ("true", "false"):
+            return f"{item!r} does not set a feature gate.", "Use the form CompactHashCheck=true."
+        if gate not in gate_names:
+            near = difflib.get_close_matches(gate, gate_names, n=1, cutoff=0.5)
+            return (
+                f"etcd {version} has no feature gate {gate}.",
+                f"Did you mean {near[0]}?" if near else f"It has {', '.join(gate_names)}.",
+            )
+    return None
+
+
+def _check_retention(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy unless the compaction retention is a non-negative integer or Go duration."""
+    if text.startswith("-"):
+        return f"{text} is below zero.", "Use 0 to disable compaction."
+    if INTEGER.match(text) or _DURATION.match(text):
+        return None
+    return (
+        f"{text!r} is neither a valid duration nor a number.",
+        "Use a duration such as 30m or 1h, or for the mode revision the number of revisions to keep.",
+    )
+
+
+def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy if a cipher suite's name is malformed, or if no suite supports HTTP/2.
+
+    HTTP/2 needs an ECDHE suite with ``AES_128_GCM_SHA256``. The names are not compared with the suites that Go knows.
+    """
+    suites = [item.strip() for item in text.split(",")]
+    for suite in suites:
+        if not _CIPHER_SUITE.match(suite):
+            return f"{suite!r} is not a valid cipher suite.", f"Use Go's names, such as {_HTTP2_SUITES[0]}."
+    if not set(suites) & set(_HTTP2_SUITES):
+        return "has no suite that HTTP/2 accepts: etcd would not start.", f"Add {' or '.join(_HTTP2_SUITES)}."
+    return None
+
+
+def _check_identities(_name: str, text: str, version: Version) -> _Problem:
+    """Return a problem and its remedy if several allowed certificate names are given for a version before 3.5.15."""
+    if "," not in text or version >= _MIN_VERSION_FOR_NAME_LISTS:
+        return None
+    return (
+        f"has several names, but etcd {version} compares the whole string with the name in a certificate.",
+        f"Set a single name, or use {_MIN_VERSION_FOR_NAME_LISTS} or newer.",
+    )
+
+
+_CHECKS_BY_KIND: dict[str, t.Callable[[str, str, Version], _Problem]] = {
+    "bool": _pattern_check(r"(?:true|false)\Z", "{!r} is not a valid boolean.", "Use true or false."),
+    "choice": _check_choice,
+    "duration": _check_duration,
+    "feature-gates": _check_gates,
+    "int": _check_number,
+    "path": _pattern_check("/", "{!r} is not an absolute path.", "Begin it with /."),
+    "string": _accept,
+    "strings": _check_strings,
+    "uint": _check_number,
+    "urls": _check_urls,
+}
+
+_check_positive = _pattern_check("[^-]*[1-9]", "{} is not greater than 0.", "Use a value above 0.")
+_CHECKS_BY_NAME: dict[str, t.Callable[[str, str, Version], _Problem]] = {
+    "auth-token": _pattern_check(
+        r"simple\Z|jwt,",
+        "{!r} is not a valid token type.",
+        "Use simple, or jwt followed by its options (jwt,pub-key=…,priv-key=…,sign-method=RS256).",
+    ),
+    "auto-compaction-retention": _check_retention,
+    "cipher-suites": _check_ciphers,
+    "client-cert-allowed-hostname": _check_identities,
+    "compact-hash-check-time": _check_positive,
+    "election-timeout": _check_positive,
+    "experimental-compact-hash-check-time": _check_positive,
+    "heartbeat-interval": _check_positive,
+    "peer-cert-allowed-cn": _check_identities,
+    "peer-cert-allowed-hostname": _check_identities,
+    "self-signed-cert-validity": _check_positive,
+}

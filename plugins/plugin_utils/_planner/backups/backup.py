@@ -1,0 +1,79 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Choose the member that takes a snapshot: for a backup, and after a change of the minor version."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ....module_utils._core.model import Desired, Status
+from ....module_utils._core.version import Version
+from ..draft import Draft
+from ..messages import PlanWarning, refused
+from ..plan import BACKUP, CONVERGE, Plan, Step, Turn
+from ..refusals import Refusal
+from ..view import ClusterView
+from .v2_keys import describe_omitted_v2_keys
+
+
+def draft_backup(view: ClusterView) -> Draft:
+    """Draft a snapshot by one healthy voter whose backup directory responds, preferably a follower.
+
+    :raises PlanRefused: no voter is healthy, or the backup directory of every healthy voter does not respond.
+    """
+    voters = view.healthy_voters()
+    if not voters:
+        raise refused(view, Refusal.of("no-healthy-member/backup", view.options.cluster))
+    writers = _find_snapshot_writers(view)
+    if not writers:
+        hosts = ", ".join(desired.host for desired, _status in voters)
+        raise refused(view, Refusal.of("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
+    step = Step(view.choose_follower(writers), BACKUP, "is healthy and takes the snapshot")
+    warnings = [PlanWarning(text) for text in describe_omitted_v2_keys(view.observed)]
+    return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")], warnings)
+
+
+def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
+    """Return the plan with final backup turns if scheduled backups are from another minor version than the desired one.
+
+    Only hosts with a backup timer and a backup of a known version count. The first rule that applies decides:
+
+    1. The plan is unchanged if there is no such host, if the hosts desire different minor versions, or if no healthy
+       voter can write a snapshot.
+    2. Every host whose backup is from a later minor version takes a new backup, in its own turn, because a release
+       cannot read the databases of a later release.
+    3. If the newest backup is from an earlier minor version, one voter takes a new backup, preferably a follower.
+
+    The snapshots go to the directory of the newest backup. A plan with such a backup has the kind ``converge``.
+    """
+    backups = {}
+    for host, observed in view.observed.items():
+        if observed.backup is not None and observed.backup.scheduled:
+            version = Version.parse_or_none(observed.backup.version)
+            if version is not None:
+                backups[host] = (observed.backup, version[:2])
+    desired_minors = {Version.parse(desired.version)[:2] for desired in view.desired}
+    writers = _find_snapshot_writers(view)
+    if not backups or not writers or len(desired_minors) > 1:
+        return plan
+    (minor,) = desired_minors
+    newest, newest_minor = max(backups.values(), key=lambda pair: pair[0].time)
+    hosts = [host for host, (_backup, backup_minor) in backups.items() if backup_minor > minor]
+    if not hosts and newest_minor != minor:
+        hosts = [view.choose_follower(writers)]
+    directory = newest.path.rpartition("/")[0]
+    turns = []
+    for desired in view.desired:
+        if desired.host in hosts:
+            options = {"config_dir": desired.config_dir, "path": directory, "cluster": view.options.cluster}
+            step = Step(desired.host, BACKUP, "takes a new snapshot", options=options)
+            turns.append(Turn((step,), f"the last backup was not taken with etcd {'.'.join(map(str, minor))}"))
+    return dataclasses.replace(plan, kind=CONVERGE, turns=(*plan.turns, *turns)) if turns else plan
+
+
+def _find_snapshot_writers(view: ClusterView) -> list[tuple[Desired, Status]]:
+    """Return the healthy voters whose backup directory responds, each with its status."""
+    hung = {host for host, observed in view.observed.items() if observed.backup and observed.backup.problem}
+    return [(desired, status) for desired, status in view.healthy_voters() if desired.host not in hung]

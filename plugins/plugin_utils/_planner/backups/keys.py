@@ -1,0 +1,67 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the operations on keys, which stop no server: the usage report, and the restore of selected keys."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..draft import Draft
+from ..messages import Message, PlanNote, PlanWarning, raise_if_refused, refused
+from ..plan import RESTORE_KEYS, USAGE, Step, Turn
+from ..refusals import Refusal
+from ..view import ClusterView
+from .restore import check_source, make_provide_step
+
+
+def draft_usage(view: ClusterView) -> Draft:
+    """Draft a report for which one healthy voter, preferably a follower, reads its own copy of the keys.
+
+    :raises PlanRefused: no voter is healthy.
+    """
+    voters = view.healthy_voters()
+    if not voters:
+        raise refused(view, Refusal.of("no-healthy-member/usage", view.options.cluster))
+    host = view.choose_follower(voters)
+    local = view.observed[host].local
+    options = {"endpoints": [local.endpoint]} if local is not None else {}
+    return Draft(view, USAGE, [Turn((Step(host, USAGE, "reads its keys", options=options),), "read only")])
+
+
+def draft_key_restore(view: ClusterView) -> Draft:
+    """Draft a restore in which one healthy voter writes the selected keys from a snapshot or a WAL archive.
+
+    The voter on the source's host is preferred, or else a follower. If the source is on another host, an earlier turn
+    reads the source there; otherwise the voter's step reads the source itself. The draft warns if the source is from
+    another cluster.
+
+    :raises PlanRefused: there is no suitable source, no voter is healthy, or the source is a member's data.
+    """
+    source, voters = view.options.source, view.healthy_voters()
+    raise_if_refused(view, check_source(view))
+    if not voters:
+        raise refused(view, Refusal.of("no-healthy-member/keys", view.options.cluster))
+    if source.kind == "data":
+        raise refused(view, Refusal.of("quorum-present", view.options.cluster))
+    host = view.choose_follower(voters, source.host)
+    options: dict[str, t.Any] = {
+        "prefixes": list(view.options.keys),
+        "overwrite": view.options.overwrite_keys,
+        "delete": view.options.delete_keys,
+    }
+    turns = []
+    if source.kind == "file" and source.host == host:
+        options["snapshot"] = source.place
+    elif source.kind == "moment" and source.moment and source.host == host and not source.foreign:
+        options.update(moment=str(source.moment), path=source.place, cluster=view.options.cluster)
+    elif source.kind != "controller" and source.host in ("", host):
+        options["provide"] = make_provide_step(view, keep=True).options
+    elif source.kind != "controller":
+        turns.append(Turn((make_provide_step(view, copy_to=""),), "the snapshot is read"))
+    turns.append(Turn((Step(host, RESTORE_KEYS, ", ".join(view.options.keys), options=options),), "no server stops"))
+    messages: list[Message] = [PlanNote(f"from {source}")]
+    if source.foreign:
+        messages.append(PlanWarning(f"the keys come from ANOTHER CLUSTER, {source.foreign}"))
+    return Draft(view, RESTORE_KEYS, turns, messages)

@@ -1,0 +1,342 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the restore of a whole cluster from a snapshot."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
+from ....module_utils._core.errors import InvalidInput
+from ....module_utils._core.lineage import COPY, REPLACEMENT, Restore, choose_token
+from ....module_utils._core.model import ObservedHost, encode
+from ....module_utils._core.text import printable, variable_option
+from ....module_utils._core.version import Version
+from ..datacenters.lost_members import find_latest_id
+from ..draft import Draft
+from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
+from ..hosts.data_directory import make_space
+from ..hosts.participants import select_proxies
+from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
+from ..plan import RESTORE, Step, Turn, decommissioned
+from ..refusals import Refusal
+from ..startup.bootstrap import fresh_token
+from ..view import ClusterView
+from .v2_keys import check_v2_keys
+
+# No cluster sustains a higher write rate, so the revisions of a restored cluster are higher than all earlier revisions.
+_REVISIONS_PER_SECOND = 100_000
+_MIN_REVISION_BUMP = 1_000_000_000
+
+
+def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draft:
+    """Draft a restore: prepare new data while the cluster serves, restart all members with it, and verify the result.
+
+    The restored cluster has new IDs and a higher revision. Proxies and the hosts in etcd_remove_members are left out.
+    So are absent hosts: their data belongs to the old cluster, with which the new cluster shares no IDs.
+
+    :param is_first_failover: whether the members have been standbys until now, which gives the cluster a lower ID than
+        any other restore would.
+    :raises PlanRefused: no snapshot was found, data would be lost without the user's consent, or the desired release
+        cannot read the snapshot.
+    :raises InvalidInput: no member would be left.
+    """
+    raise_if_refused(view, check_source(view))
+    messages = [*_check_original_is_kept(view), *_check_data_loss(view)]
+    raise_if_refused(view, messages)
+
+    # The new cluster is planned as if all hosts were blank. ``view`` still shows the old cluster.
+    blank = {host: decommissioned(observed) for host, observed in view.observed.items()}
+    new, notes = select_proxies(dataclasses.replace(view, observed=blank, members=None))
+    new = new.with_desired(desired for desired in new.desired if desired.name not in view.options.remove)
+    if not new.desired:
+        raise InvalidInput("etcd_remove_members names every member, so no host is left for the restored cluster.")
+    raise_if_refused(view, _check_snapshot_version(new))
+    token = fresh_token(view.options.cluster, new.observed)
+    preceding_id = _find_preceding_id(view)
+    if preceding_id:
+        peer_urls = [desired.peer_urls for desired in new.desired]
+        is_fenced = bool(view.options.datacenter)
+        token = choose_token(token, peer_urls, preceding_id, is_fenced=is_fenced, is_first_failover=is_first_failover)
+    ids = {desired.host: member_id(desired.peer_urls, token) for desired in new.desired}
+    new = dataclasses.replace(new, cluster_id=cluster_id(ids.values()))
+    now = max(observed.clock for observed in view.observed.values())
+    restore = dataclasses.replace(view.options.source.restore, cluster_id=new.cluster_id, time=now)
+    verify = Step(new.desired[0].host, "verify", "writes and reads a key")
+    turns = [
+        *_prepare_data(new, restore, token, _compute_revision_bump(view)),
+        _restart_with_new_data(view, ids),
+        Turn((verify,), "verify that all members have the same data"),
+    ]
+    notes += [PlanNote("as a copy")] if restore.declared == COPY else []
+    return Draft(new, RESTORE, turns, [*messages, *notes, PlanNote(f"from {view.options.source}")])
+
+
+def check_source(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a restore for which no source was found.
+
+    The refusal lists the clusters with backups if the source's text names any. Otherwise, its code depends on whether
+    any host still has data.
+    """
+    source = view.options.source
+    if source.kind:
+        return
+    if source.text:
+        code = "snapshot-missing/uncertain"
+    elif any(map(has_recoverable_data, view.observed.values())):
+        code = "snapshot-missing/none"
+    elif any(observed.data.salvage for observed in view.observed.values()) and not view.absent:
+        code = "snapshot-missing/gone"
+    else:
+        code = "snapshot-missing/nothing-left"
+    yield Refusal.of(code, view.options.cluster, clusters=source.text)
+
+
+def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
+    """Return the step in which the source's host, or else the first host, makes the snapshot available.
+
+    The options have the source's kind, its path on the host and its point in time, if any. For a WAL archive or restic,
+    they also have the cluster's identity. A WAL archive without a point in time gets ``complete`` if it reaches the
+    present.
+
+    :param destination: further options: ``keep`` if the host keeps the file, and ``copy_to`` if the file is copied to
+        the controller.
+    """
+    source = view.options.source
+    place_options = {"file": "snapshot", "convert": "snapshot", "data": "backups", "moment": "backups"}
+    options: dict[str, t.Any] = {"source": source.kind, **destination}
+    if source.kind == "data" and view.options.allow_data_loss:
+        options["allow_data_loss"] = True
+    if source.kind == "restic":
+        options["identity"] = encode(source.wanted)
+    elif source.kind == "moment":
+        options["identity"] = {"ids": list(filter(None, [source.origin.cluster_id]))}
+    if source.kind in place_options:
+        options[place_options[source.kind]] = source.place
+    if source.moment:
+        options["moment"] = source.moment
+    elif source.kind == "moment" and source.time >= max(observed.clock for observed in view.observed.values()):
+        options["complete"] = True
+    return Step(source.host or view.desired[0].host, "provide", str(source), options=options)
+
+
+def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump: int) -> t.Iterator[Turn]:
+    """Yield an optional turn that reads the snapshot, and a turn in which each member makes its new data from it.
+
+    The first turn is left out if the snapshot is on the controller, or is a file on the only host that needs it. The
+    snapshot stays on its host, and only passes through the controller for other hosts.
+
+    One host also tests the snapshot: the host that has read it, if that host is a member, or else the first host. In
+    check mode, only that host needs the snapshot.
+
+    :param token: the cluster token, which determines the new IDs.
+    :param revision_bump: by how much the revision is raised.
+    """
+    source = view.options.source
+    hosts = [desired.host for desired in view.desired]
+    reader = "" if source.kind == "controller" else source.host or hosts[0]
+    tester = reader if reader in hosts else hosts[0]
+    receiving = [host for host in hosts if host == tester or not view.options.check_mode]
+    copy = {"copy_to": ""} if set(receiving) - {reader} else {}
+    # Only the host that reads the repository learns which cluster the backup belongs to, so it records the history.
+    is_restic = source.kind == "restic"
+    former_ids, branches = ((), ()) if is_restic else restore.record(source.cluster, source.origin)
+    if reader and (copy or source.kind != "file"):
+        recording = {"restore": encode(restore)} if is_restic else {}
+        yield Turn((make_provide_step(view, keep=reader in hosts, **copy, **recording),), "the snapshot is read")
+    common = {
+        "initial_cluster": initial_cluster((desired.name, desired.peer_urls) for desired in view.desired),
+        "token": token,
+        "bump": revision_bump,
+        "former_ids": list(former_ids),
+        "branches": list(branches),
+        "former_end": [source.origin.term, source.origin.index] if source.kind == "data" else [0, 0],
+        **({"former_ids_file": ""} if is_restic else {}),
+    }
+    steps = []
+    for desired in view.desired:
+        own = {"name": desired.name, "peer_urls": list(desired.peer_urls), "rehearse": desired.host == tester}
+        if desired.host == reader:
+            own.update({"snapshot": source.place} if source.kind == "file" else {"keep": True})
+        elif desired.host not in receiving:
+            own["size"] = source.size
+        own["quota"] = make_space(0, desired.environment).quota
+        steps.append(Step(desired.host, "prepare", "next to the current data", options={**common, **own}))
+    yield Turn(tuple(steps), "the snapshot is tested, and new data is prepared while the cluster serves")
+
+
+def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
+    """Return the turn that replaces the data on the hosts in ``new_ids``.
+
+    All servers restart at the same time, and a quorum of them must start. The leader stops last, so that it spends no
+    time on a leadership transfer.
+
+    :param new_ids: the member IDs in the restored cluster, by host.
+    """
+    leader_id = view.leader_id()
+    leaders = [host for host, observed in view.observed.items() if leader_id and observed.data.member_id == leader_id]
+    leader = next(iter(leaders), "")
+    follower_urls = [url for desired in view.desired if desired.host != leader for url in desired.peer_urls]
+    steps = tuple(
+        Step(
+            host,
+            RESTORE,
+            "starts with the new data",
+            bootstrap={},
+            member_id=new_id,
+            options={"stop_after": follower_urls} if host == leader else {},
+        )
+        for host, new_id in new_ids.items()
+    )
+    return Turn(steps, "all members restart with the new data", quorum(len(steps)))
+
+
+def _compute_revision_bump(view: ClusterView) -> int:
+    """Return by how much the restore raises the revision, so that clients never see it decrease.
+
+    The result is ``_MIN_REVISION_BUMP`` plus the greater of two numbers: the revisions that could have been written
+    since the snapshot at ``_REVISIONS_PER_SECOND``, and the revisions by which the running cluster is ahead of the
+    snapshot.
+    """
+    source = view.options.source
+    age_seconds = max(max(observed.clock for observed in view.observed.values()) - source.time, 0)
+    # After several restores, the cluster may be further ahead than the age of the snapshot suggests.
+    ahead = max((status.revision for _desired, status in view.healthy_voters()), default=0) - source.revision
+    return _MIN_REVISION_BUMP + max(int(age_seconds) * _REVISIONS_PER_SECOND, ahead)
+
+
+def _find_preceding_id(view: ClusterView) -> str:
+    """Return the cluster ID that the new ID has to follow, or an empty string if the new ID must be unrelated.
+
+    An ID that follows another ID fences that cluster. So a restore on empty hosts, which may be a drill, only follows
+    its source if the user declares it a replacement, or if the inventory has further hosts that may still have data.
+    """
+    source = view.options.source
+    replaced_ids = (*source.restore.hosts.identity.ids, *source.restore.rival_ids)
+    has_data = any(observed.data.cluster_id and not observed.unused for observed in view.observed.values())
+    is_recovery = bool(replaced_ids or view.absent) or source.restore.declared == REPLACEMENT
+    known_ids = [*replaced_ids, *source.cluster.identity.ids]
+    if source.restore.declared == COPY or not (has_data or (is_recovery and known_ids)):
+        return ""
+    if view.options.datacenter:
+        return find_latest_id(view.observed.values(), known_ids)
+    on_hosts = [known_id for observed in view.observed.values() for known_id in observed.data.ids]
+    candidates: list[str] = [known_id for known_id in (*(replaced_ids or known_ids), *on_hosts) if known_id]
+    return max(candidates, key=lambda known_id: int(known_id, 16))
+
+
+def _check_original_is_kept(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a copy on its original's hosts, and an undeclared restore of a cluster that serves on other hosts."""
+    source = view.options.source
+    if source.restore.declared == COPY and (source.kind == "data" or _is_copy_onto_original(view)):
+        yield Refusal.of("copy-onto-original", view.options.cluster, cluster_id=source.restore.hosts.cluster_id)
+    fences = [observed.fence for observed in view.observed.values() if observed.fence]
+    serving = sorted({printable(name) for fence in fences for name in fence.serving_peers})
+    is_here = view.absent or any(observed.process for observed in view.observed.values())
+    if serving and not is_here and not source.restore.declared and not view.options.failover_to:
+        yield Refusal.of("cluster-serves-elsewhere", view.options.cluster, members=", ".join(serving))
+
+
+def _is_copy_onto_original(view: ClusterView) -> bool:
+    """Return whether the hosts have the source's own data. Without an ID, the repository's reader has to check that."""
+    source = view.options.source
+    return (source.kind != "restic" or source.wanted.is_named) and source.restore.overwrites_original(source.cluster)
+
+
+def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
+    """Yield the refusals and warnings about data that a restore would lose.
+
+    A restore from a member's data is always refused while a voter is healthy. Replacing a running cluster or possibly
+    newer data, and a restore without a majority of the hosts, are refused too, but are only warnings in check mode or
+    with etcd_allow_data_loss.
+
+    Absent hosts cause a warning that they are left out. If the source is a snapshot or a WAL archive on a host, another
+    warning says that they may have a later backup.
+    """
+    if view.options.source.kind == "data" and view.healthy_voters():
+        yield Refusal.of("quorum-present", view.options.cluster)
+    for risk in _find_risks(view):
+        if view.options.check_mode:
+            yield PlanWarning(f"{risk.reason}. This is only a dry run. {risk.remedy}")
+        elif view.options.allow_data_loss:
+            yield PlanWarning(risk.reason)
+        else:
+            yield risk
+    if view.absent:
+        option = variable_option("etcd_replace_members", [host.name for host in view.absent])
+        yield PlanWarning(
+            f"{', '.join(f'{host.host} {host.why}' for host in view.absent)}, and is left out. Its data belongs to "
+            "the previous cluster, and a server that is still running there may accept writes, which are lost. Once "
+            f"it is back, run quorum.etcd.site with {option}, which stops it and lets it join"
+        )
+        if view.options.source.kind in ("file", "moment"):  # any member may have taken the latest snapshot
+            yield PlanWarning(f"whether {', '.join(host.host for host in view.absent)} has a later backup is not known")
+
+
+def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
+    """Yield the refusals that etcd_allow_data_loss overrides.
+
+    For a member's data, the first says that damage may have destroyed writes. For a backup, it says that the restore
+    would replace the data of a running cluster if a voter is healthy, or else names the hosts whose data may be newer.
+    The second is about keys of the v2 API, and the third says that a majority of the hosts is absent.
+    """
+    if view.options.source.loss:
+        yield refuse_possible_loss(view)
+    if view.options.source.kind != "data":
+        newer = [desired.host for desired in view.desired if _may_have_newer_data(view.observed[desired.host])]
+        if view.healthy_voters():
+            yield _refuse_lost_revisions(view)
+        elif newer:
+            yield Refusal.of("data-would-be-lost/disks", ", ".join(newer))
+    yield from check_v2_keys(view.observed)
+    if len(view.absent) >= quorum(len(view.desired) + len(view.absent)):
+        hosts = ", ".join(host.host for host in view.absent)
+        yield Refusal.of("hosts-missing/restore", view.options.cluster, hosts=hosts)
+
+
+def _refuse_lost_revisions(view: ClusterView) -> Refusal:
+    """Return the refusal to replace the data of a running cluster, with the number of revisions that would be lost.
+
+    The number is only given if the source's revision is known and not above the cluster's revision. The refusal has a
+    different code if the source is from another cluster, or else if the cluster was restored after the source's time.
+    """
+    source, voters = view.options.source, view.healthy_voters()
+    revision = max(status.revision for _desired, status in voters)
+    is_known = 0 < source.revision <= revision
+    lost = f"{revision - source.revision:,} revisions" if is_known else "everything written since then"
+    lost = f"at most {lost}" if is_known and source.kind == "moment" else lost
+    code = "data-would-be-lost/revisions"
+    if source.foreign:
+        code = "data-would-be-lost/foreign"
+    elif any(view.observed[desired.host].data.restored > source.time for desired, _status in voters):
+        code = "data-would-be-lost/restored"  # the revision has grown by the restore, not by writes
+    return Refusal.of(code, view.options.cluster, revision=f"{revision:,}", lost=lost, foreign=source.foreign)
+
+
+def _may_have_newer_data(observed: ObservedHost) -> bool:
+    """Return whether a host has data that may contain writes.
+
+    The data of an unused server that a package has started does not count. Nor does restored data that has never
+    served: its host has no configuration yet, or the data is still in term 1.
+    """
+    if observed.data.salvage is not None:
+        return True
+    # The first leader begins the second term.
+    is_unchanged = observed.files.environment is None or observed.data.last_term == 1
+    never_started = observed.data.restored > 0 and is_unchanged
+    return observed.data.initialised and not observed.unused and not never_started
+
+
+def _check_snapshot_version(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse each host whose desired minor version is 3.6 or later, but older than the snapshot's minor version.
+
+    Such a release cannot read the snapshot. Nothing is refused if the snapshot's version is unknown.
+    """
+    version = Version.parse_or_none(view.options.source.version)
+    for desired in view.desired:
+        wanted = Version.parse(desired.version)
+        if version is not None and version[:2] > wanted[:2] >= (3, 6):
+            yield Refusal.of("snapshot-too-new", desired.host, version=version, wanted=wanted, line=version.line)

@@ -1,0 +1,246 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide which hosts join a cluster as new members, possibly in place of their old members.
+
+A host always joins with a new member ID and without data.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.identity import Identity
+from ....module_utils._core.lineage import History, Trace
+from ....module_utils._core.model import Desired, Member, ObservedData
+from ..draft import make_step
+from ..hosts.data_directory import describe_missing_data, move_aside_hint
+from ..hosts.matching import replace_option
+from ..messages import Message, PlanNote
+from ..plan import Step, condition
+from ..refusals import Refusal
+from ..upgrades.version_checks import forgets_promotions
+from ..view import ClusterView
+from .lost_data import LostMembers, explain_why_not_replaced
+
+
+def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
+    """Return the step of a host that joins, or ``None`` if the host keeps its member or may not join.
+
+    The first rule that applies decides. In the first three, the host's listed member, if any, is removed first.
+
+    1. A host joins if it has lost its data and ``lost`` has no reason against a replacement. Unless this host's own
+       server answers as that member, the member is only removed while it is unhealthy (``unless_healthy``).
+    2. A host joins if its data is from before a switchover or a failover.
+    3. A host with a listed member joins if etcd_replace_members names the member. In general, the member stays if it
+       has usable data or a previous run has replaced it (see ``_still_needs_replacement``). The host also joins if the
+       member is a learner that lost its data before its promotion, or never started and is listed at other peer URLs.
+       Otherwise, the host keeps its member.
+    4. An unlisted host that has been a member only joins if etcd_replace_members names it. A host has been a member if
+       it has data or, except for a standby, the configuration of a member that has lost its data.
+    5. Any other host joins.
+
+    The step first decommissions the host, except under rule 5 if the host has neither a running server nor the
+    configuration of a former member.
+
+    :param member: the member that is listed for the host, or ``None``.
+    :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
+    """
+    observed = view.observed[desired.host]
+    old_id = member.id if member else ""
+    if lost.get(desired.host) == ():
+        state = describe_missing_data(observed.data)
+        reason = f"has lost its data ({state}), and etcd_replace_lost allows replacing it"
+        # A server on this host has only deleted files. But the host may be a new machine, while the old machine still
+        # runs the member.
+        status = observed.local.status if observed.local is not None else None
+        serves_here = status is not None and status.member_id == old_id
+        return dataclasses.replace(_join(view, desired, reason, remove=old_id), unless_healthy=not serves_here)
+    if _is_left_behind(view, desired, member):
+        reason = "becomes a standby, now that the other data center serves" if desired.stands_by else "was left behind"
+        return _join(view, desired, f"{reason}{_describe_lost_entries(view, observed.data)}", remove=old_id)
+    if member is not None:
+        reason = _find_reason_to_replace(view, desired, member)
+        return _join(view, desired, reason, remove=old_id) if reason else None
+    was_member = observed.data.initialised or (condition(observed) == "lost" and not desired.stands_by)
+    if was_member and desired.name not in view.options.replace:
+        return None
+    is_clean = condition(observed) in ("blank", "waiting") and observed.process is None and not was_member
+    return _join(view, desired, "is not a member yet", decommission=not is_clean)
+
+
+def note_needless_replacement(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
+    """Yield a note if a member in etcd_replace_members is kept because it already has usable data."""
+    observed = view.observed[desired.host]
+    if desired.name in view.options.replace and _has_usable_data(observed.data, member):
+        yield PlanNote(
+            f"{desired.name} (etcd_replace_members) has its data (member {member.id}) and is not replaced; to "
+            f"replace it anyway, stop {desired.service} there and {move_aside_hint(observed)}"
+        )
+
+
+def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Refusal:
+    """Return the refusal for a host whose data or configuration does not belong to a listed member on that host.
+
+    The first case that applies chooses the refusal: the data is from a newer cluster; the host has no data, so its
+    member was removed; or the data is another member's, with different codes for a listed and an unlisted host.
+
+    :param member: the member that is listed for the host, or ``None``.
+    :param lost: the reasons, by host, against an automatic replacement, which the refusal quotes.
+    """
+    data = view.observed[desired.host].data
+    if _is_of_newer_cluster(view, data):
+        code = "data-of-another-member/newer"
+    elif not data.initialised:
+        code = "member-was-removed"
+    else:
+        code = "data-of-another-member/listed" if member else "data-of-another-member/unlisted"
+    return Refusal.of(
+        code,
+        desired.host,
+        member_id=data.member_id,
+        cluster_id=data.cluster_id,
+        path=data.path,
+        name=desired.name,
+        listed=member.id if member else "",
+        obstacles=explain_why_not_replaced(desired, lost),
+        option=replace_option(view, desired),
+    )
+
+
+def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "", decommission: bool = True) -> Step:
+    """Return a step that adds a host as a learner, or as a voter if the cluster would forget the promotion.
+
+    The step also promotes the learner, unless the learner is a standby. If the host has no data now, the step does not
+    move aside data that appears in the meantime (``last_index`` is 0).
+
+    A cluster forgets promotions if a healthy member is older than ``MIN_VERSION_FOR_PROMOTION``.
+
+    :param remove: the ID of the member to remove first, or an empty string to remove no member.
+    :param decommission: whether the host's server is first stopped and its data moved aside.
+    """
+    as_voter = forgets_promotions(view)
+    return make_step(
+        view,
+        desired,
+        "join",
+        reason,
+        remove=remove,
+        decommission=decommission,
+        # Another run may replace the member first. The data of its successor must stay.
+        last_index=None if view.observed[desired.host].data.initialised else 0,
+        add="voter" if as_voter else "learner",
+        promote=not as_voter and not desired.stands_by,
+    )
+
+
+def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member) -> str:
+    """Return why a listed member is replaced, or an empty string if it stays.
+
+    A member is replaced if etcd_replace_members names it. In general, it stays if it has usable data or a previous run
+    has replaced it (see ``_still_needs_replacement``). A learner without data is also replaced if it lost its data
+    before its promotion, or has never started and is listed at other peer URLs.
+    """
+    observed = view.observed[desired.host]
+    if desired.name in view.options.replace and _still_needs_replacement(view, desired, member):
+        return "is replaced by a new member"
+    if not member.is_learner or observed.data.initialised:
+        return ""
+    # A learner has never voted, so it can be replaced without being named.
+    if member.started and condition(observed) == "waiting":
+        return "lost its data before it was promoted"
+    # Some versions turn a learner into a voter when its peer URLs change.
+    if not member.started and set(member.peer_urls) != set(desired.peer_urls):
+        return "has never started at its previous address"
+    return ""
+
+
+def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member) -> bool:
+    """Return whether a member in etcd_replace_members has to be replaced. A previous run may have replaced it.
+
+    The first rule that applies decides:
+
+    1. A member of a cluster that has split off, and a learner whose promotion the cluster would forget, are replaced.
+    2. A member with usable data stays.
+    3. A member that has never started stays if its host is blank.
+    4. Any other member is replaced.
+    """
+    observed = view.observed[desired.host]
+    if desired.host in view.split_off or (member.is_learner and forgets_promotions(view)):
+        return True
+    if _has_usable_data(observed.data, member):
+        return False
+    # If the member was added and has never started, a previous run got this far.
+    return member.started or observed.data.initialised or condition(observed) != "blank"
+
+
+def _has_usable_data(data: ObservedData, member: Member) -> bool:
+    """Return whether the data has the member's ID, and is not unreadable, damaged or stuck.
+
+    Data is stuck if its server has learned of a newer raft term, but stores no entry of that term (``stuck_term``).
+    """
+    return data.initialised and data.member_id == member.id and not (data.problem or data.damage or data.stuck_term)
+
+
+def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) -> bool:
+    """Return whether a host has data from before a switchover or a failover.
+
+    If the data has the current cluster ID, that is the case for a desired standby that is not listed.
+
+    Data with another ID is left behind if both of the following are true:
+
+    * The cluster has two data centers.
+    * The current cluster has replaced the data's cluster, or the data is from a restore that never served.
+
+    :param member: the member that is listed for the host, or ``None``.
+    """
+    own = view.observed[desired.host].data
+    if own.cluster_id == view.cluster_id:
+        return desired.stands_by and own.initialised and member is None
+    has_two_datacenters = (
+        bool(view.options.failover_to)
+        or any(host.datacenter for host in view.absent)
+        or any(other.stands_by for other in view.desired)
+    )
+    history = _read_history(view)
+    is_related = own.initialised and own.cluster_id in history.family([view.cluster_id])
+    is_replaced = bool(history.is_newer(view.cluster_id, own.cluster_id))
+    return has_two_datacenters and is_related and (is_replaced or not _has_served(own))
+
+
+def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
+    """Return whether the data is from a cluster that was restored later than this cluster, and has served."""
+    return _has_served(data) and bool(_read_history(view).is_newer(data.cluster_id, view.cluster_id))
+
+
+def _has_served(data: ObservedData) -> bool:
+    """Return whether the data's cluster may have had a leader. The first leader begins the second term."""
+    return data.last_term != 1
+
+
+def _read_history(view: ClusterView) -> History:
+    """Return the history that the data on the hosts shows."""
+    everything = [host.data for host in view.observed.values() if host.data.cluster_id]
+    return History(Trace(Identity(data.ids), data.branches) for data in everything)
+
+
+def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:
+    """Return a clause, starting with a semicolon, that counts the raft entries which only this host's old data has.
+
+    Such entries arise if the cluster was restored from another member's data. The count is the host's last index minus
+    the index at which the restored data ended. It is a lower bound if the host has a later term, and is called unknown
+    if either index is unknown. The clause is empty if the data belongs to the current cluster.
+    """
+    if own.cluster_id == view.cluster_id:
+        return ""
+    ids = view.cluster_id, own.cluster_id
+    ends = [host.data.former_end for host in view.observed.values() if host.data.ids[:2] == ids]
+    term, index = max(ends, default=(0, 0))
+    more = (own.last_index or 0) - index
+    # A later leader may also have replaced entries that the other members have.
+    count = f"{max(more, 0):,}" if own.last_term <= term else f"at least {max(more, 1):,}"
+    count = count if term and own.last_index else "an unknown number of"
+    where = f"exist only in its previous data, moved aside to {own.path}.aside-TIME"
+    return f"; {count} raft entries that are newer than the restored data {where}"

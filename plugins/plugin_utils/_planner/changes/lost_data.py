@@ -1,0 +1,115 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide whether etcd_replace_lost may replace a member that has lost its data."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.model import Desired, Member, ObservedData
+from ..hosts.data_directory import describe_doubtful_data, describe_loss
+from ..hosts.matching import replace_option
+from ..plan import condition
+from ..refusals import Refusal
+from ..view import ClusterView
+
+# The reasons against replacing each lost member, by host. A member without such reasons is replaced.
+LostMembers = t.Mapping[str, t.Tuple[str, ...]]
+
+
+def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMembers:
+    """Return the hosts that have lost their member's data, each with the reasons against replacing it automatically.
+
+    The reasons are other hosts that have also lost their data, other voters that are not known to be healthy, and signs
+    that the data still exists. A host without reasons may be replaced.
+
+    Members in etcd_replace_members are left out. Without etcd_replace_lost, the result is empty.
+
+    :param listed: the listed members, by host.
+    """
+    if not view.options.replace_lost:
+        return {}
+    hosts = [desired.host for desired in view.desired if _is_lost(view, desired, listed.get(desired.host))]
+    lost_ids = {listed[host].id for host in hosts if host in listed}
+    other_voters = [member for member in view.members or () if member.id not in lost_ids and not member.is_learner]
+    unhealthy = list(_describe_unhealthy(view, other_voters, listed))
+    lost = {}
+    for host in hosts:
+        also_lost = [f"{other} has lost its data, too" for other in hosts if other != host]
+        lost[host] = (*also_lost, *unhealthy, *_describe_signs_of_data(view.observed[host].data))
+    return lost
+
+
+def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> Refusal:
+    """Return the refusal for a listed member that has lost its data and may not be replaced.
+
+    :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
+    """
+    return Refusal.of(
+        "member-data-lost/member",
+        desired.host,
+        loss=describe_loss(desired, view.observed[desired.host]),
+        member=member.id,
+        obstacles=explain_why_not_replaced(desired, lost),
+        option=replace_option(view, desired),
+    )
+
+
+def explain_why_not_replaced(desired: Desired, lost: LostMembers) -> str:
+    """Return a sentence for a refusal that says why etcd_replace_lost does not apply, or an empty string.
+
+    The sentence quotes the host's reasons in ``lost``, and starts with a period that ends the preceding sentence. The
+    result is empty if ``lost`` has no reasons for the host.
+    """
+    obstacles = lost.get(desired.host)
+    return f". It is not replaced by etcd_replace_lost, since {', and '.join(obstacles)}" if obstacles else ""
+
+
+def _is_lost(view: ClusterView, desired: Desired, member: Member | None) -> bool:
+    """Return whether a host had a member's data and has lost it.
+
+    The result is false if the host has data or is named in etcd_replace_members. Otherwise, its listed ``member`` must
+    have started before. Without a listed member, which a previous run may have removed, the host must still have a
+    member's configuration.
+    """
+    observed = view.observed[desired.host]
+    if observed.data.initialised or desired.name in view.options.replace:
+        return False
+    return condition(observed) == "lost" if member is None else member.started
+
+
+def _describe_unhealthy(
+    view: ClusterView, voters: t.Sequence[Member], listed: t.Mapping[str, Member]
+) -> t.Iterator[str]:
+    """Yield a phrase for each voter that is not known to be healthy.
+
+    The phrase says that the voter is not healthy or, if no observed host has the voter, why its host is absent or that
+    its health is unknown.
+
+    :param listed: the listed members, by host.
+    """
+    hosts = {member.id: host for host, member in listed.items()}
+    absent = {missing.name: f"{missing.host} {missing.why}" for missing in view.absent}
+    for voter in voters:
+        if voter.id not in hosts:
+            yield absent.get(voter.name, f"the health of {voter.label} is unknown")
+        elif not view.is_healthy(hosts[voter.id]):
+            yield f"{voter.label} is not healthy"
+
+
+def _describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
+    """Yield the reasons to believe that missing data still exists.
+
+    The reasons are a pending move of the data, a server that still has a WAL open, a file system that should be mounted
+    but is not, and a mount configuration that cannot be read.
+    """
+    if data.moves:
+        yield describe_doubtful_data(data)
+    if data.held:
+        yield "its server has a WAL open that was moved or is hidden by a mount"
+    if data.missing_mounts is None:
+        yield "the configuration of its mounts cannot be read"
+    elif data.missing_mounts:
+        yield f"{', '.join(data.missing_mounts)} should be mounted there, and is not"

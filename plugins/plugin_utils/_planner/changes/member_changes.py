@@ -1,0 +1,246 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out what each desired member of a cluster with a quorum needs: a join, a start, a restart or new files."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.model import Desired, Member
+from ..draft import make_first_start_step, make_step, warn_of_incomplete_data
+from ..hosts.adoption import find_adoption_obstacles, list_stranded_containers
+from ..hosts.data_directory import check_data_move
+from ..hosts.matching import replace_option
+from ..messages import Message, PlanWarning
+from ..plan import Step, condition, find_file_changes
+from ..refusals import Refusal
+from ..upgrades.version_checks import find_cluster_version, forgets_promotions
+from ..upgrades.versions import MIN_VERSION_FOR_PROMOTION
+from ..view import ClusterView
+from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
+from .lost_data import LostMembers, find_lost_data, refuse_lost_data
+from .pending_changes import PendingChanges
+
+
+def find_member_changes(
+    view: ClusterView, listed: t.Mapping[str, Member], *, skip: t.Collection[str]
+) -> tuple[PendingChanges, list[Message]]:
+    """Return the joins, starts, restarts and file updates that the desired members need, and the messages.
+
+    For each host, the first rule that applies decides:
+
+    1. A host that is new or whose member must be replaced joins.
+    2. Any other host without a listed member is refused.
+    3. A listed member that has never started and has no data gets its first start.
+    4. Any other member is checked, and may be refused, for example for lost data or another member's data. It gets the
+       start, promotion, file update, rolling restart or wait that it needs.
+
+    The messages are notes, warnings and refusals. Refusals are returned, not raised.
+
+    :param listed: the listed members, by host.
+    :param skip: the hosts that are refused already, which are left out.
+    """
+    lost = find_lost_data(view, listed)
+    changes = PendingChanges()
+    messages: list[Message] = []
+    for desired in view.desired:
+        if desired.host in skip:
+            continue
+        member = listed.get(desired.host)
+        join = make_join_step(view, desired, member, lost)
+        if join is not None:
+            changes += PendingChanges(joins=(join,))
+        elif member is None:
+            messages.append(refuse_foreign_data(view, desired, member, lost))
+        elif not member.started and not view.observed[desired.host].data.initialised:
+            changes += PendingChanges(unstarted=((desired, member),))
+        else:
+            refusals = _check_member(view, desired, member, lost)
+            messages += note_needless_replacement(view, desired, member)
+            messages += refusals or _warn_of_member(view, desired, member)
+            step = None if refusals else _make_member_step(view, desired, member)
+            changes += _classify(view, desired, member, step)
+    first_starts = _make_first_start_steps(view, changes)
+    messages += warn_of_incomplete_data(view, first_starts)
+    return changes + PendingChanges(starts=first_starts), messages
+
+
+def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Mapping[str, Member]) -> tuple[Step, ...]:
+    """Return a ``start`` step for each of the ``hosts``, whose members are unhealthy although they run as desired.
+
+    Such a step only waits for the running server. Its reason includes the problem that the server reports.
+
+    :param listed: the listed members, by host.
+    """
+    steps = []
+    for desired in hosts:
+        local = view.observed[desired.host].local
+        why = f" ({local.problem.rstrip('.')})" if local is not None and local.problem else ""
+        reason = f"is configured as desired, but unhealthy{why}"
+        steps.append(make_step(view, desired, "start", reason, member_id=listed[desired.host].id))
+    return tuple(steps)
+
+
+def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | None) -> PendingChanges:
+    """Return the pending change for a listed member: its step, or else a rolling restart, a wait, or no change.
+
+    A step that only updates the peer URLs goes into ``url_updates``, and any other step into ``starts``. Without a
+    step, a member that needs a restart goes into ``restarts``, and otherwise a member that runs but is unhealthy goes
+    into ``unhealthy``.
+    """
+    if step is not None and step.move and step.action == "sync_files":
+        return PendingChanges(url_updates=(step,))
+    if step is not None:
+        return PendingChanges(starts=(step,))
+    if view.needs_restart(desired):
+        return PendingChanges(restarts=((desired, member),))
+    if view.observed[desired.host].process is not None and not view.is_healthy(desired.host):
+        return PendingChanges(unhealthy=(desired,))
+    return PendingChanges()
+
+
+def _check_member(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> list[Refusal]:
+    """Return the refusals for a listed member. Only the first of these checks that fails is reported.
+
+    1. The host has no data.
+    2. The host has another member's data.
+    3. The data cannot be moved as desired, or containers would lose their connection to the server, or both.
+    4. The server is unmanaged and cannot be adopted as it is. There is a refusal for each obstacle.
+
+    :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
+    """
+    observed = view.observed[desired.host]
+    if not observed.data.initialised:
+        return [refuse_lost_data(view, desired, member, lost)]
+    if observed.data.member_id != member.id:
+        return [refuse_foreign_data(view, desired, member, lost)]
+    refusals = check_data_move(desired, observed)
+    stranded = list_stranded_containers(observed)
+    if stranded:
+        code = "clients-would-be-cut-off/containers"
+        refusals = [*refusals, Refusal.of(code, desired.host, containers=", ".join(stranded))]
+    if refusals or condition(observed) != "unmanaged":
+        return refusals
+    state = "is not managed by this collection" if observed.process is not None else "has lost its configuration"
+    return [
+        Refusal.of("adoption-differs", desired.host, state=state, reason=reason, remedy=remedy)
+        for reason, remedy in find_adoption_obstacles(desired, member, observed, find_cluster_version(view))
+    ]
+
+
+def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
+    """Yield up to two warnings about a listed member.
+
+    The first says that a learner, other than a standby, stays a learner because the cluster would forget its promotion.
+
+    The second says that a stopped server is drained and is not started. If it is not drained, it says that an unmanaged
+    member without a supervisor, which is down or is to be promoted, starts without its previous configuration.
+    """
+    observed = view.observed[desired.host]
+    if member.is_learner and not desired.stands_by and forgets_promotions(view):
+        yield PlanWarning(
+            f"{desired.name} stays a learner, since a member runs a version before {MIN_VERSION_FOR_PROMOTION} that "
+            "would forget its promotion: upgrade all members, or add it again as a voter: "
+            f"{replace_option(view, desired)}"
+        )
+    is_started = observed.process is None or _needs_promotion(view, desired, member)
+    if observed.process is None and observed.service.away:
+        yield PlanWarning(f"{desired.host} is stopped for a reboot of its machine, and is not started")
+    elif is_started and condition(observed) == "unmanaged" and observed.service.keeper is None:
+        yield PlanWarning(
+            f"member {member.id} on {desired.host} is started as desired, since its previous configuration "
+            "is missing; make sure that nothing else starts it, too"
+        )
+
+
+def _make_member_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
+    """Return the step that starts a listed member, promotes it, or syncs its files, or else ``None``.
+
+    The first rule that applies decides:
+
+    1. A stopped server that is drained for a reboot has no step.
+    2. A member that is down or is to be promoted gets a start step.
+    3. A member that needs a restart has no step here, because the rolling restart handles it.
+    4. Any other member gets a step if its peer URLs or its files differ, or if its join is unfinished.
+    """
+    observed = view.observed[desired.host]
+    if observed.process is None and observed.service.away:
+        return None
+    if observed.process is None or _needs_promotion(view, desired, member):
+        return _make_start_step(view, desired, member)
+    return None if view.needs_restart(desired) else _make_sync_step(view, desired, member)
+
+
+def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Step:
+    """Return the step of a member that is down, or of a learner that is to be promoted.
+
+    The step is a restart behind the quorum gate if the server runs with other settings, and otherwise a start. It also
+    promotes the learner if needed, and updates the listed peer URLs if they differ. If the host has data, the step
+    drops bootstrap settings that use DNS discovery.
+    """
+    observed = view.observed[desired.host]
+    action = "restart" if view.needs_restart(desired) else "start"
+    reason = "is down" if observed.process is None else "is still a learner"
+    if condition(observed) == "unmanaged":
+        reason += ", and its configuration is missing"
+    # A member with data needs no bootstrap settings, and a failing DNS lookup could keep its server from starting.
+    uses_dns = "ETCD_DISCOVERY_SRV" in view.bootstrap_settings(desired.host)
+    return make_step(
+        view,
+        desired,
+        action,
+        reason,
+        bootstrap={} if uses_dns and observed.data.initialised else None,
+        member_id=member.id,
+        wait_for_quorum=action == "restart",
+        move=set(member.peer_urls) != set(desired.peer_urls),
+        promote=_needs_promotion(view, desired, member),
+    )
+
+
+def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
+    """Return the step of a member that needs no restart, or ``None`` if there is nothing to do.
+
+    The step updates the listed peer URLs if they differ, or else waits for an unfinished join, or else syncs the files
+    of a healthy member that has outdated files, or files left from a join or an update.
+    """
+    observed = view.observed[desired.host]
+    if set(member.peer_urls) != set(desired.peer_urls):
+        reason = "is listed with different peer URLs"
+        return make_step(view, desired, "sync_files", reason, member_id=member.id, move=True)
+    is_joining = observed.files.bootstrap is not None
+    if is_joining and not (member.started and view.is_healthy(desired.host)):
+        return make_step(view, desired, "start", "is running, but has not joined yet", member_id=member.id)
+    changes = find_file_changes(desired, observed)
+    if view.is_healthy(desired.host) and (is_joining or observed.files.previous or changes):
+        reason = "has joined" if is_joining else "only files differ"
+        return make_step(view, desired, "sync_files", reason, changes=changes, member_id=member.id)
+    return None
+
+
+def _make_first_start_steps(view: ClusterView, changes: PendingChanges) -> tuple[Step, ...]:
+    """Return the first starts of the members in ``changes.unstarted``, with a move if their peer URLs differ.
+
+    etcd compares their ``initial-cluster`` with its member list, so the setting has the peer URLs as they are after
+    these moves and the moves in ``changes.starts``.
+    """
+    new_urls = {step.member_id: view.get_desired(step.host).peer_urls for step in changes.starts if step.move}
+    new_urls.update((member.id, desired.peer_urls) for desired, member in changes.unstarted)
+    members = [
+        dataclasses.replace(member, peer_urls=new_urls.get(member.id, member.peer_urls))
+        for member in view.members or ()
+    ]
+    return tuple(
+        dataclasses.replace(
+            make_first_start_step(view, desired, member, members), move=set(member.peer_urls) != set(desired.peer_urls)
+        )
+        for desired, member in changes.unstarted
+    )
+
+
+def _needs_promotion(view: ClusterView, desired: Desired, member: Member) -> bool:
+    """Return whether a member is a learner and no standby, and no healthy member's version forgets promotions."""
+    return member.is_learner and not desired.stands_by and not forgets_promotions(view)

@@ -1,0 +1,149 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check new members against the member list: the limit of learners, and members outside the inventory."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.settings.certificate_names import TLS
+from ....module_utils._core.text import variable_option
+from ..messages import Message, PlanWarning
+from ..plan import condition
+from ..refusals import Refusal
+from ..view import ClusterView
+from .pending_changes import PendingChanges
+
+
+def max_learners(environment: t.Mapping[str, str]) -> int:
+    """Return how many learners a server with this environment accepts.
+
+    That is ``ETCD_MAX_LEARNERS``, or else ``ETCD_EXPERIMENTAL_MAX_LEARNERS``. The limit is 1 if neither is set or the
+    value is not a number.
+    """
+    value = environment.get("ETCD_MAX_LEARNERS") or environment.get("ETCD_EXPERIMENTAL_MAX_LEARNERS") or "1"
+    return int(value) if value.isdigit() else 1
+
+
+def check_learner_limit(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> t.Iterator[Refusal]:
+    """Refuse the joins of learners that etcd's limit of learners may not allow.
+
+    Only learners that this run neither promotes nor removes count as existing. The limit is the lowest limit of the
+    hosts, or 1 if no host's limit is known. A host's desired settings apply if its server starts, or restarts before
+    new standbys join; otherwise its running settings apply. There are two refusals:
+
+    * New standbys would raise the number of learners from below two to two or more, and the limit of a remaining voter
+      is unknown.
+    * A learner joins, and at least one learner exists and the existing learners have reached the limit.
+
+    :param listed: the listed members, by host.
+    """
+    members = view.members or ()
+    promoted = {listed[step.host].id for step in changes.starts if step.promote}
+    removed = {step.remove for step in (*changes.early_removals, *changes.hostless_removals, *changes.joins)}
+    learners = [member for member in members if member.is_learner and member.id not in promoted | removed]
+    new_standbys = [step.host for step in changes.joins if step.add == "learner" and not step.promote]
+    starting = {desired.host for desired, _member in changes.restarts if new_standbys}
+    starting |= {step.host for step in changes.starts if view.observed[step.host].process is None}
+    limits = {}
+    for desired in view.desired:
+        environment = desired.environment if desired.host in starting else view.observed[desired.host].running
+        if environment:
+            limits[desired.host] = max_learners(environment)
+    known = {member.id for host, member in listed.items() if host in limits}
+    unknown = [member.label for member in members if not member.is_learner and member.id not in known | removed]
+    # If a cluster has two learners already, its members accept more than one learner.
+    if unknown and len(learners) < 2 <= len(learners) + len(new_standbys):
+        yield Refusal.of("learner-limit-unknown", ", ".join(new_standbys), members=", ".join(unknown))
+    limit = min(limits.values(), default=1)
+    if learners and len(learners) >= limit and any(step.add == "learner" for step in changes.joins):
+        details = ", ".join(f"{member.label} ({member.id}, {', '.join(member.peer_urls)})" for member in learners)
+        yield Refusal.of(
+            "learner-in-the-way",
+            learners[0].label,
+            count=len(learners),
+            places=limit,
+            details=details,
+            member_id=learners[0].id,
+        )
+
+
+def check_foreign_cluster(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> t.Iterator[Refusal]:
+    """Refuse unconfirmed joins to a cluster in which more than half of the voters are missing from the inventory.
+
+    A machine may be in this inventory without having left the cluster of another inventory. Voters in
+    etcd_remove_members do not count as missing, and each absent host is assumed to have one of the missing voters.
+
+    A join needs no confirmation if it replaces a listed member, if etcd_replace_members names the new member, or if the
+    collection manages the new member's peer CA. Nothing is refused if all listed hosts are unmanaged, since adopting a
+    part of a cluster is an explicit decision.
+
+    :param listed: the listed members, by host.
+    """
+    members = view.members or ()
+    joining = [view.get_desired(step.host) for step in changes.joins if not step.remove]
+    joining = [new for new in joining if new.name not in view.options.replace and not _has_managed_ca(new)]
+    managed = [host for host in listed if condition(view.observed[host]) != "unmanaged"]
+    voters = [member for member in members if not member.is_learner]
+    others = [member for member in _find_unknown_members(view, listed) if not member.is_learner]
+    # Any absent host may have a member, whatever its name is.
+    absent = [missing for missing in view.absent if missing.name not in [member.name for member in members]]
+    if joining and managed and 2 * (len(others) - len(absent)) > len(voters):
+        yield Refusal.of(
+            "cluster-of-others",
+            ", ".join(new.host for new in joining),
+            here=", ".join(managed),
+            others=", ".join(f"{member.label} ({', '.join(member.peer_urls)})" for member in others),
+            leave=variable_option("etcd_remove_members", [listed[host].label for host in managed]),
+            join=variable_option("etcd_replace_members", [new.name for new in joining]),
+        )
+
+
+def allow_for_unknown_members(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> tuple[PendingChanges, list[Message]]:
+    """Return the changes, and a warning for each listed member that is not in the inventory and is not removed.
+
+    If there is such a member, all joins are marked with ``Step.strangers``. etcd may reject joins while that member is
+    down, so marked joins give up sooner.
+
+    :param listed: the listed members, by host.
+    """
+    warnings: list[Message] = []
+    for member in _find_unknown_members(view, listed):
+        is_down = "" if member.started or member.is_learner else ", counts as a voter that is down,"
+        warning = PlanWarning(
+            f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) is listed{is_down} and is not in "
+            "the inventory; it is left unchanged. If it is permanently down, no member can join until it is "
+            f"removed with {variable_option('etcd_remove_members', [member.label])}"
+        )
+        warnings.append(warning)
+    joins = tuple(dataclasses.replace(step, strangers=bool(warnings)) for step in changes.joins)
+    return dataclasses.replace(changes, joins=joins), warnings
+
+
+def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> list[Member]:
+    """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members.
+
+    A member belongs to a host if it is in ``listed``, or has the member name of an absent host. etcd_remove_members may
+    give a name or an ID.
+
+    :param listed: the listed members, by host.
+    """
+    known = {member.id for member in listed.values()}
+    named = {*view.options.remove, *(missing.name for missing in view.absent)}
+    return [member for member in view.members or () if member.id not in known and not named & {member.id, member.name}]
+
+
+def _has_managed_ca(desired: Desired) -> bool:
+    """Return whether the member's desired peer CA file is in the TLS directory that the collection manages."""
+    ca_file = desired.environment.get("ETCD_PEER_TRUSTED_CA_FILE", "")
+    return ca_file.startswith(f"{desired.config_dir}/{TLS}/")

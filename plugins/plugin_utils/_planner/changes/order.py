@@ -1,0 +1,192 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Put the pending changes of a cluster with a quorum into turns."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.address import unreachable_reason, url_host
+from ....module_utils._core.model import Desired, Member
+from ..messages import Message, PlanWarning
+from ..plan import Step, Turn
+from ..view import ClusterView
+from .forecast import Forecast
+from .member_changes import make_wait_steps
+from .membership_checks import max_learners
+from .pending_changes import PendingChanges
+from .restarts import restart_healthy_members, restart_unhealthy_members
+
+
+def order_changes(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> tuple[list[Turn], list[Message]]:
+    """Put the pending changes into turns, and return the turns with their warnings and refusals, without duplicates.
+
+    The order is: starts, restarts of unhealthy members, early removals, joins, peer URL updates, the rolling restart,
+    and late removals (see ``_forecast_turns`` for the exceptions). A last turn waits for the unhealthy members. If that
+    order is refused, for example because it would lose the quorum, the waits move to the turn of the starts, and the
+    result of that second order is returned.
+
+    :param listed: the listed members, by host.
+    """
+    waits = make_wait_steps(view, changes.unhealthy, listed)
+    forecast = _choose_time_of_removals(view, listed, changes).with_turn(waits, "until all are healthy")
+    if forecast.is_refused and waits:
+        forecast = _choose_time_of_removals(view, listed, changes + PendingChanges(starts=waits))
+    return list(forecast.turns), list(dict.fromkeys(forecast.messages))
+
+
+def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
+    """Return the forecast of all turns, with the removals of members without an available host placed early or late.
+
+    Such members are removed early, as if they were down. They are removed late, with a warning, if only that order
+    avoids a refusal. If both orders are refused, the early order is returned with its refusals.
+
+    :param listed: the listed members, by host.
+    """
+    hostless = changes.hostless_removals
+    early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless))
+    if not early.is_refused or not hostless:
+        return early
+    late = _forecast_turns(view, listed, PendingChanges(late_removals=hostless) + changes)
+    if late.is_refused:
+        return early
+    removed_ids = {step.remove for step in hostless}
+    names = ", ".join(member.label for member in view.members or () if member.id in removed_ids)
+    warning = PlanWarning(
+        f"the other turns rely on {names} although its host is not available. If this member is down, add "
+        "-e etcd_allow_downtime=true: it is then removed first"
+    )
+    return late.with_messages([warning])
+
+
+def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
+    """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals.
+
+    The order is: the end of a split brain, starts, restarts of unhealthy members, early removals, the restarts and peer
+    URL updates that joins depend on, joins, the other peer URL updates, the other restarts, and late removals.
+
+    :param listed: the listed members, by host.
+    """
+    leaving_ids = [step.member_id for step in changes.late_removals]
+    urgent_restarts = [pair for pair in changes.restarts if _must_restart_before_joins(view, *pair, changes.joins)]
+    other_restarts = [pair for pair in changes.restarts if pair not in urgent_restarts]
+    # New members could not connect to a member that is listed with a loopback address.
+    urgent_updates = [step for step in changes.url_updates if changes.joins and _is_unreachable(listed[step.host])]
+    other_updates = [step for step in changes.url_updates if step not in urgent_updates]
+
+    down = [member.id for host, member in listed.items() if not view.is_healthy(host)]
+    forecast = Forecast.begin(view.members or (), down)
+    forecast = _end_split_clusters(view, forecast, changes.joins)
+    forecast = _start_members(view, forecast, changes.starts, listed)
+    # etcd adds no members while too many members are down.
+    forecast = restart_unhealthy_members(view, forecast, changes.restarts)
+    for step in changes.early_removals:
+        is_alive = step.decommission and view.is_healthy(step.host)
+        reason = "a member is removed" if is_alive else "a dead member leaves"
+        forecast = forecast.with_turn([step], reason).after_removal(step.remove)
+    forecast = restart_healthy_members(view, forecast, urgent_restarts, leaving_ids)
+    forecast = _update_peer_urls(view, forecast, urgent_updates)
+    forecast = _join_members(view, forecast, changes.joins)
+    forecast = _update_peer_urls(view, forecast, other_updates)
+    forecast = restart_healthy_members(view, forecast, other_restarts, leaving_ids)
+    for step in changes.late_removals:
+        forecast = forecast.with_turn([step], "a member is removed").after_removal(step.remove)
+    return forecast
+
+
+def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
+    """Add the turn that decommissions the servers of other clusters with this cluster's ID.
+
+    These are the hosts in ``view.split_off`` that have a step in ``joins``. Without such hosts, no turn is added. The
+    turn comes first, because a membership change only verifies the cluster ID, and could reach these servers.
+    """
+    hosts = [step.host for step in joins if step.host in view.split_off]
+    steps = [Step(host, "remove", "leaves the other cluster", decommission=True) for host in hosts]
+    return forecast.with_turn(steps, "the split brain ends: only one cluster remains")
+
+
+def _start_members(
+    view: ClusterView, forecast: Forecast, steps: t.Sequence[Step], listed: t.Mapping[str, Member]
+) -> Forecast:
+    """Add one turn with all ``steps``, which stop no healthy server, and record the promotions and new peer URLs.
+
+    The member of each step counts as healthy afterwards. A move to another member's peer URL adds a refusal.
+
+    :param listed: the listed members, by host.
+    """
+    forecast = forecast.with_turn(steps, "no healthy server is stopped")
+    for step in steps:
+        if step.move:
+            forecast = forecast.after_move(step.member_id, view.get_desired(step.host).peer_urls)
+        forecast = forecast.after_start(listed[step.host].id, promoted=step.promote)
+    return forecast
+
+
+def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
+    """Add a turn for each join, and refusals for what etcd would reject.
+
+    With several joins, all members that are replaced are first removed in separate turns. The step of a host in a split
+    cluster does not decommission the server, because an earlier turn has done so.
+
+    The forecast lists each new member as healthy, with the ID ``new:HOST``, and as a voter unless it is a standby.
+    """
+    steps = []
+    for join in joins:
+        # The hosts of split clusters are decommissioned in the first turn.
+        step = dataclasses.replace(join, decommission=False) if join.host in view.split_off else join
+        if step.remove and len(joins) > 1:
+            # Before 3.5.30 and 3.6.11, etcd adds no member while any voter is down. So all old members leave first.
+            removal = dataclasses.replace(step, action="remove", add="", promote=False, changes=())
+            forecast = forecast.with_turn([removal], "a dead member leaves")
+            forecast = forecast.after_removal(step.remove, verb="be replaced")
+            step = dataclasses.replace(step, remove="", decommission=False)
+        steps.append(step)
+    for step in steps:
+        desired = view.get_desired(step.host)
+        new = Member(f"new:{step.host}", desired.name, desired.peer_urls, desired.client_urls, desired.stands_by)
+        forecast = forecast.with_turn([step], "one member at a time")
+        forecast = forecast.after_removal(step.remove, verb="be replaced").after_join(new)
+    return forecast
+
+
+def _update_peer_urls(view: ClusterView, forecast: Forecast, steps: t.Sequence[Step]) -> Forecast:
+    """Add a turn for each step that only changes the peer URLs of a member.
+
+    Members whose new URLs are free go first. A move to another member's URL adds a refusal.
+    """
+    updates = {step.member_id: step for step in steps}
+    moves = {step.member_id: view.get_desired(step.host).peer_urls for step in steps}
+    while moves:
+        member_id = forecast.choose_next_move(moves)
+        forecast = forecast.with_turn([updates[member_id]], "one member at a time")
+        forecast = forecast.after_move(member_id, moves.pop(member_id))
+    return forecast
+
+
+def _must_restart_before_joins(view: ClusterView, desired: Desired, member: Member, joins: t.Sequence[Step]) -> bool:
+    """Return whether a member must restart before the ``joins``. Without joins, the result is false.
+
+    There are two cases:
+
+    * The member gets new peer URLs, and is only listed with addresses that new members could not connect to, such as
+      loopback.
+    * A standby joins, and the running server has a lower limit of learners than desired. It would silently list fewer
+      learners than its peers.
+    """
+    if not joins:
+        return False
+    process = view.observed[desired.host].process
+    adds_standbys = any(step.add == "learner" and not step.promote for step in joins)
+    is_limited = process is not None and max_learners(process.environment) < max_learners(desired.environment)
+    moves = set(desired.peer_urls) != set(member.peer_urls)
+    return (moves and _is_unreachable(member)) or (adds_standbys and is_limited)
+
+
+def _is_unreachable(member: Member) -> bool:
+    """Return whether other machines can use none of a member's peer URLs."""
+    return all(unreachable_reason(url_host(url)) for url in member.peer_urls)

@@ -1,0 +1,153 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the removal of the members that etcd_remove_members names."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.model import Desired, Member
+from ..messages import Message, PlanNote, PlanWarning
+from ..plan import Step, condition
+from ..refusals import Refusal
+from ..view import ClusterView
+from .pending_changes import PendingChanges
+
+
+def separate_leaving_hosts(view: ClusterView) -> tuple[ClusterView, list[Desired]]:
+    """Return the view without the hosts that etcd_remove_members names, and the list of these hosts.
+
+    A host whose rename is postponed stays in the view.
+    """
+    leaving = [
+        desired
+        for desired in view.desired
+        if desired.name in view.options.remove and desired.host not in view.kept_names
+    ]
+    return view.with_desired(desired for desired in view.desired if desired not in leaving), leaving
+
+
+def find_removals(
+    view: ClusterView, leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
+) -> tuple[PendingChanges, list[Message]]:
+    """Return the removals of the members that etcd_remove_members names, and the messages.
+
+    A member is named by its host's etcd_name, its own name or its ID. Leaving hosts that are no longer members, but
+    still have a server or its files, are decommissioned. The messages refuse ambiguous names and members whose hosts
+    stay, note names that match no member, and warn that the leaving hosts are still in the inventory.
+
+    :param leaving: the desired members that etcd_remove_members names, which are not in ``view.desired``.
+    :param listed: the listed members, by host.
+    """
+    members = view.members or ()
+    hosts = {listed[desired.host].id: desired for desired in leaving if desired.host in listed}
+    named = {*view.options.remove} - {""}
+    removed = [member for member in members if member.id in hosts or {member.id, member.name} & named]
+
+    messages: list[Message] = [
+        *_check_ambiguous_names(view, listed),
+        *_check_kept_members(view, removed, leaving, listed),
+    ]
+    matched_names = {label for member in removed for label in (member.name, member.id)}
+    matched_names |= {desired.name for desired in hosts.values()}
+    labels = ", ".join(sorted(member.label for member in members))
+    messages += [
+        PlanNote(f"{name} (etcd_remove_members) is not a member; the members are {labels}")
+        for name in view.options.remove
+        if name not in matched_names
+    ]
+
+    changes = PendingChanges()
+    for member in removed:
+        if member.id in hosts:
+            changes += _remove_on_own_host(view, member, hosts[member.id].host)
+        else:
+            changes += _remove_from_other_host(view, member, [*view.desired, *leaving])
+    for desired in leaving:
+        observed = view.observed[desired.host]
+        if desired.host not in listed and (observed.process is not None or condition(observed) != "blank"):
+            step = Step(desired.host, "remove", "is no longer a member", decommission=True)
+            changes += PendingChanges(late_removals=(step,))
+        warning = PlanWarning(
+            f"{desired.host} is still in the inventory: remove it there, or it joins again when a run does not "
+            "name it in etcd_remove_members"
+        )
+        messages.append(warning)
+    return changes, messages
+
+
+def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> PendingChanges:
+    """Return the step that removes a member and decommissions its host.
+
+    The step is a late removal for a healthy voter, and otherwise an early removal.
+    """
+    step = Step(host, "remove", "leaves the cluster", member_id=member.id, remove=member.id, decommission=True)
+    if view.is_healthy(host) and not member.is_learner:
+        return PendingChanges(late_removals=(step,))
+    return PendingChanges(early_removals=(step,))
+
+
+def _remove_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
+    """Return the removal of a member whose host is not available.
+
+    The step runs on the first healthy host among the ``candidates``, or else on the first candidate.
+
+    The step goes into ``early_removals`` if the member has never started or does not answer its peers, and otherwise
+    into ``hostless_removals``.
+    """
+    helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
+    step = Step(helper.host, "remove", f"removes {member.label}, whose host is not available", remove=member.id)
+    answers = [observed.local for observed in view.observed.values() if observed.local is not None]
+    if not member.started or any(member.id in local.silent_peers for local in answers):
+        return PendingChanges(early_removals=(step,))
+    return PendingChanges(hostless_removals=(step,))
+
+
+def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Refusal]:
+    """Refuse each name in etcd_remove_members that several members have.
+
+    Members that etcd_remove_members also names by their IDs do not count.
+
+    :param listed: the listed members, by host.
+    """
+    hosts = {member.id: host for host, member in listed.items()}
+    named = view.options.remove
+    for name in filter(None, named):
+        owners = [member for member in view.members or () if member.name == name and member.id not in named]
+        if len(owners) < 2:
+            continue
+        hostless = [member.id for member in owners if member.id not in hosts]
+        details = ", ".join(
+            f"{member.id} ({f'on {hosts[member.id]}' if member.id in hosts else ', '.join(member.peer_urls)})"
+            for member in owners
+        )
+        code = "name-ambiguous/without-host" if hostless else "name-ambiguous/on-hosts"
+        yield Refusal.of(code, name, count=len(owners), details=details, member_id=hostless[0] if hostless else "")
+
+
+def _check_kept_members(
+    view: ClusterView, removed: t.Sequence[Member], leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
+) -> t.Iterator[Refusal]:
+    """Yield a refusal for each ``removed`` member that is listed for a host in ``view.desired``, which is to stay.
+
+    :param listed: the listed members, by host.
+    """
+    names = {desired.host: desired.name for desired in (*view.desired, *leaving)}
+    names.update(view.future_names)
+    for desired in view.desired:
+        member = listed.get(desired.host)
+        if member is None or member not in removed:
+            continue
+        name = names[desired.host]
+        heirs = [host for host, new_name in names.items() if new_name == member.name and host != desired.host]
+        yield Refusal.of(
+            "member-kept-and-removed/renamed" if name != member.name else "member-kept-and-removed/same-name",
+            member.label,
+            member_id=member.id,
+            host=desired.host,
+            name=name,
+            former=member.name,
+            heirs=f", and {', '.join(heirs)} is to be named {member.name}" if heirs else "",
+        )

@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan a rolling restart: one member at a time, and only while the cluster keeps its quorum."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._cluster.quorum import gate, tolerates_restart
+from ....module_utils._core.model import Desired, Member, ObservedHost
+from ..draft import make_step
+from ..hosts.adoption import changes_in_effect
+from ..messages import Message, PlanWarning
+from ..plan import Step, condition
+from ..refusals import Refusal
+from ..upgrades.versions import restart_reason
+from ..view import ClusterView
+from .forecast import Forecast
+
+
+def restart_unhealthy_members(
+    view: ClusterView, forecast: Forecast, restarts: t.Sequence[tuple[Desired, Member]]
+) -> Forecast:
+    """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members.
+
+    Each restarted member counts as healthy afterwards. A move to another member's peer URL adds a refusal.
+    """
+    for desired, member in restarts:
+        if not view.is_healthy(desired.host):
+            reason = f"{restart_reason(desired, view.observed[desired.host])} and is unhealthy"
+            step = _make_restart_step(view, desired, member, reason)
+            forecast = _add_restart(forecast, desired, step, "an unhealthy member restarts").after_start(member.id)
+    return forecast
+
+
+def restart_healthy_members(
+    view: ClusterView,
+    forecast: Forecast,
+    restarts: t.Sequence[tuple[Desired, Member]],
+    leaving_ids: t.Collection[str] = (),
+) -> Forecast:
+    """Add a turn for each healthy member among the restarts: learners first, and the leader last.
+
+    That order gives way if a member moves to a peer URL that another member still has: members whose desired URLs are
+    free go first. A restart that would lose the quorum adds a refusal instead of a turn, unless downtime is allowed or
+    the member is the only voter. In these cases, a warning says that writes stop. Leadership is only transferred to
+    voters that are up, and neither restart nor leave afterwards.
+
+    :param leaving_ids: the IDs of the members that a later turn removes.
+    """
+    leader_id = view.leader_id()
+    healthy = [(desired, member) for desired, member in restarts if view.is_healthy(desired.host)]
+    healthy.sort(key=lambda pair: (pair[1].id == leader_id, not pair[1].is_learner))
+    waiting = {member.id: (desired, member) for desired, member in healthy}
+    stable_ids = forecast.up - {*waiting, *leaving_ids}
+    successors = tuple(member.name for member in forecast.voters if member.id in stable_ids)
+    while waiting:
+        moves = {member.id: desired.peer_urls for desired, member in waiting.values()}
+        desired, member = waiting.pop(forecast.choose_next_move(moves))
+        reason = _explain_restart(desired, view.observed[desired.host])
+        if member.id == leader_id and len(healthy) > 1 and not waiting:
+            reason += "; is the leader, so it comes last"
+        step = _make_restart_step(view, desired, member, reason, transfer_to=successors)
+        forecast = _add_gated_restart(view, forecast, desired, step)
+        if not member.is_learner:
+            successors += (desired.name,)
+    return forecast
+
+
+def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, step: Step) -> Forecast:
+    """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum.
+
+    If downtime is allowed or the member is the only voter, such a restart is added with a warning that writes stop.
+    Another warning is added if the quorum depends on members whose hosts are unreachable.
+    """
+    members = tuple(forecast.members.values())
+    verdict = gate(members, forecast.up, step.member_id, self_healthy=True, allow_downtime=view.options.allow_downtime)
+    if not verdict.passes:
+        is_large_enough = tolerates_restart(members, step.member_id)
+        code = "member-cannot-be-spared/others-down" if is_large_enough else "member-cannot-be-spared/too-few"
+        refusal = Refusal.of(code, desired.host, reason=verdict.reason)
+        return forecast.with_messages([refusal])
+    if verdict.downtime:
+        forecast = forecast.with_messages([PlanWarning(f"writes stop while {desired.host} restarts: {verdict.reason}")])
+    forecast = forecast.with_messages(_warn_of_unreachable_members(view, forecast, step.member_id))
+    turn_reason = "writes stop during the restart" if verdict.downtime else "the quorum holds without it"
+    return _add_restart(forecast, desired, step, turn_reason)
+
+
+def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_id: str) -> t.Iterator[Message]:
+    """Warn if the quorum during the restart of the member ``member_id`` depends on members whose hosts are unreachable.
+
+    There is no warning if downtime is allowed.
+    """
+    members = tuple(forecast.members.values())
+    unreachable = [missing.name for missing in view.absent if missing.why == "is unreachable"]
+    surely_up = {member.id for member in members if member.id in forecast.up and member.name not in unreachable}
+    if not gate(members, surely_up, member_id, self_healthy=True, allow_downtime=view.options.allow_downtime).passes:
+        yield PlanWarning(
+            f"if {', '.join(unreachable)} is down, too, a restart would lose the quorum, and the run stops "
+            "before the first restart; to restart anyway and interrupt writes, add -e etcd_allow_downtime=true"
+        )
+
+
+def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: str) -> Forecast:
+    """Add the turn of a restart, and the change of peer URLs that may come with it.
+
+    If another member has one of the new URLs, a refusal is added as well.
+    """
+    forecast = forecast.with_turn([step], turn_reason)
+    return forecast.after_move(step.member_id, desired.peer_urls) if step.move else forecast
+
+
+def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
+    """Return why a healthy member restarts: "is adopted", or else the phrase from ``restart_reason``.
+
+    A member is adopted if it is unmanaged, or if a supervisor such as Docker runs its server. The phrase names that
+    supervisor.
+    """
+    is_adopted = condition(observed) == "unmanaged"
+    if observed.process is not None and observed.process.keeper is not None:
+        return f"is {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
+    return "is adopted" if is_adopted else restart_reason(desired, observed)
+
+
+def _make_restart_step(
+    view: ClusterView, desired: Desired, member: Member, reason: str, *, transfer_to: tuple[str, ...] = ()
+) -> Step:
+    """Return the step of a restart that waits for the quorum gate, and updates the listed peer URLs if they differ.
+
+    For a server that another tool runs, the step lists only changes that have an effect.
+    """
+    observed = view.observed[desired.host]
+    has_keeper = observed.process is not None and observed.process.keeper is not None
+    is_unmanaged = condition(observed) == "unmanaged" or has_keeper
+    return make_step(
+        view,
+        desired,
+        "restart",
+        reason,
+        changes=changes_in_effect(desired, observed) if is_unmanaged else None,
+        member_id=member.id,
+        wait_for_quorum=True,
+        transfer_to=transfer_to,
+        move=set(member.peer_urls) != set(desired.peer_urls),
+    )

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Refuse rolling restarts during which members could not connect to each other over TLS."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.model import Desired, Member
+from ..refusals import Refusal
+from ..view import ClusterView
+
+
+def check_tls_transition(
+    view: ClusterView, staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
+) -> t.Iterator[Refusal]:
+    """Refuse a change to or from TLS during which some members could not reach their peers.
+
+    Only the ``staying`` members count. There are two refusals:
+
+    * A member moves to a TLS peer URL while another running member does not trust peer certificates yet.
+    * A running member stops trusting peer certificates while another member is still listed with a TLS peer URL.
+
+    :param listed: the listed members, by host.
+    """
+    with_tls = {desired.host for desired in staying if _has_tls(listed[desired.host].peer_urls)}
+    moving = [desired.host for desired in staying if _has_tls(desired.peer_urls) and desired.host not in with_tls]
+    processes = {desired.host: view.observed[desired.host].process for desired in staying}
+    trusts = {host: _trusts_peers(process.environment) for host, process in processes.items() if process is not None}
+    without_ca = [host for host, is_trusting in trusts.items() if not is_trusting]
+    if any(host != other for host in moving for other in without_ca):
+        yield Refusal.of("peers-would-lose-tls/moving", ", ".join(moving), blind=", ".join(without_ca))
+    losing = [
+        desired.host for desired in staying if trusts.get(desired.host) and not _trusts_peers(desired.environment)
+    ]
+    if any(host != other for host in losing for other in with_tls):
+        yield Refusal.of("peers-would-lose-tls/losing", ", ".join(losing), with_tls=", ".join(sorted(with_tls)))
+
+
+def check_peer_trust(
+    view: ClusterView, staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
+) -> t.Iterator[Refusal]:
+    """Yield a refusal for each staying host whose observation lists peers with which TLS would fail after a restart.
+
+    Existing connections survive a replaced certificate, but new connections fail. Peers that are unhealthy staying
+    members do not count: they restart first, and may accept the other members afterwards.
+
+    :param listed: the listed members, by host.
+    """
+    unhealthy = {listed[desired.host].label for desired in staying if not view.is_healthy(desired.host)}
+    for desired in staying:
+        untrusted = {name: why for name, why in view.observed[desired.host].untrusted.items() if name not in unhealthy}
+        if untrusted:
+            yield Refusal.of(
+                "authority-replaced/restart",
+                desired.host,
+                others=", ".join(untrusted),
+                problem=next(iter(untrusted.values())).rstrip("."),
+            )
+
+
+def _has_tls(urls: t.Iterable[str]) -> bool:
+    """Return whether any of the URLs uses HTTPS."""
+    return any(url.startswith("https:") for url in urls)
+
+
+def _trusts_peers(environment: t.Mapping[str, str]) -> bool:
+    """Return whether an environment has a peer CA file or peer auto-TLS, so that it can connect to peers over TLS.
+
+    The system's CAs are ignored, because peers hardly ever have certificates from a public CA.
+    """
+    return bool(environment.get("ETCD_PEER_TRUSTED_CA_FILE")) or environment.get("ETCD_PEER_AUTO_TLS") == "true"

@@ -1,0 +1,173 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run the checks that come before any step is planned: named members, host names, paths, data and server access."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._client.gateway_failures import needs_grpc
+from ....module_utils._core.address import url_host
+from ....module_utils._core.model import Desired, ObservedHost
+from ..hosts.adoption import start_hint
+from ..hosts.damaged_data import is_damaged, refuse_damaged_member
+from ..hosts.data_directory import move_aside_hint
+from ..hosts.matching import replace_option
+from ..messages import Message, PlanWarning
+from ..plan import condition
+from ..refusals import Refusal
+from ..view import ClusterView
+
+
+def check_named_members(view: ClusterView) -> t.Iterator[Message]:
+    """Refuse names in etcd_replace_members that are also in etcd_remove_members, or else are unknown.
+
+    A name is known if it belongs to a desired or absent host, or to a member of another cluster. Also warn if the host
+    of a member that is to be replaced is absent.
+    """
+    names = {desired.name for desired in view.desired} | {missing.name for missing in view.absent}
+    for missing in view.absent:
+        if missing.name in view.options.replace:
+            yield PlanWarning(
+                f"{missing.name} (etcd_replace_members) is not replaced, since its host is not available; "
+                "etcd_remove_members removes a member without its host"
+            )
+    for name in view.options.replace:
+        if name in view.options.remove:
+            yield Refusal.of("named-twice", name)
+        elif name not in names and name not in view.options.elsewhere:
+            yield Refusal.of("unknown-member", name, names=", ".join(sorted(names)))
+
+
+def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a host that resolves a name in another member's URLs to itself, and would connect to its own server.
+
+    Two hosts with the same IP addresses are on one machine, and are not refused.
+    """
+    for desired in view.desired:
+        names = {url_host(url).lower().rstrip(".") for url in (*desired.peer_urls, *desired.client_urls)}
+        for other in view.desired:
+            system = view.observed[other.host].system
+            local = sorted(names & set(system.own_names))
+            if local and system.addresses != view.observed[desired.host].system.addresses:
+                yield Refusal.of("name-is-loopback", other.host, local=", ".join(local), host=desired.host)
+
+
+def check_paths(view: ClusterView) -> t.Iterator[Message]:
+    """Refuse paths that root relies on and the run cannot secure, and warn about a WAL next to other users' files.
+
+    An unsafe path is refused if it has no correction, or if it needs a new installation of a release that the
+    collection does not install. The warning needs an explicit ``wal-dir``. Hosts in etcd_remove_members are skipped.
+    """
+    for desired in view.desired:
+        if desired.name in view.options.remove:
+            continue
+        observed = view.observed[desired.host]
+        for unsafe in observed.unsafe_paths:
+            if unsafe.correction == "refuse" or (unsafe.correction == "reinstall" and not desired.managed_release):
+                yield Refusal.of("path-untrusted", desired.host, path=unsafe.path, problem=unsafe.reason)
+        wal_dir = desired.environment.get("ETCD_WAL_DIR", "").rstrip("/")
+        if wal_dir and observed.wal_neighbours:
+            yield PlanWarning(
+                f"{desired.host}: the sandbox of etcd does not protect {wal_dir.rpartition('/')[0]}, the parent of "
+                f"wal-dir, which also contains {', '.join(observed.wal_neighbours)}. Set wal-dir to {wal_dir}.d/wal"
+            )
+
+
+def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Refusal]:
+    """Refuse each host whose data is damaged or cannot be read, or else whose member is unmanaged and not healthy.
+
+    Without a quorum, damaged data is left to the cold start, which may not need that member. An unmanaged member is
+    accepted if it is stopped, and this cluster lists it.
+
+    :param exempt: the names of members that are to be replaced or removed, which are not checked. Such a member is
+        still refused for unreadable data if it is healthy or was not observed as root, because its data may be intact.
+    """
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        if is_damaged(observed):
+            if view.members is not None and desired.name not in exempt:
+                yield refuse_damaged_member(view, desired)
+            continue
+        is_inconclusive = observed.data.problem and (observed.system.uid or view.is_healthy(desired.host))
+        if desired.name in exempt and not is_inconclusive:
+            continue
+        if observed.data.problem:
+            yield Refusal.of(
+                "data-unreadable/quorum" if view.members is None else "data-unreadable/member",
+                desired.host,
+                path=observed.data.path,
+                problem=observed.data.problem.rstrip("."),
+                option=replace_option(view, desired),
+            )
+        elif (
+            condition(observed) == "unmanaged"
+            and not view.is_healthy(desired.host)
+            and not _is_stopped_member(view, observed)
+        ):
+            yield _refuse_unmanaged(desired, observed)
+
+
+def check_quorum_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse servers that may be healthy although they gave no member list, for example because they deny access.
+
+    Such a server must not be restarted as if the quorum were lost. A healthy server is always refused, with a code for
+    the cause. A server whose health is unknown is only refused if all servers run or if it needs a restart, so that
+    servers that are down can be started. It gets a second refusal if files that it has loaded have changed since.
+    """
+    all_run = all(view.observed[desired.host].process is not None for desired in view.desired)
+    for desired in view.desired:
+        local, process = view.observed[desired.host].local, view.observed[desired.host].process
+        if local is None:
+            continue
+        if local.may_be_healthy and not local.healthy and (all_run or view.needs_restart(desired)):
+            yield Refusal.of("members-not-observable/query", desired.host, problem=local.problem.rstrip("."))
+            if process is not None and process.outdated:
+                yield Refusal.of("authority-replaced/loaded", desired.host, outdated=", ".join(process.outdated))
+        elif local.healthy:
+            code = "members-not-observable/denied" if local.denied else "members-not-observable/no-list"
+            if local.denied and "CommonName" in local.problem:
+                code = "members-not-observable/common-name"
+            elif needs_grpc(local.problem):
+                code = "members-not-observable/gateway"
+            problem = f": {local.problem.rstrip('.')}" if local.problem else ""
+            yield Refusal.of(code, desired.host, problem=problem, endpoint=local.endpoint)
+
+
+def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
+    """Return whether a host has the data of a listed member, and no process uses that data."""
+    is_listed = observed.data.member_id in {member.id for member in view.members or ()}
+    is_stopped = observed.process is None and not observed.data.held
+    return is_listed and observed.data.cluster_id == view.cluster_id and is_stopped
+
+
+def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
+    """Return the refusal for an unmanaged member that is not healthy. Its data does not show how it was configured.
+
+    If the server may be healthy but could not be queried, the refusal asks for certificates. Otherwise, the refusal
+    says to repair a running server, or to start a stopped server the way it was run before.
+    """
+    if observed.local is not None and observed.local.may_be_healthy:
+        problem = observed.local.problem.rstrip(".")
+        return Refusal.of("members-not-observable/certificates", desired.host, problem=problem)
+    state = "is unhealthy" if observed.process is not None else f"is not running as service {desired.service}"
+    if observed.data.held:
+        state = f"is run by something other than the service {desired.service}"
+    remedy = "Start it the way it was run before, and set etcd_service to the name of its unit."
+    if observed.process is not None:
+        remedy = "Repair it, or the quorum of its cluster, with the tools that have managed it so far."
+    elif observed.service.keeper is not None:
+        remedy = f"Start it the way it was run before: {start_hint(observed.service.keeper)}."
+    return Refusal.of(
+        "unmanaged-member-down/unlisted",
+        desired.host,
+        path=observed.data.path,
+        member_id=observed.data.member_id,
+        cluster_id=observed.data.cluster_id,
+        config_dir=desired.config_dir,
+        state=state,
+        remedy=remedy,
+        move_aside=move_aside_hint(observed),
+    )

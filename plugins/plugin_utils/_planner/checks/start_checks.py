@@ -1,0 +1,161 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check that a server can start on its host: mounts, files, security policy, quota and ports."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.model import Desired, ObservedHost, Space, size_text
+from ....module_utils._core.settings.listen_addresses import (
+    listen_addresses,
+    port_conflicts,
+    settings_listening_on,
+    unassigned_addresses,
+)
+from ....module_utils._core.settings.unit import conflicting_drop_ins
+from ..hosts.adoption import separate_config_dir
+from ..hosts.data_directory import make_space
+from ..messages import Message, PlanWarning
+from ..plan import RESTORE, Step, make_correction
+from ..refusals import Refusal
+from ..view import ClusterView
+from .policy import check_policy
+
+
+def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:
+    """Yield the refusals, warnings and notes for a step that starts a server.
+
+    The checks cover mounts, files of other tools, SELinux and fapolicyd, drop-ins, the installed version, the quota,
+    unsafe paths that the step corrects, and listen addresses.
+
+    :param is_essential: whether the plan fails without this server. If not, a port or address that is unavailable is
+        only a warning.
+    """
+    desired, observed = view.get_desired(step.host), view.observed[step.host]
+    yield from _check_mounts(step, observed)
+    yield from _check_config_dir(desired, observed)
+    yield from check_policy(desired, observed)
+    yield from _check_drop_ins(desired, observed)
+    yield from _check_installed_version(desired, observed)
+    yield from _check_quota(view, desired)
+    yield from _warn_of_corrected_paths(step, observed)
+    for refusal in _check_listeners(desired, observed):
+        yield refusal if is_essential else PlanWarning(f"{refusal.reason}. {refusal.remedy.rstrip('.')}")
+
+
+def _check_mounts(step: Step, observed: ObservedHost) -> t.Iterator[Refusal]:
+    """Refuse a new member's first start, or a restore, below a mount point whose file system is not mounted.
+
+    The mount would hide the new data, and the new data may take the place of data on that file system.
+    """
+    data = observed.data
+    if data.missing_mounts and (step.starts_new_member or step.action == RESTORE):
+        yield Refusal.of("mount-missing", step.host, path=data.path, mounts=", ".join(data.missing_mounts))
+
+
+def _check_config_dir(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+    """Yield a refusal that suggests a separate directory if another tool's files are in the configuration directory."""
+    if observed.files.unmanaged:
+        directory = separate_config_dir(desired.service)
+        yield Refusal.of("config-dir-taken", desired.host, config_dir=desired.config_dir, directory=directory)
+
+
+def _check_drop_ins(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+    """Yield one refusal that lists the systemd drop-ins that would override the unit or its environment, if any."""
+    overrides = conflicting_drop_ins(observed.service.drop_ins, desired.unit, desired.environment)
+    if overrides:
+        yield Refusal.of(
+            "drop-in-overrides-unit", desired.host, service=desired.service, overrides="; ".join(overrides)
+        )
+
+
+def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+    """Refuse a binary that the role does not install if its version is known and is not the desired version.
+
+    The version is that of the installed binary, or else of the distribution's package.
+    """
+    installed = next((release.version for release in observed.releases if release.path == desired.release), "")
+    if not desired.managed_release and (installed or observed.package) not in ("", desired.version):
+        program = f"{desired.release}/etcd on" if installed else "the etcd package for"
+        yield Refusal.of(
+            "installed-version-differs",
+            desired.host,
+            program=f"{program} {desired.host}",
+            installed=installed or observed.package,
+            version=desired.version,
+        )
+
+
+def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
+    """Refuse a desired quota that is too small for the host's database, because one full member stops all writes.
+
+    The quota must leave room for a maximum-size request. A host without a database is checked against the largest
+    database of the cluster or of the restore's source.
+
+    Nothing is refused if the current quota is too small as well, so that a member that is full already may keep its
+    quota. For a host without a database, the current quota of any host with a database counts.
+    """
+    sizes = {host: observed.db_size for host, observed in view.observed.items() if observed.db_size}
+    largest = max([view.options.source.size, *sizes.values()])
+    size = sizes.get(desired.host, largest)
+    hosts = [desired.host] if desired.host in sizes else sizes
+    environments = [view.observed[host].environment for host in hosts]
+    current = [make_space(size, environment) for environment in environments if environment is not None]
+    space = make_space(size, desired.environment)
+    if size and not space.has_room and all(before.has_room for before in current):
+        yield Refusal.of(
+            "quota-exceeded",
+            desired.host,
+            size=size_text(size),
+            limit=space.limit,
+            limit_text=size_text(space.limit),
+            least=Space(largest, 0).least_quota,
+        )
+
+
+def _warn_of_corrected_paths(step: Step, observed: ObservedHost) -> t.Iterator[Message]:
+    """Warn of each unsafe path that the step corrects, unless the text of the step shows the correction.
+
+    The text shows the step's changes, except for a new member's first start. A restore step gets no warnings.
+    """
+    for change in map(make_correction, observed.unsafe_paths):
+        if step.action != RESTORE and change.after and (step.starts_new_member or change not in step.changes):
+            yield PlanWarning(f"{step.host}: {change}")
+
+
+def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+    """Refuse ports that are in use, and addresses that no network interface has.
+
+    The addresses and ports on which the running server already listens are not checked.
+    """
+    wanted = listen_addresses(desired.unit, desired.environment)
+    if observed.process is not None:
+        current = listen_addresses(observed.files.unit or "", observed.process.environment)
+        wanted = tuple(listener for listener in wanted if listener not in current)
+    for port in sorted({port for _host, port in wanted}):
+        on_port = [listener for listener in wanted if listener[1] == port]
+        conflicts = port_conflicts(on_port, observed.listeners, service=desired.service, proxy=observed.files.proxy)
+        for conflict in conflicts:
+            settings = _name_user_settings(str(port), desired) or "etcd_client_port and etcd_peer_port"
+            yield Refusal.of("port-taken", desired.host, conflict=conflict, settings=settings)
+    for address in unassigned_addresses(wanted, observed.system.addresses):
+        settings = _name_user_settings(address, desired)
+        code = "address-without-interface/setting" if settings else "address-without-interface/variable"
+        present = ", ".join(observed.system.addresses)
+        yield Refusal.of(code, desired.host, address=address, present=present, settings=settings)
+
+
+def _name_user_settings(host_or_port: str, desired: Desired) -> str:
+    """Return a phrase that names the ``etcd_settings`` which listen on an address or port, or an empty string.
+
+    The phrase is empty if no setting listens there, or if the value presumably comes from role variables. That is
+    assumed for a port in ``listen-client-urls`` or ``listen-peer-urls``, and for an address in both, because the
+    variables set one address for both clients and peers, and one port for each.
+    """
+    names = settings_listening_on(host_or_port, desired.environment)
+    own = {"listen-client-urls", "listen-peer-urls"} & {*names}
+    is_derived = bool(own) if host_or_port.isdigit() else len(own) == 2
+    return "" if is_derived or not names else f"{' and '.join(names)} in etcd_settings"

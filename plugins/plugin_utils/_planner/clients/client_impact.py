@@ -1,0 +1,257 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Warn of the connected clients that a plan affects, and say what they will need. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.address import addresses_overlap, http_parts, is_loopback, parse_ip, url_host
+from ....module_utils._core.model import Desired, ObservedHost
+from ....module_utils._core.settings.listen_addresses import listen_addresses
+from ..plan import DESTROY, RESTORE, SWITCHOVER, Plan, Step
+from .connected import Client, NameAddresses, count_unlisted, describe_clients, list_clients, name_no_addresses
+
+_LISTEN = "ETCD_LISTEN_CLIENT_URLS"
+_TOKEN = "ETCD_AUTH_TOKEN"
+_DEFAULT_URL = "http://localhost:2379"
+_NEEDS_LOGIN = "They have to log in again, which most client libraries do by themselves"
+
+
+@dataclasses.dataclass(frozen=True)
+class Circumstances:
+    """Facts that affect clients, but that the steps of a plan do not contain.
+
+    :param has_users: whether the cluster requires authentication.
+    :param new_ca_path: the file of the new CA for clients, if this plan introduces a new CA.
+    :param dropped_ca: the common names of the CAs whose client certificates the members stop accepting.
+    """
+
+    has_users: bool = False
+    new_ca_path: str = ""
+    dropped_ca: str = ""
+
+
+class _Effect(t.NamedTuple):
+    """What a plan does to the clients of a member, and what these clients need."""
+
+    cause: str
+    need: str
+
+
+def warn_of_affected_clients(
+    plan: Plan,
+    desired: t.Sequence[Desired],
+    observed: t.Mapping[str, ObservedHost],
+    circumstances: Circumstances,
+    name_addresses: NameAddresses = name_no_addresses,
+) -> list[str]:
+    """Return a warning for each effect that the plan has on connected clients and on units that depend on etcd.
+
+    Effects on the whole cluster, such as a restore or a new CA, apply to every client. In addition, a client is
+    affected if its member stops for good, or else if its member restarts with settings that break the connection or the
+    login. Each warning names the cause, the clients, and what they need. A plan without steps has no warnings.
+
+    :param name_addresses: finds the names of the clients' addresses.
+    """
+    steps = [step for turn in plan.turns for step in turn.steps]
+    if not steps:
+        return []
+    members = {member.host: member for member in desired}
+    leaving = {step.host for step in steps if _leaves(step)}
+    urls = [
+        url
+        for member in desired
+        if not member.stands_by and member.host not in (*leaving, *plan.proxies)
+        for url in member.client_urls
+    ]
+    restarting = {step.host for step in steps if step.starts}
+    cluster_effects = tuple(_find_cluster_effects(plan, circumstances, urls))
+    affected: dict[_Effect, list[Client]] = {}
+    for client in list_clients(observed):
+        host = client.member_host
+        effects = list(cluster_effects)
+        if host in leaving and plan.kind != DESTROY:
+            effects.append(_Effect(f"the member on {host} stops serving", _need_urls(urls)))
+        elif host in restarting and host in members:
+            effects += _find_restart_effects(client, members[host], observed[host], circumstances, urls)
+        for effect in effects:
+            affected.setdefault(effect, []).append(client)
+    warnings = []
+    for effect, clients in affected.items():
+        unlisted = count_unlisted(observed[client.member_host] for client in clients)
+        names = describe_clients(clients, name_addresses, unlisted=unlisted)
+        warnings.append(f"{effect.cause}. Connected clients: {names}. {effect.need}")
+    return [*warnings, *_warn_of_dependents(observed, restarting, leaving)]
+
+
+def _leaves(step: Step) -> bool:
+    """Return whether a step stops its host's server, and does not start the server again.
+
+    These are ``destroy``, ``stop``, and a ``remove`` that decommissions the host.
+    """
+    return step.action in (DESTROY, "stop") or (step.action == "remove" and step.decommission)
+
+
+def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequence[str]) -> t.Iterator[_Effect]:
+    """Yield the effects on every client: of a destruction, switchover or restore, and of a new or dropped CA.
+
+    :param urls: the client URLs that remain, which the effect of a switchover offers.
+    """
+    if plan.kind == DESTROY:
+        yield _Effect("the cluster is destroyed", "They need another cluster")
+    elif plan.kind == SWITCHOVER:
+        yield _Effect("the members of the present data center stop serving", _need_urls(urls))
+    elif plan.kind == RESTORE:
+        yield _Effect(
+            "the restore replaces all keys, and ends all connections, watches and logins",
+            "They have to connect again and read their keys again. Restart clients that cache keys",
+        )
+    if circumstances.new_ca_path:
+        yield _Effect(
+            "the CA for clients is replaced",
+            f"Before you remove previous-ca.crt, they need {circumstances.new_ca_path} and a new client certificate",
+        )
+    if circumstances.dropped_ca:
+        yield _Effect(
+            f"the members stop trusting the CA {circumstances.dropped_ca}",
+            "A client that still has a certificate of that CA needs a new certificate and the present ca.crt",
+        )
+
+
+def _find_restart_effects(
+    client: Client, desired: Desired, observed: ObservedHost, circumstances: Circumstances, urls: t.Sequence[str]
+) -> t.Iterator[_Effect]:
+    """Yield at most two effects that the restart of a member with its desired settings has on a client of that member.
+
+    The effect on the connection is the first of these that applies: the client's address or port closes, HTTP or HTTPS
+    is no longer accepted, or a client certificate becomes mandatory for HTTPS.
+
+    If the cluster has users, the client must also log in again if ``auth-token`` changes, or else if the member uses
+    simple tokens, which it forgets in a restart.
+
+    :param urls: the client URLs that remain, which an effect offers.
+    """
+    before, after = observed.running, desired.environment
+    schemes = _list_schemes(before, client.server_port)
+    dropped_schemes = schemes - _list_schemes(after, client.server_port)
+    if not is_served(client.server_address, client.server_port, desired):
+        yield _Effect("an address or port that clients use is closed", _need_urls(urls))
+    elif dropped_schemes == {"http"}:
+        yield _Effect("connections without TLS are no longer accepted", "They need TLS and a client certificate")
+    elif dropped_schemes == {"https"}:
+        yield _Effect("connections with TLS are no longer accepted", _need_urls(urls))
+    elif "https" in schemes and _requires_certificate(after) and not _requires_certificate(before):
+        yield _Effect("a client certificate becomes mandatory", "They need a certificate of the trusted CA")
+    if circumstances.has_users and before.get(_TOKEN, "simple") != after.get(_TOKEN, "simple"):
+        yield _Effect("auth-token changes, which can invalidate all tokens", _NEEDS_LOGIN)
+    elif circumstances.has_users and not uses_web_tokens(before):
+        yield _Effect("a member forgets its simple tokens when it restarts", _NEEDS_LOGIN)
+
+
+def is_served(address: str, port: int, desired: Desired) -> bool:
+    """Return whether the desired server may accept clients at an IP address and port.
+
+    The server must listen on that port at a matching address or a wildcard address. Without listen settings, etcd's
+    default URL applies. If the unit publishes container ports, all published addresses count instead of the settings.
+
+    The result is true in case of doubt: if the address is empty, or if the server listens on that port at a host name.
+    """
+    settings = {name: urls for name, urls in desired.environment.items() if name.startswith("ETCD_LISTEN_CLIENT")}
+    return not address or any(
+        port == listen_port and (addresses_overlap(host, address) or host == "0.0.0.0" or _is_name(host))
+        for host, listen_port in listen_addresses(desired.unit, settings or {_LISTEN: _DEFAULT_URL})
+    )
+
+
+def _is_name(host: str) -> bool:
+    """Return whether a host is neither an IP address nor a loopback name, and so counts as a DNS name."""
+    return parse_ip(host) is None and not is_loopback(host)
+
+
+def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
+    """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port.
+
+    Only ``ETCD_LISTEN_CLIENT_URLS`` is read. Without that setting, ``http://localhost:2379`` applies.
+    """
+    urls = [http_parts(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
+    return {url.scheme for url in urls if url is not None and url.port == port}
+
+
+def _requires_certificate(settings: t.Mapping[str, str]) -> bool:
+    """Return whether a server with TLS demands client certificates. A trusted CA file alone makes etcd do so."""
+    return bool(settings.get("ETCD_TRUSTED_CA_FILE")) or settings.get("ETCD_CLIENT_CERT_AUTH") == "true"
+
+
+def uses_web_tokens(settings: t.Mapping[str, str]) -> bool:
+    """Return whether a server with these settings issues JSON web tokens (JWT) instead of simple tokens."""
+    return settings.get(_TOKEN, "").startswith("jwt")
+
+
+def _need_urls(urls: t.Sequence[str]) -> str:
+    """Return "They need URL1, URL2" or, without ``urls``, "They need the URLs of the remaining members"."""
+    return f"They need {', '.join(dict.fromkeys(urls))}" if urls else "They need the URLs of the remaining members"
+
+
+def _warn_of_dependents(
+    observed: t.Mapping[str, ObservedHost], restarting: t.Container[str], leaving: t.Container[str]
+) -> t.Iterator[str]:
+    """Yield up to two warnings that name the systemd units that stop together with etcd.
+
+    One warning covers the ``restarting`` hosts, where the units start again. The other covers the ``leaving`` hosts,
+    where the units stay stopped.
+    """
+    for hosts, outcome in ((restarting, "They are started again with etcd"), (leaving, "They stay stopped")):
+        units = [
+            Client(unit, host, host, "", 0, 0)
+            for host, each in observed.items()
+            if host in hosts and each.clients is not None
+            for unit in each.clients.dependents
+        ]
+        if units:
+            names = describe_clients(units, name_no_addresses)
+            yield f"systemd stops the units that depend on etcd: {names}. {outcome}"
+
+
+def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, ObservedHost]) -> t.Iterator[str]:
+    """Yield a warning for each advertised client URL at a member's own or loopback address where it does not listen.
+
+    An address that the host does not have may be forwarded to the member, and is not reported. Standby members and URLs
+    without a port are skipped.
+    """
+    for member in desired:
+        addresses = observed[member.host].system.addresses
+        for url in () if member.stands_by else member.client_urls:
+            parts, host = http_parts(url), url_host(url)
+            address = "127.0.0.1" if parse_ip(host) is None and is_loopback(host) else host
+            if parts is None or not parts.port or not (is_loopback(host) or address in addresses):
+                continue
+            if not is_served(address, parts.port, member):
+                yield (
+                    f"{member.host} advertises {url}, but does not listen there. Clients that read the member list "
+                    "cannot connect: correct advertise-client-urls or listen-client-urls in its etcd_settings"
+                )
+
+
+def warn_of_changed_users(
+    observed: t.Mapping[str, ObservedHost], name_addresses: NameAddresses, *, enables_authentication: bool
+) -> list[str]:
+    """Return a list with the one warning for a change of users, roles or permissions, or an empty list.
+
+    There is no warning without connected clients. If the run enables authentication, the warning says that clients need
+    a user. Otherwise, if a member issues JWTs, it says that clients must log in again: every such change invalidates
+    all JWTs, including the tokens of other users. Simple tokens stay valid.
+    """
+    names = describe_clients(list_clients(observed), name_addresses, unlisted=count_unlisted(observed.values()))
+    if names and enables_authentication:
+        return [f"Authentication is enabled. Connected clients: {names}. They need a user with permissions."]
+    if names and any(uses_web_tokens(each.running) for each in observed.values()):
+        warning = (
+            f"A change of users or roles invalidates every JWT. Connected clients: {names}. They have to log in again. "
+            'A client that only logs "revision of auth store is old" recovers when its token expires or it restarts.'
+        )
+        return [warning]
+    return []

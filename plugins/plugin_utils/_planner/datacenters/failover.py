@@ -1,0 +1,153 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan a failover: restore the cluster in the surviving data center, and keep the lost members fenced.
+
+The view has the members as they are desired afterwards, so the members of the lost data center are the standbys.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.model import Desired, FenceRecord, Member
+from ....module_utils._core.text import printable
+from ..._desired.datacenters import STANDS_BY
+from ..backups.restore import draft_restore
+from ..draft import Draft
+from ..hosts.matching import match_members
+from ..messages import Message, PlanWarning, raise_if_refused
+from ..plan import Step, Turn
+from ..refusals import Refusal
+from ..view import ClusterView
+from .lost_members import (
+    changes_peer_tls,
+    describe_lost,
+    find_lost,
+    find_witnesses,
+    forget_option,
+    merge_records,
+    prune_record,
+)
+
+
+def select_survivors(view: ClusterView) -> ClusterView:
+    """Return the view without the desired standby members, which leaves the surviving data center."""
+    return view.with_desired(desired for desired in view.desired if not desired.stands_by)
+
+
+def has_all_votes(survivors: ClusterView) -> bool:
+    """Return whether the cluster has a quorum, and all its voters are in the surviving data center."""
+    members = survivors.members or ()
+    voter_ids = {member.id for member in members if not member.is_learner}
+    return bool(voter_ids) and voter_ids.issubset(member.id for member in match_members(survivors, members).values())
+
+
+def has_stragglers(survivors: ClusterView) -> bool:
+    """Return whether a survivor's data has another ID than the serving cluster, as after an interrupted failover."""
+    cluster_ids = {survivors.observed[desired.host].data.cluster_id for desired in survivors.desired}
+    return bool(cluster_ids - {"", survivors.cluster_id})
+
+
+def draft_failover(view: ClusterView) -> Draft:
+    """Draft a stop of the reachable servers in the lost data center, then a restore in the surviving data center.
+
+    If no surviving member has a standby's configuration on its host, the surviving servers are stopped first, too,
+    because voters may regain a quorum while their data is read. Otherwise, the restore is planned as a first failover,
+    which gives the cluster a lower ID than any other restore would.
+
+    The stops are the draft's ``cleanup``. The restore ignores the absent hosts of the lost data center.
+
+    :raises PlanRefused: the other data center is not lost, or the restore is refused.
+    """
+    raise_if_refused(view, _check_datacenter_is_lost(view))
+    absent = tuple(host for host in view.absent if host.datacenter == view.options.failover_to)
+    survivors = dataclasses.replace(select_survivors(view), absent=absent)
+    were_standbys = any(STANDS_BY in (view.observed[desired.host].environment or {}) for desired in survivors.desired)
+    stopping = [desired.host for desired in view.desired if desired.stands_by]
+    if not were_standbys:
+        # Voters may regain a quorum while their data is read.
+        stopping += [desired.host for desired in survivors.desired]
+    steps = tuple(Step(host, "stop", "any further writes would be lost") for host in stopping)
+    cleanup = [Turn(steps, "the old cluster stops serving clients")] if steps else []
+    return dataclasses.replace(draft_restore(survivors, is_first_failover=were_standbys), cleanup=cleanup)
+
+
+def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
+    """Yield one warning that names the absent hosts of the lost data center, if any, since their writes may be lost."""
+    hosts = [host.host for host in view.absent if host.datacenter != view.options.failover_to]
+    if hosts:
+        yield (
+            f"{', '.join(hosts)}: not reached, so writes that only these hosts have are lost to the cluster, "
+            "and only remain in their data directories. If they still serve clients, those writes are lost, too: "
+            "stop them first"
+        )
+
+
+def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
+    """Return the view with the same merged fence record on all desired members, and that record.
+
+    The record is the union of the records on the hosts with this cluster's data, without the addresses that
+    ``prune_record`` drops. A cluster without data centers has no fencing: the view is unchanged, and the record is
+    ``None``.
+    """
+    if not view.options.datacenter:
+        return view, None
+    merged = merge_records(view.observed.values(), view.cluster_id)
+    record = prune_record(merged, view.members or (), _find_staying(view), view.options.remove)
+    return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
+
+
+def _find_staying(view: ClusterView) -> list[Member | Desired]:
+    """Return the members as they are after the run: the desired members, and the listed members without a host."""
+    members = view.members or ()
+    on_hosts, named = match_members(view, members).values(), set(view.options.remove)
+    staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
+    staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
+    return staying
+
+
+def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
+    """Yield warnings and refusals about the members in the fence record that have not rejoined.
+
+    Nothing is yielded without a record, or if a listed or desired member has each recorded address. Otherwise:
+
+    * Warn that these members are lost.
+    * Refuse the plan if a current member has an address that the lost members know, but no member will have such an
+      address after the moves and removals. Lost members learn at these addresses that they are fenced.
+    * Warn if the TLS settings for peers change on any member.
+    """
+    members, staying = view.members or (), _find_staying(view)
+    lost = find_lost(record, [*members, *staying]) if record is not None else []
+    if not lost:
+        return
+    yield PlanWarning(describe_lost(lost))
+    labels = [member.label for member in lost]
+    known_to_lost = merge_records(view.observed.values(), view.cluster_id)
+    witnesses = find_witnesses(known_to_lost, members)
+    if witnesses and not find_witnesses(known_to_lost, staying):
+        option = forget_option([*view.options.remove, *labels])
+        yield Refusal.of("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
+    if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
+        yield PlanWarning(
+            f"the TLS settings for peers change. If {', '.join(labels)} and this cluster no longer accept each "
+            "other's certificates, fencing keeps the lost members from starting, but cannot stop them if they run"
+        )
+
+
+def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a failover while the cluster still serves, and for each absent host that is not simply unreachable.
+
+    The cluster still serves if any observed member is healthy, or if a host's fence check has found a peer that serves.
+    """
+    datacenter = view.options.failover_to
+    # Members that this run cannot log in to may still answer on their peer ports.
+    serving_peers = [name for host in view.observed.values() if host.fence for name in host.fence.serving_peers]
+    healthy = next(filter(view.is_healthy, view.observed), "") or printable("".join(serving_peers[:1]))
+    if healthy:
+        yield Refusal.of("datacenter-not-lost/quorum", datacenter, hosts=healthy)
+    for host in view.absent:
+        if host.why != "is unreachable":
+            yield Refusal.of("datacenter-not-lost/excluded", datacenter, hosts=host.host, why=host.why)

@@ -1,0 +1,91 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Describe and check the data directory of one host."""
+
+from __future__ import annotations
+
+import posixpath
+import typing as t
+
+from ....module_utils._core.model import Desired, ObservedData, ObservedHost, Space
+from ..plan import condition
+from ..refusals import Refusal
+from .adoption import must_move_data
+
+_STATE_DESCRIPTIONS = {"absent": "missing", "empty": "empty", "incomplete": "missing its WAL"}
+
+
+def make_space(size: int, environment: t.Mapping[str, str]) -> Space:
+    """Return a ``Space`` that compares a database of ``size`` bytes with the quota in a server's environment.
+
+    Without ``ETCD_QUOTA_BACKEND_BYTES``, the quota is 0, which stands for etcd's default.
+    """
+    return Space(size, int(environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
+
+
+def describe_loss(desired: Desired, observed: ObservedHost) -> str:
+    """Return a sentence that says that a member has no data, and in which state its data directory is.
+
+    If a mount is missing, the member "cannot access" its data. Otherwise, it "has lost" its data if it has the
+    collection's configuration and no bootstrap settings. In any other case, the sentence also names an unfinished first
+    start as a possible cause.
+    """
+    state = describe_missing_data(observed.data)
+    if observed.data.missing_mounts:
+        return f"{desired.host} ({desired.name}) cannot access its data: {state}"
+    if condition(observed) == "lost":
+        return f"{desired.host} ({desired.name}) has lost its data: {state}"
+    return (
+        f"{desired.host} ({desired.name}) has not finished its first start, or has lost its data and "
+        f"configuration: {state}"
+    )
+
+
+def describe_missing_data(data: ObservedData) -> str:
+    """Return a phrase such as "/var/lib/etcd is empty" for a data directory that is missing, empty or has no WAL.
+
+    The phrase also names any missing mounts, and any other directories with data that may be older.
+    """
+    state = f"{data.path} is {_STATE_DESCRIPTIONS.get(data.state, data.state)}"
+    if data.missing_mounts:
+        state += f", and {describe_missing_mounts(data)}"
+    return f"{state}, but {describe_doubtful_data(data)}" if data.moves else state
+
+
+def describe_missing_mounts(data: ObservedData) -> str:
+    """Return a phrase that says that nothing is mounted at ``data.missing_mounts``, which must not be empty."""
+    return f"no file system is mounted at {', '.join(data.missing_mounts or ())}"
+
+
+def describe_doubtful_data(data: ObservedData) -> str:
+    """Return a phrase that names other directories which may hold the missing data, and why that is not certain.
+
+    The directories are the targets of ``data.moves``. Without moves, the phrase is empty.
+    """
+    return " and ".join(f"{move.target} has data that may be older: {move.problem}" for move in data.moves)
+
+
+def move_aside_hint(observed: ObservedHost) -> str:
+    """Return the phrase "move the directory aside (COMMAND)" for the host's data directory."""
+    return f"move the directory aside ({observed.data.aside_command})"
+
+
+def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
+    """Return a refusal if the data or WAL is outside the desired directory and cannot move there, or else ``[]``.
+
+    A move is impossible if an observed move has a problem, or if the server is unmanaged. The exception is a running
+    unmanaged server whose data the adoption must move anyway, such as data in a container volume. The refusal is
+    ``data-dir-changed`` if the data directory differs, and otherwise ``wal-dir-changed``.
+    """
+    wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
+    problem = next((move.problem for move in observed.data.moves if move.problem), "")
+    if condition(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):
+        problem = "another tool runs the server. Its data can move once it is adopted"
+    path, wal_path = observed.data.path, observed.data.wal_path
+    if problem and posixpath.normpath(path) != posixpath.normpath(desired.data_dir):
+        return [Refusal.of("data-dir-changed", desired.host, path=path, target=desired.data_dir, problem=problem)]
+    if problem and posixpath.normpath(wal_path) != posixpath.normpath(wal_dir):
+        return [Refusal.of("wal-dir-changed", desired.host, path=wal_path, target=wal_dir, problem=problem)]
+    return []

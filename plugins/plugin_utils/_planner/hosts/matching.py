@@ -1,0 +1,138 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Match the hosts of the inventory to the members that etcd lists, and recognize copies of a member's data."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.text import variable_option
+from ..plan import find_current_name
+from ..refusals import Refusal
+from ..view import ClusterView
+
+
+def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, Member]:
+    """Return the member of each host that matches one, by host.
+
+    Each rule is applied to all unmatched hosts before the next rule:
+
+    1. The host's data has the member's ID, unless another host is known to have the original of that data.
+    2. The desired peer URLs are the member's peer URLs.
+    3. The desired name is the member's name.
+    4. The member has never started, so it may have no name, and the host was last configured with its peer URLs.
+
+    The later rules skip members that an earlier rule has matched. The first rule can match one member to two hosts:
+    with a copied disk, if the original is unknown.
+    """
+    matched: dict[str, Member] = {}
+    rules: tuple[t.Callable[[Desired, Member], bool], ...] = (
+        lambda desired, member: (
+            view.observed[desired.host].data.member_id == member.id and _find_home(view, member) in ("", desired.host)
+        ),
+        lambda desired, member: set(member.peer_urls) == set(desired.peer_urls),
+        lambda desired, member: member.name == desired.name,
+        lambda desired, member: (
+            not member.started and set(member.peer_urls) == set(view.configured_peer_urls(desired.host))
+        ),
+    )
+    for number, matches in enumerate(rules):
+        taken = {member.id for member in matched.values()}
+        for desired in view.desired:
+            candidates = [member for member in members if desired.host not in matched and matches(desired, member)]
+            if candidates and (number == 0 or candidates[0].id not in taken):
+                matched[desired.host] = candidates[0]
+    return matched
+
+
+def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Refusal]]:
+    """Find the hosts that have a copy of another host's member data.
+
+    Returns the hosts with copies that etcd_replace_members names, and a refusal for each other host with a copy. If it
+    is unknown which host has the original, all hosts with that data except the first are refused, even if they are
+    named.
+    """
+    named, refusals = [], []
+    for member in members:
+        home = _find_home(view, member)
+        holders = sorted(_find_holders(view, member), key=lambda desired: desired.host != home)
+        for desired in holders[1:]:
+            if home and desired.name in view.options.replace:
+                named.append(desired.host)
+                continue
+            refusal = Refusal.of(
+                "data-copied/replaceable" if home else "data-copied/unknown",
+                desired.host,
+                other=holders[0].host,
+                member=member.label,
+                member_id=member.id,
+                option=replace_option(view, desired),
+                other_option=replace_option(view, holders[0]),
+            )
+            refusals.append(refusal)
+    return named, refusals
+
+
+def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[str, str]:
+    """Return the current name of each desired host's member: from the member list, its configuration, or as desired.
+
+    A host gets its desired name if it shares its matched member with another host, or if it matches no member and has a
+    copy of a member's data.
+    """
+    matched = match_members(view, members)
+    ids = [member.id for member in matched.values()]
+    copies = {host for host, member in matched.items() if ids.count(member.id) > 1}
+    unmatched = [desired.host for desired in view.desired if desired.host not in matched]
+    copies |= {host for host in unmatched if _has_copy(view, host, members)}
+    return {
+        desired.host: desired.name
+        if desired.host in copies
+        else find_current_name(desired, view.observed[desired.host], matched.get(desired.host))
+        for desired in view.desired
+    }
+
+
+def replace_option(view: ClusterView, desired: Desired) -> str:
+    """Return the ``-e etcd_replace_members=...`` option that replaces this host's member.
+
+    The option uses the desired name, unless that name is in the member list or is another host's current name. It then
+    uses this host's current name. It also keeps the names that the user has already given, because otherwise the
+    remedies of two refusals would lead to each other.
+    """
+    members = listed_members(view.observed.values())
+    current = find_current_names(view, members)
+    others = [name for host, name in current.items() if host != desired.host]
+    is_taken = desired.name in [*(member.name for member in members), *others]
+    names = dict.fromkeys([*view.options.replace, current[desired.host] if is_taken else desired.name])
+    return variable_option("etcd_replace_members", list(names))
+
+
+def _find_holders(view: ClusterView, member: Member) -> list[Desired]:
+    """Return the desired members whose hosts have data with this member's ID."""
+    return [desired for desired in view.desired if view.observed[desired.host].data.member_id == member.id]
+
+
+def _find_home(view: ClusterView, member: Member) -> str:
+    """Return the host that has the original of a member's data, or an empty string if that is unknown.
+
+    Only hosts whose data has the member's ID count. The original is on the host that is desired at the member's peer
+    URLs. Failing that, and only if several hosts have the data, it is on the first host whose server is healthy, or
+    else on the only host that etcd_replace_members does not name.
+    """
+    holders = _find_holders(view, member)
+    names = {holder.host: view.future_names.get(holder.host, holder.name) for holder in holders}
+    unnamed = [host for host, name in names.items() if name not in view.options.replace]
+    homes = [holder.host for holder in holders if set(holder.peer_urls) == set(member.peer_urls)]
+    if len(holders) > 1:
+        homes += [host for host in names if view.is_healthy(host)] or (unnamed if len(unnamed) == 1 else [])
+    return next(iter(homes), "")
+
+
+def _has_copy(view: ClusterView, host: str, members: t.Iterable[Member]) -> bool:
+    """Return whether a host's data, and with it its configuration, was copied from a member on another host."""
+    own_id = view.observed[host].data.member_id
+    return any(member.id == own_id and _find_home(view, member) not in ("", host) for member in members)

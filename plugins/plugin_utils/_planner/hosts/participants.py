@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide which hosts take part in a plan as members, and under which names."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.address import is_loopback, url_host
+from ....module_utils._core.model import Desired
+from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
+from ..plan import condition, decommissioned, kept_names
+from ..refusals import Refusal
+from ..view import ClusterView
+from .cluster_identity import find_split_clusters
+from .data_directory import move_aside_hint
+from .matching import find_current_names, match_members
+
+
+def postpone_renames(
+    view: ClusterView, rename: t.Callable[[Desired, str], Desired]
+) -> tuple[ClusterView, list[Message]]:
+    """Postpone all renames if a current or desired name in one of them is also to be removed or replaced.
+
+    Such a name in etcd_remove_members or etcd_replace_members could refer to two members. A name in
+    etcd_replace_members only counts if a member has that name now. Returns a view in which the members keep their
+    current names, and a warning. If no rename involves such a name, or the cluster is split, the view is unchanged and
+    there is no warning.
+
+    :param rename: returns a member's desired state with another name.
+    """
+    if not (view.options.remove or view.options.replace) or find_split_clusters(view):
+        return view, []
+    members = listed_members(view.observed.values())
+    current = find_current_names(view, members)
+    kept = kept_names(view.desired, current, [member.name for member in members], view.options)
+    if not kept:
+        return view, []
+    future = {desired.host: desired.name for desired in view.desired if desired.host in kept}
+    renamed = [rename(desired, kept[desired.host]) if desired.host in kept else desired for desired in view.desired]
+    changes = ", ".join(f"{kept[host]} → {name}" for host, name in future.items())
+    warning = PlanWarning(
+        "members are renamed in the next run without etcd_remove_members and etcd_replace_members, so that these "
+        f"variables refer to the right members in this run: {changes}"
+    )
+    return dataclasses.replace(view.with_desired(renamed), kept_names=kept, future_names=future), [warning]
+
+
+def ignore_unused_servers(view: ClusterView) -> ClusterView:
+    """Return a view in which a host counts as blank if a package has started an etcd there that was never written to.
+
+    These hosts are listed in ``unused``. A host with a desired peer URL at localhost is skipped, because its server is
+    adopted instead.
+
+    :raises PlanRefused: another host has an unmanaged server that has been written to, whose members are all at
+        localhost, and whose data is not in the desired data directory. The user has to decide what happens to that
+        server.
+    """
+    unused, refusals = [], []
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        if any(map(_is_local, desired.peer_urls)):
+            continue
+        is_unmanaged = condition(observed) == "unmanaged"
+        members = observed.local.members if is_unmanaged and observed.local is not None else None
+        # If the variables name its data directory, the server is to be adopted, and other members are to join it.
+        is_described = observed.data.path == desired.data_dir
+        if observed.unused:
+            unused.append(desired.host)
+        elif members and not is_described and all(_is_local(url) for member in members for url in member.peer_urls):
+            refusal = Refusal.of(
+                "local-cluster-in-use",
+                desired.host,
+                path=observed.data.path,
+                service=desired.service,
+                move_aside=move_aside_hint(observed),
+            )
+            refusals.append(refusal)
+    raise_if_refused(view, refusals)
+    view = view.with_observed({host: decommissioned(view.observed[host]) for host in unused})
+    return dataclasses.replace(view, unused=tuple(unused))
+
+
+def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
+    """Return a view in which the blank hosts beyond the cluster's size are proxies, and a note that lists them.
+
+    The listed members take their places first. So do unlisted hosts that are not blank, unless a cluster with a quorum
+    removes them. Blank hosts fill the remaining places in the order of the inventory. The other blank hosts move from
+    ``desired`` to ``proxies``. Without a configured size, the view is unchanged.
+    """
+    if not view.options.size:
+        return view, []
+    members = view.members or ()
+    matched = match_members(view, members)
+    unmatched = [desired for desired in view.desired if desired.host not in matched]
+    blank = [desired for desired in unmatched if condition(view.observed[desired.host]) == "blank"]
+    # Hosts of a formed cluster that are not listed join again, unless they are to be removed.
+    leaving = view.options.remove if view.members is not None else ()
+    rejoining = [desired for desired in unmatched if desired not in blank and desired.name not in leaving]
+    vacancies = max(view.options.size - len(members) - len(rejoining), 0)
+    proxies = tuple(desired.host for desired in blank[vacancies:])
+    view = view.with_desired(desired for desired in view.desired if desired.host not in proxies)
+    notes: list[Message] = [PlanNote(f"proxies {', '.join(proxies)}")] if proxies else []
+    return dataclasses.replace(view, proxies=proxies), notes
+
+
+def leave_out_standbys(view: ClusterView) -> tuple[ClusterView, list[Message]]:
+    """Return the view without the standby members, and a note that names their hosts if there are any.
+
+    Standbys are learners and cannot help form a quorum.
+    """
+    standbys = [desired.host for desired in view.desired if desired.stands_by]
+    notes: list[Message] = (
+        [PlanNote(f"{', '.join(standbys)} follow as standbys once the cluster has quorum")] if standbys else []
+    )
+    return view.with_desired(desired for desired in view.desired if not desired.stands_by), notes
+
+
+def _is_local(url: str) -> bool:
+    """Return whether the host of a URL is a loopback name or address."""
+    return is_loopback(url_host(url))

@@ -1,0 +1,61 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the defragmentation of the members' databases."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ....module_utils._core.model import NOSPACE, size_text
+from ..draft import Draft
+from ..hosts.data_directory import move_aside_hint
+from ..hosts.matching import replace_option
+from ..messages import PlanNote, PlanWarning, refused, warn_of_absent_hosts
+from ..plan import DEFRAGMENT, Step, Turn
+from ..refusals import Refusal
+from ..view import ClusterView
+
+# A database is defragmented if it has at least this size, and at least this share of it is free.
+MIN_SIZE_BYTES = 100 << 20
+MIN_FREE_PERCENT = 45
+
+
+def draft_defragmentation(view: ClusterView) -> Draft:
+    """Draft the defragmentation of one healthy voter at a time, with the leader last.
+
+    A member with an alarm other than NOSPACE counts as corrupt, and is always skipped with a warning. Other voters are
+    defragmented if their database has at least ``MIN_SIZE_BYTES``, of which at least ``MIN_FREE_PERCENT`` is free.
+
+    While NOSPACE is raised, these limits do not apply: each step also compacts the history, and the last step disarms
+    the alarm. Without any step, the draft has the kind ``nothing``.
+
+    :raises PlanRefused: the cluster has no quorum.
+    """
+    if view.members is None:
+        raise refused(view, Refusal.of("no-healthy-member/defragment", view.options.cluster))
+    messages = warn_of_absent_hosts(view)
+    corrupt_ids = {alarm.member_id for alarm in view.alarms() if alarm.kind != NOSPACE}
+    is_full = any(alarm.kind == NOSPACE for alarm in view.alarms())
+    leader_id = view.leader_id()
+    steps = []
+    for desired, status in sorted(view.healthy_voters(), key=lambda pair: pair[1].member_id == leader_id):
+        free = status.db_size - status.db_size_in_use
+        if status.member_id in corrupt_ids:
+            warning = PlanWarning(
+                f"{desired.host} has the alarm CORRUPT, which is never disarmed: stop {desired.service} there, "
+                f"{move_aside_hint(view.observed[desired.host])}, and run quorum.etcd.site with "
+                f"{replace_option(view, desired)}"
+            )
+            messages.append(warning)
+        elif is_full or (status.db_size >= MIN_SIZE_BYTES and 100 * free >= MIN_FREE_PERCENT * status.db_size):
+            reason = f"{size_text(free)} of {size_text(status.db_size)} is free"
+            steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id))
+    if is_full and steps:
+        # The alarm only ends once the history is compacted and the files of all members are smaller.
+        steps = [dataclasses.replace(step, options={"compact": True}) for step in steps]
+        steps[-1] = dataclasses.replace(steps[-1], options={"compact": True, "disarm": True})
+        messages.append(PlanNote("writes are refused (NOSPACE): the history of all keys is discarded"))
+    turns = [Turn((step,), "one member at a time, so that the cluster keeps its quorum") for step in steps]
+    return Draft(view, DEFRAGMENT if turns else "nothing", turns, messages)

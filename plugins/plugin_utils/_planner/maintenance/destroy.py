@@ -1,0 +1,117 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the removal of all servers of a cluster."""
+
+from __future__ import annotations
+
+import typing as t
+import urllib.parse
+
+from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.model import Desired, ObservedFirewall, ObservedHost
+from ....module_utils._core.text import variable_option
+from ..draft import Draft
+from ..hosts.cluster_identity import choose_cluster_by_data
+from ..hosts.matching import match_members
+from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
+from ..plan import DESTROY, Step, Turn, condition
+from ..refusals import Refusal
+from ..view import ClusterView
+
+
+def draft_destruction(view: ClusterView) -> Draft:
+    """Draft the removal of all servers at the same time. Their data is moved aside, or deleted with ``delete_data``.
+
+    If etcd_destroy only names other clusters, or if the hosts have nothing to remove, the draft has no turns and
+    nothing is refused. Otherwise, the draft warns of members outside the inventory and of other tools' proxies, which
+    keep running, and of ports that stay open.
+
+    :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
+    """
+    if view.options.destroy and view.options.cluster not in view.options.destroy:
+        return Draft(view, "nothing", messages=[PlanNote("is not in etcd_destroy, and stays")])
+    delete_data = view.options.delete_data
+    steps = []
+    for desired in view.desired:
+        reason = _describe_removal(view.observed[desired.host], delete_data=delete_data)
+        if reason:
+            steps.append(Step(desired.host, DESTROY, reason, decommission=True, options={"delete_data": delete_data}))
+    if not steps:
+        return Draft(view, "nothing")
+    view = choose_cluster_by_data(view)
+    raise_if_refused(view, _check_destruction(view, steps))
+    turn = Turn(tuple(steps), "the cluster is permanently shut down")
+    return Draft(view, DESTROY, [turn], [*_warn_of_leftovers(view), *_warn_of_open_ports(view)])
+
+
+def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
+    """Return "its data in PATH is deleted" (or "moved aside"), or an empty string if the host has nothing to remove.
+
+    The result is "has no data" for a host that only has the collection's configuration, a running server or a proxy.
+    """
+    if observed.data.initialised:
+        return f"its data in {observed.data.path} is {'deleted' if delete_data else 'moved aside'}"
+    if condition(observed) != "blank" or observed.process is not None or observed.files.proxy:
+        return "has no data"
+    return ""
+
+
+def _check_destruction(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[Refusal]:
+    """Yield a refusal if etcd_destroy is empty, and a refusal if any host of the cluster is absent."""
+    cluster = view.options.cluster
+    if not view.options.destroy:
+        hosts = ", ".join(step.host for step in steps)
+        yield Refusal.of("destroy-unconfirmed", cluster, hosts=hosts, option=variable_option("etcd_destroy", [cluster]))
+    if view.absent:
+        absent = ", ".join(f"{missing.host} {missing.why}" for missing in view.absent)
+        yield Refusal.of("hosts-missing/destroy", cluster, absent=absent)
+
+
+def _warn_of_leftovers(view: ClusterView) -> t.Iterator[Message]:
+    """Warn of members outside the inventory and of proxies of other tools, which both keep running."""
+    members = listed_members(view.observed.values())
+    matched_ids = {member.id for member in match_members(view, members).values()}
+    for member in members:
+        if member.id not in matched_ids:
+            yield PlanWarning(
+                f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) has no host in the inventory, "
+                "and is left behind: stop it there"
+            )
+    for desired in view.desired:
+        if view.observed[desired.host].files.unmanaged_proxy:
+            yield PlanWarning(f"{desired.host} has {desired.service}-proxy.service of another tool, which stays")
+
+
+def _warn_of_open_ports(view: ClusterView) -> t.Iterator[Message]:
+    """Warn of the ports that stay open on hosts with ``etcd_firewall``, whose firewall is observed.
+
+    The rules are not removed, because nothing records whether the collection or the user has added them.
+    """
+    hosts_by_command: dict[str, list[str]] = {}
+    for desired in view.desired:
+        firewall = view.observed[desired.host].firewall
+        command = _closing_command(desired, firewall) if firewall else ""
+        if command:
+            hosts_by_command.setdefault(command, []).append(desired.host)
+    for command, hosts in hosts_by_command.items():
+        yield PlanWarning(
+            f"{', '.join(hosts)}: etcd's ports stay open in the firewall; to remove the rules that etcd_firewall has "
+            f"added, run `{command}`"
+        )
+
+
+def _closing_command(desired: Desired, firewall: ObservedFirewall) -> str:
+    """Return the command that removes the firewall rules for a member's open ports, or an empty string."""
+    urls = [urllib.parse.urlsplit(url) for url in (*desired.client_urls, *desired.peer_urls)]
+    zone = next((zone for zone in firewall.zones if any(url.hostname in zone.addresses for url in urls)), None)
+    ports = [
+        str(port) for port in dict.fromkeys(url.port for url in urls) if port and port not in (zone or firewall).closed
+    ]
+    if not ports:
+        return ""
+    if firewall.name == "ufw":
+        return f"ufw delete allow {','.join(ports)}/tcp"
+    options = " ".join([*([f"--zone={zone.name}"] if zone else []), *(f"--remove-port={port}/tcp" for port in ports)])
+    return f"firewall-cmd --permanent {options} && firewall-cmd --reload"

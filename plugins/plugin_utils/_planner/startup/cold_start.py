@@ -1,0 +1,291 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan a cold start: the start of an existing cluster that has lost its quorum."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._cluster.quorum import quorum
+from ....module_utils._core.model import Desired, ObservedHost
+from ..draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
+from ..hosts.cluster_identity import choose_cluster, cluster_id_on, leave_other_clusters
+from ..hosts.damaged_data import describe_damage, is_damaged, refuse_too_few_members
+from ..hosts.data_directory import check_data_move, describe_loss
+from ..hosts.matching import check_copies, match_members
+from ..messages import Message, PlanWarning, raise_if_refused, refused, warn_of_absent_hosts
+from ..plan import Step, Turn
+from ..refusals import Refusal
+from ..upgrades.version_checks import check_version_changes
+from ..upgrades.versions import restart_reason
+from ..view import ClusterView
+from .bootstrap import has_only_initial_entries
+from .last_membership import count_voters, find_last_member_list, find_moved_members, list_members_in_data, log_end
+
+
+def draft_cold_start(view: ClusterView) -> Draft:
+    """Draft the start of the members that have their data, in a cluster without a quorum.
+
+    If the hosts have data of several clusters, one cluster is chosen. Hosts with damaged data or a copy of another
+    member's data do not start. Members with new addresses wait if the other members form a quorum; otherwise the plan
+    also updates the member list. Voters that were added but have never started are bootstrapped if the quorum needs
+    them. Fewer members than a quorum only start if absent hosts may complete the quorum.
+
+    :raises PlanRefused: too few members have their data, these members cannot start as desired, or hosts have copied
+        data or data of several clusters, and etcd_replace_members does not resolve that.
+    """
+    messages = list(_warn_of_options(view))
+    view, with_data, warnings = _keep_one_cluster(view)
+    messages += warnings
+    size, warnings = count_voters(view)
+    messages += warnings
+    needed = quorum(size)
+    copies, refusals = check_copies(view, find_last_member_list(view) or list_members_in_data(view, with_data))
+    messages += refusals
+    with_data = [desired for desired in with_data if desired.host not in copies]
+
+    moved = find_moved_members(view, with_data)
+    if len(with_data) - len(moved) >= needed:
+        # The members that have moved wait, because the change of the member list needs a quorum.
+        with_data = [desired for desired in with_data if desired.host not in moved]
+        messages += [
+            PlanWarning(f"{host} was last known at {', '.join(urls)}, and is started once the cluster has quorum")
+            for host, urls in moved.items()
+        ]
+        moved = {}
+    for desired in with_data:
+        messages += check_data_move(desired, view.observed[desired.host])
+    raise_if_refused(view, messages)
+
+    first_starts = _make_first_start_steps(view, with_data) if len(with_data) < needed else []
+    messages += warn_of_incomplete_data(view, first_starts)
+    if len(with_data) + len(first_starts) < needed:
+        return _draft_minority_start(view, with_data, size, messages)
+
+    version_paths, found = check_version_changes(view, with_data, has_quorum=False)
+    messages += found
+    raise_if_refused(view, messages)
+    messages += _warn_of_missing_data(view, first_starts)
+    messages += warn_of_absent_hosts(view)
+    if moved and 1 < needed <= len(with_data):
+        turns = _reconnect(view, _choose_first_voters(view, with_data, needed))
+    else:
+        turns, warnings = _start_together(view, with_data, first_starts, needed)
+        messages += warnings
+    return Draft(view, "cold-start", turns, messages, version_paths)
+
+
+def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], list[Message]]:
+    """Choose one cluster by the data on the hosts, and drop the hosts that have another cluster's data.
+
+    Returns the narrowed view, the hosts that have the chosen cluster's data, and warnings about the dropped hosts.
+
+    :raises PlanRefused: there are several clusters, and etcd_replace_members does not choose between them.
+    """
+    with_data = [desired for desired in view.desired if _has_intact_data(view.observed[desired.host])]
+    view = choose_cluster(view, with_data)
+    own = [desired for desired in with_data if cluster_id_on(view, desired.host) == view.cluster_id]
+    view, warnings = leave_other_clusters(view, with_data)
+    view = view.with_desired(desired for desired in view.desired if desired in own or desired not in with_data)
+    return view, own, warnings
+
+
+def _has_intact_data(observed: ObservedHost) -> bool:
+    """Return whether a host has a member's data, in which no damage was found."""
+    return observed.data.initialised and not is_damaged(observed)
+
+
+def _describe_unusable_data(desired: Desired, observed: ObservedHost) -> str:
+    """Return a sentence that says that a member's data is damaged, or else that it is missing."""
+    return describe_damage(desired, observed) if is_damaged(observed) else describe_loss(desired, observed)
+
+
+def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
+    """Warn that the quorum was lost again if this is not the run's first plan for the cluster.
+
+    If etcd_remove_members or etcd_replace_members is set, also warn that these changes wait for a quorum.
+    """
+    if view.options.again:
+        yield PlanWarning(
+            "the quorum that this run restored was lost again: check the servers' logs before you run again"
+        )
+    if view.options.remove or view.options.replace:
+        yield PlanWarning("members are only removed or replaced once the cluster has quorum")
+
+
+def _warn_of_missing_data(view: ClusterView, first_starts: t.Sequence[Step]) -> t.Iterator[Message]:
+    """Warn of each desired member that stays down because it has no intact data and no step in ``first_starts``."""
+    starting = {step.host for step in first_starts}
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        if not _has_intact_data(observed) and desired.host not in starting:
+            yield PlanWarning(
+                f"{_describe_unusable_data(desired, observed)}; it stays down until the cluster has quorum"
+            )
+
+
+def _start_together(
+    view: ClusterView, with_data: t.Sequence[Desired], first_starts: t.Sequence[Step], needed: int
+) -> tuple[list[Turn], list[Message]]:
+    """Return the turns in which the members start at the same time, and warnings about postponed restarts.
+
+    The first turn has the ``first_starts`` and the members ``with_data``. Members with a nearly empty WAL start in a
+    second turn, unless the quorum needs them. Empty turns are left out.
+
+    A running member with changed settings gets a warning instead of a restart if any member is down or starts for the
+    first time, because starting that member may be enough for a quorum.
+
+    :param needed: the size of a quorum. The first turn requires that many servers, less the absent hosts and the
+        members whose restart is postponed.
+    """
+    others_start = bool(first_starts) or any(view.observed[desired.host].process is None for desired in with_data)
+    kept_running = [desired.host for desired in with_data if others_start and view.needs_restart(desired)]
+    starting = [desired for desired in with_data if desired.host not in kept_running]
+    first_voters = _choose_first_voters(view, with_data, needed)
+    first = [_make_start_step(view, desired) for desired in starting if desired in first_voters]
+    rest = [_make_start_step(view, desired) for desired in starting if desired not in first_voters]
+    enough = max(needed - len(kept_running) - len(view.absent), 0)
+    turns = [
+        Turn((*first, *first_starts), "no quorum: all members with data start together", enough),
+        Turn(tuple(rest), "members with a nearly empty WAL start after the others"),
+    ]
+    warnings: list[Message] = [
+        PlanWarning(f"{host} runs with different settings, and is restarted once the cluster has quorum")
+        for host in kept_running
+    ]
+    return [turn for turn in turns if turn.steps], warnings
+
+
+def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
+    """Return two turns that start the voters at their new addresses and update the member list.
+
+    The caller must have found that too few voters are still at their listed addresses to form a quorum.
+
+    The first turn starts all voters but one, without waiting for a quorum. The member with the newest WAL starts in the
+    second turn and updates the member list: it can become the leader, and it reaches all other members.
+    """
+    newest = max(voters, key=lambda desired: log_end(view.observed[desired.host].data))
+    others = tuple(
+        dataclasses.replace(_make_start_step(view, desired), options={"phase": "start"})
+        for desired in voters
+        if desired is not newest
+    )
+    urls = {view.observed[desired.host].data.member_id: list(desired.peer_urls) for desired in voters}
+    reason = "has the newest WAL, and reconnects the members"
+    last = dataclasses.replace(_make_start_step(view, newest), reason=reason, options={"peer_urls": urls})
+    return [
+        Turn(others, "no quorum, and too few members are at their listed addresses: they start at their new addresses"),
+        Turn((last,), "the member list is updated with the new addresses"),
+    ]
+
+
+def _draft_minority_start(
+    view: ClusterView, with_data: t.Sequence[Desired], size: int, messages: t.Sequence[Message]
+) -> Draft:
+    """Draft one turn that starts the members that are down, although they are fewer than a quorum.
+
+    Members whose WAL has only the initial entries are not started.
+
+    :param size: the number of voters in the cluster.
+    :param messages: the messages so far, which the draft keeps.
+    :raises PlanRefused: there is no member to start, a desired host is not in ``with_data``, these hosts and the absent
+        hosts together are not a quorum, or a version change is refused.
+    """
+    down = [
+        desired
+        for desired in with_data
+        if view.observed[desired.host].process is None and not has_only_initial_entries(view, desired)
+    ]
+    all_have_data = all(desired in with_data for desired in view.desired)
+    if not (down and all_have_data and len(with_data) + len(view.absent) >= quorum(size)):
+        raise refused(view, *_refuse_lost_quorum(view, with_data, size))
+    version_paths, found = check_version_changes(view, down, has_quorum=False)
+    raise_if_refused(view, found)
+    steps = tuple(_make_start_step(view, desired) for desired in down)
+    turn = Turn(steps, "no healthy member could be queried: members that are down are started")
+    return Draft(view, "cold-start", [turn], [*messages, *found, *warn_of_absent_hosts(view)], version_paths)
+
+
+def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
+    """Yield one refusal for each host, and then one refusal for the cluster's lost quorum.
+
+    A host's refusal says whether the host has damaged data, has lost its data, is down, runs without a quorum, or
+    is absent.
+
+    :param size: the number of voters in the cluster.
+    """
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        if is_damaged(observed):
+            yield Refusal.of("member-data-damaged/quorum", desired.host, damage=describe_damage(desired, observed))
+        elif desired not in with_data:
+            loss = describe_loss(desired, observed)
+            yield Refusal.of("member-data-lost/quorum", desired.host, loss=loss)
+    for desired in with_data:
+        state = "is down" if view.observed[desired.host].process is None else "runs without quorum"
+        yield Refusal.of("quorum-lost/member", desired.host, name=desired.name, state=state)
+    for missing in view.absent:
+        yield Refusal.of("hosts-missing/quorum", missing.host, why=missing.why)
+    yield refuse_too_few_members(view, len(with_data), size)
+
+
+def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:
+    """Return the members that start first, in the order of the inventory.
+
+    These are all members whose WAL has more than the initial entries. If they are fewer than ``needed``, the size of a
+    quorum, members with a nearly empty WAL fill the gap, and running members are preferred.
+
+    A nearly empty WAL may belong to a disk that was lost and replaced. Its member must not vote before the members that
+    know what was written. If exactly a quorum starts, every vote is needed, and the longest raft log wins the election.
+    """
+    with_entries = [desired for desired in with_data if not has_only_initial_entries(view, desired)]
+    nearly_empty = [desired for desired in with_data if desired not in with_entries]
+    nearly_empty.sort(key=lambda desired: view.observed[desired.host].process is None)
+    first = [*with_entries, *nearly_empty[: max(needed - len(with_entries), 0)]]
+    return [desired for desired in with_data if desired in first]
+
+
+def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Step]:
+    """Return the first starts of voters that were added but have never started.
+
+    Only hosts that are not in ``with_data`` count. If a running server still has a member list, the host must match a
+    voter in that list that has not started. Without a list, the host's bootstrap settings must have the cluster state
+    ``existing``.
+
+    Usually this is the second member of a cluster: once it is added, the first member has no majority alone. Founding
+    members (cluster state ``new``) are always excluded, because they may have lost acknowledged writes that the other
+    members do not have.
+    """
+    states = {
+        desired.host: view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE")
+        for desired in view.desired
+    }
+    candidates = [desired for desired in view.desired if desired not in with_data and states[desired.host] != "new"]
+    members = find_last_member_list(view)
+    if members is None:
+        return [
+            make_step(view, desired, "bootstrap", "was added but has never started")
+            for desired in candidates
+            if states[desired.host] == "existing"
+        ]
+    unstarted = match_members(view, [member for member in members if not member.started and not member.is_learner])
+    return [
+        make_first_start_step(view, desired, unstarted[desired.host], members)
+        for desired in candidates
+        if desired.host in unstarted
+    ]
+
+
+def _make_start_step(view: ClusterView, desired: Desired) -> Step:
+    """Return the ``start`` step of a member with data. Its reason says if it is down, must restart, or only waits."""
+    observed = view.observed[desired.host]
+    if observed.process is None:
+        reason = "is down, and the cluster has no quorum"
+    elif view.needs_restart(desired):
+        reason = f"{restart_reason(desired, observed)}, and the cluster has no quorum"
+    else:
+        reason = "is running and waits for quorum"
+    return make_step(view, desired, "start", reason, member_id=observed.data.member_id)

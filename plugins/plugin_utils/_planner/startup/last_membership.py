@@ -1,0 +1,133 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reconstruct the membership of a cluster without a quorum from WALs, files and outdated member lists."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._cluster.quorum import cluster_id, member_id, parse_initial_cluster
+from ....module_utils._core.model import Desired, Member, ObservedData
+from ..messages import Message, PlanWarning
+from ..plan import condition
+from ..view import ClusterView
+
+
+def log_end(data: ObservedData) -> tuple[int, int]:
+    """Return the term and the index of the last raft entry in the data. An unknown index counts as 0.
+
+    A member does not vote for a candidate whose pair is lower than its own.
+    """
+    return data.last_term, data.last_index or 0
+
+
+def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
+    """Return the last known member list of the running server with the highest applied index, or ``None``.
+
+    Only servers on desired hosts that report both a status and such a list count.
+    """
+    lists = [
+        (local.status.raft_applied_index, local.last_known)
+        for local in (view.observed[desired.host].local for desired in view.desired)
+        if local is not None and local.last_known is not None and local.status is not None
+    ]
+    return max(lists, key=lambda pair: pair[0])[1] if lists else None
+
+
+def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
+    """Return one ``Member`` for each distinct member ID in the data of these hosts.
+
+    The members have no names. They have peer URLs if the newest WAL of any observed host contains the URLs.
+    """
+    urls = _read_peer_urls_from_wal(view)
+    ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
+    return [Member(own_id, "", urls.get(own_id, ())) for own_id in ids]
+
+
+def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dict[str, tuple[str, ...]]:
+    """Return the listed peer URLs, by host, of the members that are desired at other URLs.
+
+    The listed URLs come from the newest WAL or, if that WAL has none, from the last known member list of a running
+    server. For a member that this source lacks, the URLs in its last configuration are used. A member without known
+    URLs is left out.
+    """
+    listed = _read_peer_urls_from_wal(view)
+    listed = listed or {member.id: member.peer_urls for member in find_last_member_list(view) or ()}
+    moved = {}
+    for desired in with_data:
+        urls = listed.get(view.observed[desired.host].data.member_id, view.configured_peer_urls(desired.host))
+        if urls and set(urls) != set(desired.peer_urls):
+            moved[desired.host] = urls
+    return moved
+
+
+def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
+    """Return the estimated number of voters, and a warning about hosts that are assumed to be new.
+
+    The first rule that applies decides:
+
+    1. If a running server has a last known member list, count its voters.
+    2. If a host waits in a bootstrap whose settings list no members, as with discovery, count all desired and absent
+       hosts.
+    3. Count the hosts that may be members, and the absent hosts as far as the cluster's configured size allows. The
+       result is at least the size of any unfinished bootstrap.
+
+    Only the last rule warns. It names the hosts without a sign of membership, such as blank hosts, unless they are in
+    etcd_remove_members.
+
+    An underestimate is safe, because the servers themselves use the real number from their WALs.
+    """
+    members = find_last_member_list(view)
+    if members is not None:
+        return sum(not member.is_learner for member in members), []
+    possible = [desired for desired in view.desired if _may_be_member(view, desired)]
+    initial_sizes = [
+        len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
+        for desired in possible
+        if condition(view.observed[desired.host]) == "waiting"
+    ]
+    if 0 in initial_sizes:
+        return len(view.desired) + len(view.absent), []
+    count = len(possible) + len(view.absent)
+    if view.options.size:
+        # Hosts beyond the size are proxies, even if they are unreachable.
+        count = max(len(possible), min(count, view.options.size))
+    count = max([count, *initial_sizes])
+    new = [
+        desired.host for desired in view.desired if desired not in possible and desired.name not in view.options.remove
+    ]
+    if not new:
+        return count, []
+    warning = PlanWarning(
+        f"{', '.join(new)} {'count' if len(new) > 1 else 'counts'} as new, since there is no sign of an "
+        "earlier membership; any data from such a membership would be lost"
+    )
+    return count, [warning]
+
+
+def _may_be_member(view: ClusterView, desired: Desired) -> bool:
+    """Return whether a host may be a member.
+
+    A host with data may be a member. A host without data may also be a member, unless it is blank, is named in
+    etcd_remove_members, or has bootstrap settings whose members and token yield a cluster ID that no desired host has
+    in its data.
+    """
+    observed = view.observed[desired.host]
+    if observed.data.initialised:
+        return True
+    if condition(observed) == "blank" or desired.name in view.options.remove:
+        return False
+    settings = view.bootstrap_settings(desired.host)
+    founders = parse_initial_cluster(settings.get("ETCD_INITIAL_CLUSTER", ""))
+    token = settings.get("ETCD_INITIAL_CLUSTER_TOKEN")
+    if not founders or not token:
+        return True
+    expected_id = cluster_id(member_id(urls, token) for urls in founders.values())
+    return expected_id in {view.observed[other.host].data.cluster_id for other in view.desired}
+
+
+def _read_peer_urls_from_wal(view: ClusterView) -> dict[str, tuple[str, ...]]:
+    """Return the peer URLs by member ID from the newest WAL. The result is empty if no WAL was read."""
+    return max((host.data for host in view.observed.values()), key=log_end).peer_urls

@@ -1,0 +1,47 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Cancel a downgrade that has begun but is no longer desired."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.version import Version
+from ..draft import amend_step, make_step
+from ..messages import Message, PlanNote
+from ..plan import Turn
+from ..view import ClusterView
+from .version_checks import find_agreed_versions
+from .versions import CANCEL
+
+
+def cancel_downgrade(
+    view: ClusterView, turns: t.Sequence[Turn], staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
+) -> tuple[list[Turn], list[Message]]:
+    """Return the turns with a step that cancels a downgrade in progress, and a note about the cancellation.
+
+    The turns are unchanged, and there is no note, if no downgrade is in progress, or if any ``staying`` member desires
+    the downgrade's minor version or an older version.
+
+    Otherwise, the first step that starts or restarts a server or syncs its files also cancels the downgrade. Without
+    such a step, a turn on the first healthy staying member is appended. If no such member is healthy, only the note is
+    added.
+
+    :param listed: the listed members, by host.
+    """
+    target = find_agreed_versions(view).target
+    if target is None or any(Version.parse(desired.version)[:2] <= target[:2] for desired in staying):
+        return list(turns), []
+    note = PlanNote(f"the downgrade to {target.line} is cancelled")
+    for step in (step for turn in turns for step in turn.steps):
+        if step.action in ("start", "restart", "sync_files"):
+            return amend_step(turns, step, downgrade=CANCEL), [note]
+    desired = next((desired for desired in staying if view.is_healthy(desired.host)), None)
+    if desired is None:
+        return list(turns), [note]
+    member_id = listed[desired.host].id
+    step = make_step(view, desired, "sync_files", "cancels the downgrade", member_id=member_id, downgrade=CANCEL)
+    return [*turns, Turn((step,), "no healthy server is stopped")], [note]

@@ -1,0 +1,234 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan upgrades over several minor versions: choose the release of each step, and make a plan for each step.
+
+A run takes one step, observes all members again, and plans the rest. The plans of later steps are forecasts: they show
+what is going to happen, and allow the run to refuse it before the first step.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+
+from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.model import (
+    Desired,
+    Member,
+    ObservedEndpoint,
+    ObservedHost,
+    ObservedProcess,
+    Status,
+    Versions,
+)
+from ....module_utils._core.text import variable_option
+from ....module_utils._core.version import Version
+from ..._desired.settings.settings_table import RELEASES
+from ..plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
+from ..planner import plan
+from ..refusals import PlanRefused, Refusal, refusal_headline
+from .versions import VERSION_FLOORS
+
+_NUMBER_WORDS = {2: "two", 3: "three", 4: "four", 5: "five"}
+
+
+def list_intermediate_versions(
+    oldest: Version, desired: Version, through: t.Iterable[Version] = ()
+) -> tuple[Version, ...]:
+    """Return the intermediate releases of an upgrade from ``oldest`` to ``desired``, without these two versions.
+
+    The result has the newest known release of each minor version in between. It also has a newer release of the current
+    minor version if ``oldest`` is too old for the next minor version.
+
+    :param through: releases to use instead of the newest known release of their minor version.
+    """
+    newest = {release[:2]: release for release in (*map(Version.parse, RELEASES), *sorted(through))}
+    versions = [oldest]
+    while versions[-1][:2] < desired[:2]:
+        present = versions[-1]
+        line = (present.major, present.minor + 1)
+        following = desired if line == desired[:2] else newest.get(line, desired)
+        floor = VERSION_FLOORS.get(following.line, oldest)
+        newer = newest.get(present[:2], present)
+        versions.append(newer if present < floor <= newer else following)
+    return tuple(versions[1:-1])
+
+
+def plan_steps(
+    steps: t.Sequence[t.Sequence[Desired]],
+    observed: t.Mapping[str, ObservedHost],
+    absent: t.Sequence[AbsentHost],
+    options: PlanOptions,
+    rename: t.Callable[[Desired, str], Desired],
+) -> Plan:
+    """Return the plan for the first step of an upgrade, with forecasts of the later steps in ``Plan.later``.
+
+    With a single step, the result is an ordinary plan. If the run has already changed the cluster (``options.again``)
+    and that plan upgrades members, it is the last step of an upgrade, and gets a backup and a title.
+
+    With several steps, each step that upgrades members begins with a backup, and the plan's title lists the versions.
+    Later steps are planned as if the earlier steps had succeeded, without removals, replacements or absent hosts. All
+    steps but the last keep only the turns that change servers. With ``options.again``, the later steps are checked but
+    not returned.
+
+    :param steps: the desired members at each step.
+    :param rename: returns a desired member under another name.
+    :raises PlanRefused: any of the steps is refused, or there are several steps and a listed member cannot be upgraded.
+        The exception has the refusals of all steps that were planned.
+    """
+    if len(steps) == 1:
+        only = plan(steps[0], observed, absent, options, rename)
+        last = _prepend_backup(only, steps[0], observed, options) if options.again else only
+        return last if last is only else _with_title(last, f"the last step: {_highest_version(steps[0])}")
+    refusals = dict.fromkeys(_check_missing_members(steps[0], observed, absent, options))
+    plans: list[Plan] = []
+    proxies: tuple[str, ...] = ()
+    now, later_options = observed, dataclasses.replace(options, remove=(), replace=(), again=True)
+    for number, desired_hosts in enumerate(steps[:1] if refusals else steps):
+        staying = [desired for desired in desired_hosts if desired.name not in options.remove]
+        members, present, allowed = (staying, (), later_options) if number else (desired_hosts, absent, options)
+        try:
+            step_plan = plan(members, now, present, allowed, rename)
+            proxies = proxies or step_plan.proxies
+            if number + 1 < len(steps):
+                step_plan = dataclasses.replace(step_plan, turns=tuple(filter(_changes_servers, step_plan.turns)))
+            plans.append(_prepend_backup(step_plan, members, now, allowed))
+        except PlanRefused as refused:
+            refusals.update(dict.fromkeys(refused.refusals))
+        now = _forecast_observations([desired for desired in staying if desired.host not in proxies], now)
+    if refusals:
+        raise PlanRefused(refusal_headline(options.cluster, again=options.again), tuple(refusals))
+    versions = list(map(_highest_version, steps))
+    if options.again:
+        return _with_title(plans[0], f"the next step: {', then '.join(versions)}")
+    title = f"in {_NUMBER_WORDS.get(len(steps), len(steps))} steps: {', '.join(versions)}"
+    return dataclasses.replace(_with_title(plans[0], title), later=tuple(plans[1:]))
+
+
+def _highest_version(desired_hosts: t.Iterable[Desired]) -> str:
+    """Return the highest desired version of these members."""
+    return str(max(Version.parse(desired.version) for desired in desired_hosts))
+
+
+def _with_title(step_plan: Plan, note: str) -> Plan:
+    """Return the plan with ``note`` as the only note in its first line. Its other notes become warnings below."""
+    return dataclasses.replace(step_plan, notes=(note,), warnings=(*step_plan.notes, *step_plan.warnings))
+
+
+def _check_missing_members(
+    desired_hosts: t.Sequence[Desired],
+    observed: t.Mapping[str, ObservedHost],
+    absent: t.Sequence[AbsentHost],
+    options: PlanOptions,
+) -> t.Iterator[Refusal]:
+    """Yield a refusal for each listed member that is absent, drained or not in the inventory, and is not removed.
+
+    This run cannot upgrade such a member. It would keep the cluster version from advancing, and the second step would
+    fail.
+
+    A member passes if a desired host that is not drained has the member's data or is desired at one of its peer URLs.
+    """
+    why = {missing.name: f"its host {missing.host} {missing.why}" for missing in absent}
+    away = {host for host, seen in observed.items() if seen.process is None and seen.service.away}
+    why.update({desired.name: "its machine is about to reboot" for desired in desired_hosts if desired.host in away})
+    present = [desired for desired in desired_hosts if desired.host not in away]
+    at_hand = {observed[desired.host].data.member_id for desired in present}
+    urls = {url for desired in present for url in desired.peer_urls}
+    for member in listed_members(observed.values()):
+        leaves = member.id in options.remove or member.name in options.remove
+        if member.id not in at_hand and not leaves and urls.isdisjoint(member.peer_urls):
+            option = variable_option("etcd_remove_members", [member.label])
+            reason = why.get(member.name, "it is not in the inventory")
+            yield Refusal.of("member-not-upgraded", member.label, reason=reason, option=option)
+
+
+def _changes_servers(turn: Turn) -> bool:
+    """Return whether a turn does anything other than a backup.
+
+    An intermediate step needs no final backup, because the next step begins with a backup.
+    """
+    return any(step.action != BACKUP for step in turn.steps)
+
+
+def _prepend_backup(
+    step_plan: Plan, desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost], options: PlanOptions
+) -> Plan:
+    """Return the plan with a backup as its new first turn, if a server gets a newer version and there is a quorum.
+
+    The snapshot goes to ``options.backup_dir``. Without an upgrade or a quorum, the plan is unchanged.
+
+    :raises PlanRefused: the backup is refused, for example because no voter can write a snapshot.
+    """
+    versions = [(observed[desired.host].version, Version.parse(desired.version)) for desired in desired_hosts]
+    is_upgrade = any(before is not None and before < after for before, after in versions)
+    if not is_upgrade or not listed_members(observed.values(), with_quorum=True):
+        return step_plan
+    taken = plan(desired_hosts, observed, (), dataclasses.replace(options, operation=BACKUP)).turns[0].steps[0]
+    config_dir = next(desired.config_dir for desired in desired_hosts if desired.host == taken.host)
+    where = {"config_dir": config_dir, "path": options.backup_dir, "cluster": options.cluster}
+    turn = Turn((dataclasses.replace(taken, options=where),), "a verified snapshot comes before the upgrade")
+    return dataclasses.replace(step_plan, turns=(turn, *step_plan.turns))
+
+
+def _forecast_observations(
+    desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]
+) -> dict[str, ObservedHost]:
+    """Return the observations, by host, that are expected once all these members are healthy and run as desired.
+
+    The member list has exactly these members, all as voters. A host without data gets its inventory name as its member
+    ID. The observations of other hosts are unchanged.
+    """
+    ids = {desired.host: observed[desired.host].data.member_id or desired.host for desired in desired_hosts}
+    members = tuple(
+        Member(ids[desired.host], desired.name, desired.peer_urls, desired.client_urls) for desired in desired_hosts
+    )
+    cluster = next((host.data.cluster_id for host in observed.values() if host.data.cluster_id), "")
+    forecast = dict(observed)
+    for desired in desired_hosts:
+        host, own = observed[desired.host], ids[desired.host]
+        size = host.local.status.db_size if host.local is not None and host.local.status is not None else 0
+        wal = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
+        forecast[desired.host] = dataclasses.replace(
+            host,
+            service=dataclasses.replace(host.service, exists=True, enabled=desired.enabled, keeper=None),
+            files=dataclasses.replace(
+                host.files,
+                environment=desired.environment,
+                bootstrap=None,
+                unit=desired.unit,
+                release=desired.release,
+                previous=False,
+                unmanaged=False,
+            ),
+            data=dataclasses.replace(
+                host.data,
+                path=desired.data_dir,
+                wal_path=wal,
+                state="initialised",
+                member_id=own,
+                cluster_id=cluster,
+                problem="",
+                unused=False,
+                # The previous step's raft snapshot covers these entries. Other v2 data stays, and can still be refused.
+                v2_index=0,
+                v2_reads=False,
+                promotion_index=0,
+                moves=(),
+            ),
+            process=ObservedProcess(0, f"{desired.release}/etcd", desired.environment, 0.0),
+            local=ObservedEndpoint(
+                desired.client_urls[0],
+                healthy=True,
+                versions=Versions(desired.version, f"{Version.parse(desired.version).line}.0"),
+                status=Status(own, cluster, desired.version, db_size=size),
+                members=members,
+            ),
+            listeners=(),
+            untrusted={},
+            unsafe_paths=(),
+            releases=tuple(dataclasses.replace(release, trusted=True) for release in host.releases),
+        )
+    return forecast

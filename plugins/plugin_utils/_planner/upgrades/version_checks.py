@@ -1,0 +1,186 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Apply the rules of ``versions.py`` to the members of a cluster."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.model import Desired, ObservedData, ObservedHost
+from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
+from ....module_utils._core.version import Version
+from ..messages import Message, PlanNote, PlanWarning
+from ..plan import condition
+from ..refusals import Refusal
+from ..view import ClusterView
+from .versions import (
+    MIN_VERSION_FOR_PROMOTION,
+    MIN_VERSION_FOR_REMOVAL,
+    MINOR_WITHOUT_V2_KEYS,
+    MINOR_WITHOUT_V2_REQUESTS,
+    UNDECIDED_CLUSTER_VERSION,
+    AgreedVersions,
+    VersionPath,
+    hosts_that_fail_after_removal,
+    version_path,
+)
+
+
+def find_agreed_versions(view: ClusterView) -> AgreedVersions:
+    """Return the highest cluster version, and the target of a downgrade, that healthy members report.
+
+    A member that lags reports an older cluster version. Each value is ``None`` if no member reports it.
+    """
+    clusters, targets = [], []
+    for observed in view.observed.values():
+        local = observed.local
+        if local is not None and local.healthy and local.versions is not None:
+            clusters.append(Version.parse_or_none(local.versions.cluster))
+            targets.append(Version.parse_or_none(local.status.downgrade if local.status is not None else ""))
+    return AgreedVersions(max(filter(None, clusters), default=None), next(filter(None, targets), None))
+
+
+def find_cluster_version(view: ClusterView) -> Version | None:
+    """Return the highest cluster version that healthy members report, or ``None`` if no member reports a version.
+
+    etcd reports 3.0 until all members have started. In that case, return the oldest version that a healthy server runs.
+    """
+    cluster = find_agreed_versions(view).cluster
+    if cluster is None or cluster[:2] > UNDECIDED_CLUSTER_VERSION:
+        return cluster
+    return min(_list_healthy_versions(view), default=None)
+
+
+def forgets_promotions(view: ClusterView) -> bool:
+    """Return whether a healthy member runs a version that forgets the promotion of a learner.
+
+    These are the versions before ``MIN_VERSION_FOR_PROMOTION``.
+    """
+    return any(version < MIN_VERSION_FOR_PROMOTION for version in _list_healthy_versions(view))
+
+
+def check_version_changes(
+    view: ClusterView, hosts: t.Sequence[Desired], *, has_quorum: bool
+) -> tuple[dict[str, VersionPath], list[Message]]:
+    """Return what each allowed version change requires, by host, and the notes and refusals for these hosts.
+
+    Hosts without data, or without a known change of version, are skipped.
+
+    :param has_quorum: whether the cluster has a quorum. Without a quorum, a change that needs a raft snapshot is
+        refused.
+    """
+    agreed = find_agreed_versions(view)
+    paths: dict[str, VersionPath] = {}
+    messages: list[Message] = []
+    for desired in hosts:
+        observed = view.observed[desired.host]
+        before, after = observed.version, Version.parse(desired.version)
+        if before is None or before == after or not observed.data.initialised:
+            continue
+        data = _drop_ignored_v2_keys(desired, observed.data)
+        path = version_path(before, after, agreed, data, allow_downgrade=view.options.allow_downgrade)
+        if not path.code:
+            path = _find_obstacle(view, desired, before, path, has_quorum=has_quorum) or path
+        if path.code:
+            values = {"before": before, "after": after, "old": before.line, "new": after.line, **path.values}
+            messages.append(Refusal.of(path.code, desired.host, **values))
+            continue
+        paths[desired.host] = path
+        note = PlanNote(f"members can be reverted to {before.line} until the last one runs {after.line}")
+        if before[:2] < after[:2] and note not in messages:
+            messages.append(note)
+    return paths, messages
+
+
+def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Iterator[Refusal]:
+    """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log.
+
+    A ``joining`` host is refused unless its minor version is the cluster's version or the next one. Otherwise, it is
+    refused if it desires 3.7 (``MINOR_WITHOUT_V2_REQUESTS``) or later while a host that is not joining has an older
+    version. Nothing is refused if the cluster version is unknown.
+    """
+    cluster = find_cluster_version(view)
+    if cluster is None:
+        return
+    versions = {host: observed.version for host, observed in view.observed.items() if host not in joining}
+    older = [host for host, version in versions.items() if version and version[:2] < MINOR_WITHOUT_V2_REQUESTS]
+    for desired in view.desired:
+        if desired.host not in joining:
+            continue
+        after = Version.parse(desired.version)
+        if not (cluster.major, cluster.minor) <= (after.major, after.minor) <= (cluster.major, cluster.minor + 1):
+            yield Refusal.of("join-version-differs/cluster", desired.host, after=after, line=cluster.line)
+        elif after[:2] >= MINOR_WITHOUT_V2_REQUESTS and older:
+            yield Refusal.of(
+                "join-version-differs/log", desired.host, after=after, line=cluster.line, older=", ".join(older)
+            )
+
+
+def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
+    """Warn if a member runs a release that may fail to restart after a member removal, and a removal is expected.
+
+    A removal is expected if etcd_remove_members, etcd_replace_members or etcd_replace_lost is set, or if the cluster
+    has data centers for a switchover. With etcd_replace_lost, the warning appears before any member has lost its data,
+    so that there is time to upgrade.
+    """
+    hosts = hosts_that_fail_after_removal(view.observed)
+    options = view.options
+    if hosts and (options.datacenter or options.remove or options.replace or options.replace_lost):
+        yield PlanWarning(
+            f"{', '.join(hosts)}: etcd before {MIN_VERSION_FOR_REMOVAL} may not start again after a member was "
+            f"removed, which a switchover does, too. Upgrade to {MIN_VERSION_FOR_REMOVAL} or newer first"
+        )
+
+
+def _find_obstacle(
+    view: ClusterView, desired: Desired, before: Version, path: VersionPath, *, has_quorum: bool
+) -> VersionPath | None:
+    """Return a refused path for the first obstacle to a version change that etcd itself allows, or ``None``.
+
+    The obstacles are, in this order:
+
+    * authentication is enabled, and the change is between 3.4 and a later version
+    * the v2 API is enabled, and the new version no longer has it
+    * a raft snapshot is needed, but the server is unmanaged, the cluster has no quorum, or the host has lost an address
+      of the previous configuration
+    * a downgrade must be enabled, but the server is down
+
+    :param before: the server's current version.
+    :param path: what the change requires according to ``version_path``.
+    """
+    observed, after = view.observed[desired.host], Version.parse(desired.version)
+    if view.options.users and (before[:2] <= (3, 4)) != (after[:2] <= (3, 4)):
+        return VersionPath("upgrade-with-authentication")
+    if observed.running.get("ETCD_ENABLE_V2") == "true" and before[:2] < MINOR_WITHOUT_V2_KEYS <= after[:2]:
+        return VersionPath("v2-api-enabled")
+    if path.snapshot and condition(observed) == "unmanaged":
+        return VersionPath("adoption-before-upgrade")
+    if path.snapshot and not has_quorum:
+        return VersionPath("snapshot-needs-quorum", {"path": observed.data.path, "index": path.snapshot})
+    if path.snapshot and (addresses := _find_lost_addresses(desired, observed)):
+        return VersionPath("address-before-upgrade", {"addresses": ", ".join(addresses)})
+    if path.downgrade and observed.process is None:
+        return VersionPath("downgrade-needs-member", {"service": desired.service})
+    return None
+
+
+def _find_lost_addresses(desired: Desired, observed: ObservedHost) -> tuple[str, ...]:
+    """Return the addresses that the host no longer has, and that only the previous configuration listens on."""
+    before = listen_addresses(observed.files.unit or "", observed.files.environment or {})
+    after = listen_addresses(desired.unit, desired.environment)
+    return unassigned_addresses([address for address in before if address not in after], observed.system.addresses)
+
+
+def _drop_ignored_v2_keys(desired: Desired, data: ObservedData) -> ObservedData:
+    """Return the data with ``v2_keys`` cleared if the desired ``v2-deprecation`` is ``write-only-skip-check``."""
+    skips_check = desired.environment.get("ETCD_V2_DEPRECATION") == "write-only-skip-check"
+    return dataclasses.replace(data, v2_keys=False) if skips_check else data
+
+
+def _list_healthy_versions(view: ClusterView) -> list[Version]:
+    """Return the versions that the healthy servers run."""
+    versions = [observed.version for host, observed in view.observed.items() if view.is_healthy(host)]
+    return [version for version in versions if version is not None]

@@ -1,0 +1,206 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate, warnings
+from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
+
+
+class TestTogether:
+    @pytest.mark.parametrize(
+        ("heartbeat", "election", "refused"),
+        [
+            (100, 1000, False),
+            (100, 500, False),
+            (100, 499, True),
+            (None, 499, True),
+            (None, 500, False),
+            (200, None, False),
+            (201, None, True),
+            (10000, 50000, False),
+            (100, 50001, True),
+            ("300", "1000", True),
+        ],
+    )
+    @pytest.mark.parametrize("version", [V34, V37])
+    def test_heartbeat_and_election(self, heartbeat: object, election: object, refused: bool, version: Version) -> None:
+        desired = {"heartbeat-interval": heartbeat, "election-timeout": election}
+        assert [error.split(":")[0] for error in setting_errors_of(desired, version)] == ["election-timeout"] * refused
+
+    def test_the_timeouts_are_validated_with_the_defaults(self) -> None:
+        assert setting_errors_of({"heartbeat-interval": 500}, defaults={"election-timeout": 5000}) == []
+        settings = {"heartbeat-interval": 500, "election-timeout": None}
+        (error,) = setting_errors_of(settings, defaults={"election-timeout": 5000})
+        assert error.startswith("election-timeout: 1000 ms is less than five heartbeat intervals of 500 ms. ")
+
+    @pytest.mark.parametrize(
+        ("settings", "version", "subject"),
+        [
+            (
+                {"experimental-initial-corrupt-check": True, "feature-gates": "InitialCorruptCheck=true"},
+                V36,
+                "experimental-initial-corrupt-check",
+            ),
+            ({"peer-key-file": "/a"}, V34, "peer-key-file"),
+            ({"peer-cert-allowed-cn": ["a", "b"]}, V34, "peer-cert-allowed-cn"),
+            ({"peer-cert-allowed-hostname": "a,b"}, Version(3, 5, 14), "peer-cert-allowed-hostname"),
+            ({"client-cert-allowed-hostname": "a,b"}, Version(3, 5, 14), "client-cert-allowed-hostname"),
+            (
+                {"experimental-enable-lease-checkpoint-persist": True},
+                V35,
+                "experimental-enable-lease-checkpoint-persist",
+            ),
+            ({"feature-gates": {"LeaseCheckpointPersist": True}}, V37, "feature-gates"),
+        ],
+    )
+    def test_invalid_combinations(self, settings: dict[str, object], version: Version, subject: str) -> None:
+        (error,) = validate(settings, version)
+        assert error.subject == subject
+        assert error.remedy
+
+    @pytest.mark.parametrize(
+        ("settings", "version"),
+        [
+            ({"debug": True, "log-level": "debug"}, V34),
+            ({"experimental-corrupt-check-time": "1h"}, V36),
+            ({"experimental-initial-corrupt-check": True, "feature-gates": "CompactHashCheck=true"}, V36),
+            ({"auto-compaction-mode": "revision", "auto-compaction-retention": 1000}, V36),
+            ({"auto-compaction-mode": "revision"}, V36),
+            ({"feature-gates": "LeaseCheckpoint=true, LeaseCheckpointPersist=true"}, V36),
+            ({"enable-v2": True, "v2-deprecation": "not-yet"}, V35),
+            ({"enable-log-rotation": True, "log-outputs": ["stderr", "/var/log/etcd.log"]}, V36),
+            ({"tls-min-version": "TLS1.3"}, V36),
+            ({"cert-file": "/a", "key-file": "/b"}, V36),
+            ({"peer-cert-allowed-cn": ["a"]}, V34),
+            ({"peer-cert-allowed-cn": ["a", "b"]}, Version(3, 5, 15)),
+        ],
+    )
+    def test_valid_combinations(self, settings: dict[str, object], version: Version) -> None:
+        assert setting_errors_of(settings, version) == []
+
+    def test_required_settings_are_checked_with_the_defaults(self) -> None:
+        desired = {"listen-client-urls": "https://127.0.0.1:2379"}
+        assert setting_errors_of(desired) == []
+        assert setting_errors_of(desired, defaults={}) == [
+            "listen-client-urls: has https URLs, but cert-file is not set. Set cert-file and key-file, too.",
+        ]
+        assert (
+            setting_errors_of({**desired, "auto-tls": True}, defaults={"advertise-client-urls": "https://a:2379"}) == []
+        )
+
+    @pytest.mark.parametrize(
+        ("whitelist", "missing"),
+        [
+            ("*", ""),
+            ("a.example.com,127.0.0.1", ""),
+            ("b.example.com", "a.example.com and 127.0.0.1"),
+            (["a.example.com"], "127.0.0.1"),
+        ],
+    )
+    def test_a_whitelist_must_admit_health_checks(self, whitelist: object, missing: str) -> None:
+        errors = setting_errors_of(
+            {"host-whitelist": whitelist}, defaults={"advertise-client-urls": ["http://a.example.com:1"]}
+        )
+        assert [error.split(":")[1] for error in errors] == ([f" does not include {missing}"] if missing else [])
+
+    def test_a_whitelist_is_for_clients_without_tls(self) -> None:
+        assert setting_errors_of({"host-whitelist": "a"}, defaults={"advertise-client-urls": "https://b:1"}) == []
+
+    def test_all_errors_at_once(self) -> None:
+        errors = validate(
+            {
+                "heartbeat-interval": 1000,
+                "listen-peer-urls": "http://etcd-1:2380",
+                "name": "x",
+                "pre-vote": "yes",
+                "enable-v2": True,
+                "snapshot-cuont": 1,
+            },
+            V36,
+        )
+        assert sorted(error.subject for error in errors) == [
+            "election-timeout",
+            "enable-v2",
+            "listen-peer-urls",
+            "name",
+            "pre-vote",
+            "snapshot-cuont",
+        ]
+        assert all(error.problem and error.remedy for error in errors)
+
+    @pytest.mark.parametrize(
+        ("settings", "invalid"),
+        [
+            ({"heartbeat-interval": "fast"}, "heartbeat-interval"),
+            ({"cert-file": "/a", "key-file": "b"}, "key-file"),
+            ({"cert-file": "a", "key-file": "/b", "listen-client-urls": "https://10.0.0.1:2379"}, "cert-file"),
+            ({"advertise-client-urls": "http://10.0.0.1"}, "advertise-client-urls"),
+            ({"auto-compaction-mode": "revision", "auto-compaction-retention": "x"}, "auto-compaction-retention"),
+            ({"host-whitelist": "a,,b"}, "host-whitelist"),
+            ({"enable-log-rotation": True, "log-outputs": "/a,,/b"}, "log-outputs"),
+        ],
+    )
+    def test_an_invalid_value_is_reported_once(self, settings: dict[str, object], invalid: str) -> None:
+        """And not as a setting that is missing."""
+        defaults = {"listen-client-urls": "http://10.0.0.1:2379", "advertise-client-urls": "http://10.0.0.1:2379"}
+        assert [error.subject for error in validate(settings, V36, defaults)] == [invalid]
+
+
+class TestWarnings:
+    @pytest.mark.parametrize(
+        ("settings", "version", "expected"),
+        [
+            (
+                {"experimental-corrupt-check-time": "1h"},
+                V36,
+                "experimental-corrupt-check-time is removed after 3.6: use corr",
+            ),
+            (
+                {"experimental-initial-corrupt-check": True},
+                V36,
+                "is removed after 3.6: use feature-gates with InitialCorrupt",
+            ),
+            ({"unsafe-no-fsync": True}, V36, "unsafe-no-fsync: "),
+            ({"strict-reconfig-check": False}, V36, "strict-reconfig-check is off"),
+            ({"auto-tls": True}, V36, "auto-tls: "),
+            ({"peer-auto-tls": True}, V36, "peer-auto-tls: "),
+            ({"enable-v2": True}, V35, "enable-v2: "),
+            ({"max-snapshots": 5}, V36, "max-snapshots is deprecated"),
+            ({"v2-deprecation": "write-only"}, V37, "v2-deprecation is deprecated"),
+            ({"bcrypt-cost": 40}, V36, "bcrypt-cost is not between"),
+            ({"quota-backend-bytes": -1}, V36, "grows without a limit"),
+            ({"quota-backend-bytes": 10 * 2**30}, V36, "above 8 GiB"),
+            ({"trusted-ca-file": "/a"}, V36, "clients need a certificate"),
+            (
+                {
+                    "cert-file": "/a",
+                    "key-file": "/b",
+                    "listen-client-urls": ["https://10.0.0.1:1", "http://127.0.0.1:1"],
+                },
+                V36,
+                "listen-client-urls: http://127.0.0.1:1 is served without TLS, although cert-file is set",
+            ),
+        ],
+    )
+    def test_warnings_about_valid_settings(self, settings: dict[str, object], version: Version, expected: str) -> None:
+        assert setting_errors_of(settings, version) == []
+        (warning,) = warnings(settings, version)
+        assert expected in warning
+
+    @pytest.mark.parametrize(
+        ("settings", "version"),
+        [
+            ({}, V36),
+            ({"log-level": None}, V36),
+            ({"experimental-corrupt-check-time": "1h"}, V35),
+            ({"max-snapshots": 5}, V35),
+            ({"trusted-ca-file": "/a", "client-cert-auth": True}, V36),
+        ],
+    )
+    def test_no_warnings(self, settings: dict[str, object], version: Version) -> None:
+        assert not list(warnings(settings, version))

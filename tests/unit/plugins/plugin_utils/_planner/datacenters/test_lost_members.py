@@ -1,0 +1,162 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs keep lost members fenced, and report what prevents that."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.datacenters.lost_members import (
+    find_latest_id,
+    find_lost_members,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    Scene,
+    actions,
+    at_version,
+    warned,
+)
+from ansible_collections.quorum.etcd.tests.unit.simulation import peer_url
+
+RECORD = FenceRecord({"etcd1": peer_url(1), "fra1": "http://10.9.0.1:2380"}, ("9",))
+
+
+def after_failover(record: FenceRecord = RECORD) -> Scene:
+    """Return a cluster in which etcd1 has taken over from fra1, and two members have joined since."""
+    scene = Scene()
+    for number in (1, 2, 3):
+        scene.change(number, fence=ObservedFence(record, watcher="running"))
+    return scene
+
+
+def status_of(scene: Scene) -> str:
+    return table(cluster_status("etcd", scene.observed, {}, {host: host for host in scene.observed}))
+
+
+def test_lost_members_are_named_until_they_are_removed() -> None:
+    scene = after_failover()
+    plan = scene.plan(datacenter="ams")
+    assert not plan.turns
+    assert "-e etcd_remove_members=fra1" in warned(plan)
+    assert "fra1 did not rejoin" in status_of(scene)
+    assert [lost.label for lost in find_lost_members(scene.observed.values())] == ["fra1"]
+    plan = scene.plan(datacenter="ams", remove=("fra1",))
+    assert "did not rejoin" not in warned(plan)
+    assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
+    assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
+
+
+def after_rebuild() -> Scene:
+    """Return a cluster whose member etcd2 was lost in a failover, and has been rebuilt at another address."""
+    return after_failover(FenceRecord({"etcd1": peer_url(1), "etcd2": "http://10.9.0.2:2380"}, ("9",)))
+
+
+def test_a_lost_address_is_reported_although_its_name_is_back() -> None:
+    scene = after_rebuild()
+    plan = scene.plan(datacenter="ams")
+    assert not plan.turns
+    for text in (warned(plan), status_of(scene)):
+        assert "-e etcd_remove_members=10.9.0.2:2380" in text
+    assert scene.refusal(datacenter="ams", remove=("etcd1",)) == {"lost-members-unfenced": ["10.9.0.2:2380"]}
+
+
+def test_dropping_a_lost_address_removes_no_member() -> None:
+    scene = after_rebuild()
+    plan = scene.plan(datacenter="ams", remove=("10.9.0.2:2380",))
+    assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
+    assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
+    assert not find_lost_members(scene.observed.values(), forgotten=["10.9.0.2:2380"])
+
+
+def test_removing_a_member_does_not_drop_its_lost_namesake() -> None:
+    record = after_rebuild().plan(datacenter="ams", remove=("etcd2",)).fence_record
+    assert record is not None
+    assert "http://10.9.0.2:2380" in record.members.values()
+
+
+def test_an_address_that_a_current_member_leaves_is_dropped() -> None:
+    record = FenceRecord({"etcd1": peer_url(1), "etcd2": peer_url(2)}, ("9",))
+    remaining = FenceRecord({"etcd1": peer_url(1)}, ("9",))
+    moved = after_failover(record).set_desired(2, peer_urls=("http://10.0.7.2:2380",))
+    assert moved.plan(datacenter="ams").fence_record == remaining
+    scene = after_failover(record)
+    scene.leave_out(2)
+    assert scene.plan(datacenter="ams").fence_record == record, "an absent host has not left"
+    assert scene.plan(datacenter="ams", remove=(scene.ids[2],)).fence_record == remaining
+
+
+def test_the_status_says_why_a_start_waits() -> None:
+    """The run's own check finds nothing, because the server that has caused the doubt is silent now."""
+    scene = Scene().down(1).change(1, fence=ObservedFence())
+    scene.change(1, "service", state="activating", queued=True, fenced="ams1 cannot be identified")
+    assert "ams1 cannot be identified" in status_of(scene)
+    assert "ExecStartPre" not in status_of(scene)
+
+
+def test_a_member_without_the_record_gets_it() -> None:
+    plan = after_failover().change(3, fence=ObservedFence(watcher="running")).plan(datacenter="ams")
+    assert (actions(plan), plan.fence_record) == ([{"etcd3": "sync_files"}], RECORD)
+
+
+def test_the_last_address_that_the_lost_members_know_stays() -> None:
+    assert after_failover().refusal(datacenter="ams", remove=("etcd1",)) == {"lost-members-unfenced": ["fra1"]}
+    moved = after_failover().set_desired(1, peer_urls=("http://10.0.7.1:2380",))
+    assert moved.refusal(datacenter="ams") == {"lost-members-unfenced": ["fra1"]}
+    assert after_failover().plan(datacenter="ams", remove=("etcd2",)).turns
+
+
+def test_other_tls_files_cause_a_warning() -> None:
+    scene = after_failover().set_desired(0, settings={"ETCD_PEER_TRUSTED_CA_FILE": "/new/ca.crt"})
+    assert "the TLS settings for peers change" in warned(scene.plan(datacenter="ams"))
+
+
+def test_a_watcher_is_repaired_without_a_restart() -> None:
+    scene = after_failover().change(2, "fence", watcher="missing").change(3, "fence", watcher="failing")
+    plan = scene.plan(datacenter="ams")
+    assert actions(plan) == [{"etcd2": "sync_files"}]
+    assert "etcd3: fencing does not work" in warned(plan)
+    assert "etcd2: fencing does not work" in status_of(scene)
+
+
+def test_a_problem_of_several_hosts_is_shown_once() -> None:
+    scene = after_failover()
+    for number in (1, 3):
+        scene.change(number, "fence", problems=("it \x1b[2J fails",))
+    for text in (warned(scene.plan(datacenter="ams")), status_of(scene)):
+        assert text.count("etcd1, etcd3: fencing is incomplete") == 1
+        assert "\x1b" not in text
+
+
+def test_a_release_that_fails_after_a_removal_causes_a_warning() -> None:
+    scene = at_version(Scene(), 2, "3.6.3")
+    assert "before 3.6.4" not in warned(scene.plan())
+    assert "etcd2: etcd before 3.6.4" in warned(scene.plan(remove=("etcd3",)))
+    assert "etcd2: etcd before 3.6.4" in warned(scene.plan(replace_lost=True))
+
+
+def test_a_restore_follows_its_own_cluster_and_not_the_greatest_id() -> None:
+    own, later, foreign = "1000000000000000", "1000000000000009", "f000000000000000"
+    template = Scene().observed["etcd1"]
+    hosts = [
+        dataclasses.replace(template, data=dataclasses.replace(template.data, cluster_id=cluster_id))
+        for cluster_id in (own, foreign)
+    ]
+    assert find_latest_id(hosts, [own]) == own
+    assert find_latest_id([], [own, "9"]) == own
+    seen = dataclasses.replace(hosts[0], fence=ObservedFence(related_ids=(later,)))
+    assert find_latest_id([seen, hosts[1]], [own]) == later
+
+
+def test_a_restore_without_any_member_does_not_search_for_a_token() -> None:
+    source = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db")
+    with pytest.raises(InvalidInput, match="names every member"):
+        Scene().plan(operation=RESTORE, source=source, allow_data_loss=True, remove=("etcd1", "etcd2", "etcd3"))

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Hosts that serve as separate clusters with the same ID."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.split import label_clusters
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions
+
+DEFAULT_CLUSTER, DEFAULT_MEMBER = "cdf818194e3a8c32", "8e9e05c52164694d"
+HOSTS = ("etcd1", "etcd2", "etcd3")
+
+
+def serves(scene: Scene, number: int, own: str, members: tuple[Member, ...], cluster: str, revision: int = 5) -> None:
+    """Let a host serve as the member ``own`` of a cluster, whose first member is the leader."""
+    local = scene.observed[f"etcd{number}"].local
+    assert local is not None
+    assert local.status is not None
+    status = dataclasses.replace(
+        local.status, member_id=own, leader_id=members[0].id, cluster_id=cluster, revision=revision
+    )
+    scene.change(number, "data", member_id=own, cluster_id=cluster)
+    scene.change(number, local=dataclasses.replace(local, status=status, members=members))
+
+
+def restored_on_each(newest: int = 1) -> Scene:
+    """Return a cluster after ``etcdutl snapshot restore`` without options on each host."""
+    scene = Scene()
+    for number, desired in enumerate(scene.desired, start=1):
+        member = Member(DEFAULT_MEMBER, desired.name, ("http://localhost:2380",), desired.client_urls)
+        serves(scene, number, DEFAULT_MEMBER, (member,), DEFAULT_CLUSTER, revision=9 if number == newest else 5)
+    return scene
+
+
+def test_the_remedy_keeps_the_highest_revision() -> None:
+    error = restored_on_each(newest=2).refused()
+    assert [refusal.code for refusal in error.refusals] == ["clusters-mixed"]
+    assert "etcd1 at revision 5; etcd2 at revision 9; etcd3 at revision 5" in str(error)
+    assert "-e etcd_replace_members=etcd1,etcd3:" in error.remedy
+
+
+def test_no_backup_is_taken_of_an_arbitrary_one() -> None:
+    assert restored_on_each().refusal(operation=BACKUP) == {"clusters-mixed": ["etcd"]}
+
+
+def test_all_other_clusters_must_be_named() -> None:
+    assert restored_on_each().refusal(replace=("etcd2",)) == {"clusters-mixed": ["etcd"]}
+    assert restored_on_each().refusal(replace=HOSTS) == {"clusters-mixed": ["etcd"]}
+
+
+@pytest.mark.parametrize("kept", HOSTS)
+def test_the_others_stop_and_the_kept_member_gets_its_address_before_they_join(kept: str) -> None:
+    first, second = others = tuple(host for host in HOSTS if host != kept)
+    made = restored_on_each().plan(replace=others)
+    assert made.names == {}
+    assert actions(made) == [dict.fromkeys(others, "remove"), {kept: "sync_files"}, {first: "join"}, {second: "join"}]
+    assert made.turns[1].steps[0].move
+    assert not any(step.remove for turn in made.turns for step in turn.steps)
+
+
+def test_a_run_that_was_interrupted_after_one_join_is_repeated() -> None:
+    scene = restored_on_each()
+    kept, joined = (
+        Member(identifier, desired.name, desired.peer_urls, desired.client_urls)
+        for identifier, desired in zip((DEFAULT_MEMBER, "b3"), scene.desired[1:])
+    )
+    serves(scene, 2, DEFAULT_MEMBER, (kept, joined), DEFAULT_CLUSTER)
+    serves(scene, 3, "b3", (kept, joined), DEFAULT_CLUSTER)
+    assert "etcd1 at revision 9; etcd2, etcd3 at revision 5" in str(scene.refused())
+    assert actions(scene.plan(replace=("etcd1",))) == [{"etcd1": "remove"}, {"etcd1": "join"}]
+
+
+def test_a_member_that_was_forced_into_a_new_cluster_beside_the_others() -> None:
+    """``--force-new-cluster`` keeps the IDs, and the others still list the member."""
+    scene = Scene()
+    members = {member.name: member for member in scene.listed}
+    cluster = scene.observed["etcd1"].data.cluster_id
+    for number in (1, 2):
+        serves(scene, number, scene.ids[number], tuple(members[host] for host in HOSTS), cluster)
+    serves(scene, 3, scene.ids[3], (members["etcd3"],), cluster)
+    assert "-e etcd_replace_members=etcd3:" in scene.refused().remedy
+    made = scene.plan(replace=("etcd3",))
+    assert actions(made) == [{"etcd3": "remove"}, {"etcd3": "join"}]
+    assert made.turns[1].steps[0].remove == scene.ids[3]
+
+
+def test_a_cluster_that_has_grown_from_the_default_configuration_is_one() -> None:
+    scene = Scene()
+    for number in (1, 2, 3):
+        serves(scene, number, scene.ids[number], scene.listed, DEFAULT_CLUSTER)
+    assert scene.plan().turns == ()
+    assert cluster_status("etcd", scene.observed, {}, dict(zip(HOSTS, HOSTS))).parts == ()
+    scene.change(3, process=None, local=None)
+    assert len({*label_clusters(scene.observed).values()}) == 1
+
+
+def test_the_status_shows_each_cluster() -> None:
+    scene = restored_on_each()
+    assert len(cluster_status("etcd", scene.observed, {}, dict(zip(HOSTS, HOSTS))).parts) == 3
+    scene.change(3, process=None, local=None)
+    assert len({*label_clusters(scene.observed).values()}) == 3

@@ -1,0 +1,338 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which machines reboot, in which order, and which clusters refuse."""
+
+from __future__ import annotations
+
+import dataclasses
+import random
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    Member,
+    ObservedData,
+    ObservedEndpoint,
+    ObservedFiles,
+    ObservedHost,
+    ObservedProcess,
+    ObservedService,
+    ObservedSystem,
+    Status,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import (
+    Group,
+    Place,
+    Reboots,
+    plan_reboots,
+)
+
+ETCD, GREEN, DNS = Group("cluster etcd"), Group("cluster green"), Group("DNS servers", is_cluster=False)
+KERNEL = "a newer kernel is installed"
+
+
+class Inventory:
+    """Members of clusters on machines. ``down`` and ``need`` have names of hosts."""
+
+    def __init__(self, **hosts: tuple[str, Group]) -> None:
+        self.hosts = hosts
+        self.leaders = {group: next(name for name in hosts if hosts[name][1] == group) for _m, group in hosts.values()}
+        self.down: set[str] = set()
+        self.away: set[str] = set()
+        self.need = dict.fromkeys(hosts, KERNEL)
+        self.dns: set[str] = set()
+        self.strangers: dict[str, str] = {}
+
+    def places(self) -> list[Place]:
+        return [self._place(name, machine, group) for name, (machine, group) in self.hosts.items()]
+
+    def _place(self, name: str, machine: str, group: Group) -> Place:
+        own = [other for other, (_machine, its) in self.hosts.items() if its == group]
+        members = tuple(Member(f"id-{one}", one, (f"http://{one}:2380",), (f"http://{one}:2379",)) for one in own)
+        up = [one for one in own if one not in self.down]
+        quorate = len(up) > len(own) // 2
+        leader = next((one for one in (self.leaders[group], *up) if one in up), "") if quorate else ""
+        status = Status(f"id-{name}", group.title, "3.6.16", leader_id=f"id-{leader}" if leader else "")
+        runs = name not in self.down
+        system = ObservedSystem(
+            machine, "", (), "amd64", "Debian", "debian", "12", "systemd", boot_id=f"boot-{machine}"
+        )
+        return Place(
+            name,
+            name,
+            machine,
+            (group, DNS) if name in self.dns else (group,),
+            ObservedHost(
+                nonce="",
+                system=dataclasses.replace(
+                    system, reboot=(self.need[name],) if self.need.get(name) else (), servers=self.strangers
+                ),
+                service=ObservedService("etcd", True, away=1.0 if name in self.away else 0.0),
+                files=ObservedFiles(environment={}),
+                data=ObservedData("/d", "/w", "initialised", f"id-{name}", group.title),
+                process=ObservedProcess(7, "/etcd", {}, 1.0) if runs else None,
+                local=ObservedEndpoint("u", quorate, "", None, status, members if quorate else None) if runs else None,
+            ),
+        )
+
+    def plan(self, *selected: str) -> Reboots:
+        return plan_reboots(self.places(), selected)
+
+
+def cluster(group: Group = ETCD, size: int = 3) -> Inventory:
+    return Inventory(**{f"etcd{number}": (f"m{number}", group) for number in range(1, size + 1)})
+
+
+def order(reboots: Reboots) -> dict[str, int]:
+    return {host: step.turn for host, step in reboots.steps.items()}
+
+
+def codes(reboots: Reboots) -> set[str]:
+    return {refusal.code for refused in reboots.refused.values() for refusal in refused.refusals}
+
+
+def test_machines_that_need_it_and_the_leader_last() -> None:
+    inventory = cluster()
+    inventory.need["etcd2"] = ""
+    planned = inventory.plan()
+    assert planned.text.splitlines() == [
+        "cluster etcd: reboot, 2 of 3 machines need it",
+        f"  turn 1: etcd3 ({KERNEL})",
+        f"  turn 2: etcd1 ({KERNEL}; transfers leadership first)",
+    ]
+    last = planned.steps["etcd1"]
+    assert (last.after, last.together, last.boot_id) == (("etcd3",), ("etcd1",), "boot-m1")
+    assert (last.transfer_to, last.peers) == (("etcd2", "etcd3"), ("http://etcd2:2379", "http://etcd3:2379"))
+    assert planned.steps["etcd3"].transfer_to == ("etcd2",), "not one that reboots later"
+
+
+def test_nothing_to_do() -> None:
+    inventory = cluster()
+    inventory.need.clear()
+    planned = inventory.plan()
+    assert (planned.text, planned.steps, planned.turns) == ("cluster etcd: no machine needs a reboot", {}, 0)
+
+
+@pytest.mark.parametrize(
+    ("selected", "order_of_hosts"),
+    [(("all",), {"etcd2": 1, "etcd3": 2, "etcd1": 3}), (("etcd2", "etcd1"), {"etcd2": 1, "etcd1": 2})],
+)
+def test_machines_can_be_selected(selected: tuple[str, ...], order_of_hosts: dict[str, int]) -> None:
+    inventory = cluster()
+    inventory.need.clear()
+    planned = inventory.plan(*selected)
+    assert order(planned) == order_of_hosts
+    assert "(is selected" in planned.text
+
+
+def test_a_learner_that_reboots_alone_knows_the_others_from_them() -> None:
+    inventory = cluster()
+    places = inventory.places()
+    local = places[2].observed.local
+    assert local is not None
+    learner = dataclasses.replace(places[2].observed, local=dataclasses.replace(local, members=None))
+    planned = plan_reboots([*places[:2], dataclasses.replace(places[2], observed=learner)], ["etcd3"])
+    assert planned.steps["etcd3"].peers == ("http://etcd1:2379", "http://etcd2:2379")
+
+
+def test_clusters_reboot_side_by_side() -> None:
+    one = {f"etcd{number}": (f"m{number}", ETCD) for number in (1, 2, 3)}
+    inventory = Inventory(**one, **{f"green{number}": (f"g{number}", GREEN) for number in (1, 2, 3)})
+    assert sorted(order(inventory.plan()).values()) == [1, 1, 2, 2, 3, 3]
+    inventory.dns = {"etcd3", "green3"}
+    planned = order(inventory.plan())
+    assert planned["etcd3"] != planned["green3"], "one DNS server is always there"
+
+
+def test_members_of_two_clusters_that_serve_dns_only_know_their_own() -> None:
+    one = {f"etcd{number}": (f"m{number}", ETCD) for number in (1, 2, 3)}
+    inventory = Inventory(**one, **{f"green{number}": (f"g{number}", GREEN) for number in (1, 2, 3)})
+    inventory.dns = {"etcd3", "green3"}
+    planned = inventory.plan()
+    assert not planned.refused
+    assert planned.steps["etcd3"].peers == ("http://etcd1:2379", "http://etcd2:2379")
+    assert planned.steps["green3"].peers == ("http://green1:2379", "http://green2:2379")
+
+
+def test_a_dns_server_leaves_the_member_on_its_machine_to_the_members_host() -> None:
+    """It sees that member, but may have no login for it, and another name for the same service."""
+    places = cluster().places()
+    servers = [dataclasses.replace(place, host=f"ns-{place.host}", groups=(DNS,)) for place in places[1:]]
+    planned = plan_reboots([*servers, *places])
+    assert set(planned.steps) == {"etcd1", "etcd2", "etcd3"}
+    assert {step.together for step in planned.steps.values()} == {("etcd1",), ("etcd2",), ("etcd3",)}
+    assert planned.steps["etcd1"].turn == 3
+    assert set(plan_reboots(servers).steps) == {"ns-etcd2", "ns-etcd3"}, "on machines of their own"
+    unknown = [
+        dataclasses.replace(place, observed=dataclasses.replace(place.observed, system=system))
+        for place in servers
+        for system in [dataclasses.replace(place.observed.system, servers={"7": "etcd.service"})]
+    ]
+    assert codes(plan_reboots(unknown)) == {"machine-shared"}, "its member is not in the run"
+
+
+def test_a_machine_with_members_of_two_clusters_counts_for_both() -> None:
+    shared = {"etcd1": ("m1", ETCD), "etcd2": ("m2", ETCD), "etcd3": ("m3", ETCD)}
+    inventory = Inventory(**shared, green1=("m3", GREEN), green2=("g2", GREEN), green3=("g3", GREEN))
+    planned = inventory.plan()
+    assert planned.steps["green1"].turn == planned.steps["etcd3"].turn
+    assert planned.steps["green1"].together == ("etcd3", "green1")
+    inventory.down = {"green2"}
+    inventory.need["green2"] = ""
+    planned = inventory.plan()
+    assert set(planned.refused) == {"green1", "green2", "green3"}
+    assert set(planned.steps) == {"etcd1", "etcd2"}
+    assert "note: etcd3, green1 share a machine, and another cluster on it refuses the reboot" in planned.text
+
+
+def test_a_member_that_is_down_makes_the_others_wait() -> None:
+    inventory = cluster()
+    inventory.down = {"etcd3"}
+    inventory.leaders[ETCD] = "etcd2"
+    assert order(inventory.plan()) == {"etcd3": 1, "etcd1": 2, "etcd2": 3}
+    inventory.need["etcd3"] = ""
+    assert codes(inventory.plan()) == {"member-cannot-be-spared"}
+    assert "not healthy: etcd3" in str(inventory.plan().refused["etcd1"])
+
+
+def test_a_larger_cluster_misses_one_at_a_time_too() -> None:
+    """Its quorum could spare two, but a machine may be away for long."""
+    inventory = cluster(size=5)
+    inventory.down, inventory.need["etcd3"] = {"etcd3"}, ""
+    assert codes(inventory.plan()) == {"member-cannot-be-spared"}
+
+
+def test_a_killed_run_is_continued_whatever_is_selected() -> None:
+    inventory = cluster()
+    inventory.need.clear()
+    inventory.down = inventory.away = {"etcd3"}
+    assert order(inventory.plan()) == {"etcd3": 1}
+    assert order(inventory.plan("etcd1")) == {"etcd3": 1, "etcd1": 2}
+
+
+def test_without_a_quorum() -> None:
+    inventory = cluster()
+    inventory.down = {"etcd2", "etcd3"}
+    assert codes(inventory.plan()) == {"no-healthy-member"}
+
+
+@pytest.mark.parametrize("size", [1, 2])
+def test_small_clusters(size: int) -> None:
+    """As with restarts, a single member needs no consent."""
+    assert codes(cluster(size=size).plan()) == ({"member-cannot-be-spared"} if size == 2 else set())
+    allowed = cluster(dataclasses.replace(ETCD, allow_downtime=True), size)
+    assert len(allowed.plan().steps) == size
+
+
+def test_members_of_a_cluster_on_one_machine() -> None:
+    inventory = Inventory(a=("m1", ETCD), b=("m1", ETCD), c=("m2", ETCD))
+    assert codes(inventory.plan()) == {"member-cannot-be-spared"}
+
+
+def test_an_etcd_that_the_run_does_not_know() -> None:
+    inventory = cluster()
+    inventory.strangers = {"7": "etcd.service", "8": "etcd-green1.service"}
+    planned = inventory.plan()
+    assert codes(planned) == {"machine-shared"}
+    assert "etcd-green1.service" in str(planned.refused["etcd1"])
+
+
+def on_controller(inventory: Inventory) -> list[Place]:
+    """Ansible runs on etcd1."""
+    command = "etcd-away --reboot"
+    return [dataclasses.replace(place, by_hand=command * (place.host == "etcd1")) for place in inventory.places()]
+
+
+def test_the_machine_that_runs_ansible_is_left_to_its_user() -> None:
+    """The run would end with it, before the others have rebooted."""
+    planned = plan_reboots(on_controller(cluster()), ["all"])
+    assert order(planned) == {"etcd2": 1, "etcd3": 2}
+    assert planned.text.splitlines()[-1] == (
+        "  note: etcd1 runs Ansible. Once this run has ended, reboot it there as root: etcd-away --reboot"
+    )
+    assert "etcd1" not in plan_reboots(on_controller(cluster()), ["etcd2"]).text
+
+
+def test_the_machine_that_runs_ansible_gets_the_tasks_of_all() -> None:
+    planned = plan_reboots(on_controller(cluster()), ["all"], with_tasks=True)
+    assert order(planned) == {"etcd2": 1, "etcd3": 2, "etcd1": 3}
+    assert [planned.steps[host].stays for host in ("etcd2", "etcd3", "etcd1")] == [False, False, True]
+    assert (
+        "  turn 3: etcd1 (a newer kernel is installed; transfers leadership first; only runs your tasks)"
+        in planned.text
+    )
+    assert "etcd-away --reboot" in planned.text
+
+
+def test_only_the_machine_that_runs_ansible_would_reboot() -> None:
+    """Success would be wrong."""
+    inventory = cluster()
+    planned = plan_reboots(on_controller(inventory), ["etcd1"])
+    assert codes(planned) == {"machine-runs-ansible"}
+    assert "etcd-away --reboot" in str(planned.refused["etcd1"])
+    inventory.dns = {"etcd1", "etcd2"}
+    inventory.need["etcd2"] = ""
+    assert not plan_reboots(on_controller(inventory)).refused, "another machine of its cluster does"
+
+
+def test_the_member_on_the_machine_that_runs_ansible_is_stopped_for_a_reboot() -> None:
+    """Until somebody reboots it, the cluster can spare no other, and quorum.etcd.site does not start it."""
+    inventory = cluster()
+    inventory.away = inventory.down = {"etcd1"}
+    planned = plan_reboots(on_controller(inventory))
+    assert codes(planned) == {"machine-runs-ansible", "member-cannot-be-spared"}
+
+
+def test_a_member_of_two_on_the_machine_that_runs_ansible() -> None:
+    """etcd-away never lets it go."""
+    assert codes(plan_reboots(on_controller(cluster(size=2)), ["etcd1"])) == {"member-cannot-be-spared"}
+    allowed = cluster(dataclasses.replace(ETCD, allow_downtime=True), 2)
+    assert plan_reboots(on_controller(allowed)).text.endswith("as root: reboot")
+
+
+def test_a_member_whose_data_is_missing_is_down() -> None:
+    """Its machine did not get its disk back."""
+    inventory = cluster()
+    inventory.down = {"etcd3"}
+    places = [
+        dataclasses.replace(place, observed=dataclasses.replace(place.observed, data=ObservedData("/d", "/d", "empty")))
+        if place.host == "etcd3"
+        else place
+        for place in inventory.places()
+    ]
+    planned = plan_reboots(places, ["etcd1"])
+    assert codes(planned) == {"member-cannot-be-spared"}
+    assert "not healthy: etcd3" in str(planned.refused["etcd1"])
+    assert order(plan_reboots(places, ["all"]))["etcd3"] == 1, "its disk may be back afterwards"
+
+
+def test_hosts_of_several_clusters_under_one_name() -> None:
+    """The members of one must not count as healthy ones of the other."""
+    inventory = Inventory(a1=("m1", ETCD), b1=("m2", dataclasses.replace(ETCD, title="other")))
+    places = [dataclasses.replace(place, groups=(ETCD,)) for place in inventory.places()]
+    assert codes(plan_reboots(places)) == {"clusters-mixed"}
+
+
+@pytest.mark.long
+def test_whatever_shares_machines_no_group_misses_two() -> None:
+    chance = random.Random(7)
+    groups = [Group(f"cluster {number}") for number in range(4)]
+    for _case in range(200):
+        hosts: dict[str, tuple[str, Group]] = {}
+        for group in groups:
+            for number, machine in enumerate(chance.sample(range(8), 3)):
+                hosts[f"h{groups.index(group)}{number}"] = (f"m{machine}", group)
+        inventory = Inventory(**hosts)
+        inventory.dns = set(chance.sample(sorted(hosts), 3))
+        inventory.need = {host: KERNEL for host in hosts if chance.random() < 0.8}
+        places = inventory.places()
+        planned = plan_reboots(places)
+        assert not planned.refused
+        machines = {place.host: place.machine for place in places}
+        for turn in range(1, planned.turns + 1):
+            away = [place for place in places if order(planned).get(place.host) == turn]
+            assert away, "no turn is empty"
+            for group in (*groups, DNS):
+                assert len({machines[place.host] for place in away if group in place.groups}) <= 1

@@ -1,0 +1,109 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Quotas and the databases that are there already."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, bare, warned
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+GIB = 2**30
+QUOTA = "ETCD_QUOTA_BACKEND_BYTES"
+
+
+def grown(size: int, *, quota: int = 8 * GIB, members: int = 3) -> Scene:
+    """Members that run with this quota and databases of this size."""
+    scene = Scene(members)
+    for number in range(1, members + 1):
+        observed = scene.observed[f"etcd{number}"]
+        assert observed.local is not None
+        assert observed.local.status is not None
+        assert observed.process is not None
+        scene.change(number, "local", status=dataclasses.replace(observed.local.status, db_size=size))
+        scene.change(number, "process", environment={**observed.process.environment, QUOTA: str(quota)})
+    return scene
+
+
+@pytest.mark.parametrize(
+    ("quota", "refused"),
+    [("", True), ("400000000", True), (str(4 * GIB), True), (str(5 * GIB), False), ("-1", False)],
+)
+def test_a_quota_below_the_database_is_refused(quota: str, refused: bool) -> None:
+    """Whether it is a default, or a digit too few."""
+    scene = grown(4 * GIB).set_desired(0, settings={QUOTA: quota} if quota else {})
+    if refused:
+        error = scene.refused()
+        assert {(one.code, one.subject) for one in error.refusals} == {
+            ("quota-exceeded", f"etcd{number}") for number in (1, 2, 3)
+        }
+        least = int("".join(filter(str.isdigit, error.remedy)))
+        assert scene.set_desired(0, settings={QUOTA: str(least)}).plan().kind == "converge"
+    else:
+        assert scene.plan().kind == "converge"
+
+
+def test_one_member_is_enough_to_end_all_writes() -> None:
+    scene = grown(4 * GIB).set_desired(0, settings={QUOTA: str(8 * GIB)}).set_desired(2, settings={QUOTA: str(GIB)})
+    assert scene.refusal() == {"quota-exceeded": ["etcd2"]}
+
+
+def test_a_new_member_gets_the_whole_database() -> None:
+    kept = {QUOTA: str(8 * GIB)}
+    scene = grown(4 * GIB).set_desired(0, settings=kept).more(4)
+    assert scene.refusal() == {"quota-exceeded": ["etcd4"]}
+    assert {"etcd4": "join"} in actions(scene.set_desired(4, settings=kept).plan())
+
+
+def test_members_that_are_down_have_databases_too() -> None:
+    """A cold start with a default ends all writes, and one with the former quota is no worse than before."""
+    scene = Scene().down(1, 2, 3)
+    for number in (1, 2, 3):
+        scene.change(number, "data", size=4 * GIB)
+        scene.change(number, "files", environment={QUOTA: str(8 * GIB)})
+    assert scene.refusal() == {"quota-exceeded": ["etcd1", "etcd2", "etcd3"]}
+    least = int("".join(filter(str.isdigit, scene.refused().remedy)))
+    assert scene.set_desired(0, settings={QUOTA: str(least)}).plan().kind == "cold-start"
+    scene.set_desired(0, settings={})
+    for number in (1, 2, 3):
+        scene.change(number, "files", environment={})
+    assert scene.plan().kind == "cold-start"
+
+
+def test_a_member_is_not_adopted_without_its_quota() -> None:
+    scene = grown(4 * GIB)
+    for number in (1, 2, 3):
+        bare(scene, number)
+    assert set(scene.refusal()) == {"quota-exceeded"}
+
+
+def test_a_full_cluster_can_still_be_changed() -> None:
+    """Its quota is no news, and a lost member must be replaced all the same."""
+    scene = grown(2 * GIB, quota=0).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    made = scene.plan()
+    assert len(made.turns) == 3
+    assert "etcd will soon reject all writes, unless there is space on etcd1 (2.0 GiB of 2.0 GiB)" in warned(made)
+    assert {"etcd4": "join"} in actions(scene.more(4).plan())
+
+
+def test_how_a_full_cluster_gets_space() -> None:
+    def without_space(size: int, quota: int) -> dict[str, object]:
+        made = grown(size, quota=quota, members=1).set_desired(0, settings={QUOTA: str(quota)}).plan()
+        _before, warned_of, remedy = warned(made).partition("unless there is ")
+        return {"failed": bool(warned_of), "remedy": remedy}
+
+    tried(
+        "plugin_utils/_planner/maintenance/alarms.py",
+        (
+            "space on etcd1 (2.0 GiB of 2.0 GiB): raise quota-backend-bytes in etcd_settings, or compact and "
+            "defragment, and run again"
+        ),
+        lambda: without_space(2 * GIB, 2 * GIB),
+        lambda: without_space(2 * GIB, 8 * GIB),
+        lambda: without_space(GIB, 2 * GIB),
+    )

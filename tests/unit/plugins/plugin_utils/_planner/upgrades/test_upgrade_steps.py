@@ -1,0 +1,183 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Upgrades over several minor versions."""
+
+from __future__ import annotations
+
+import dataclasses
+import random
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedBackup
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, with_name
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import (
+    list_intermediate_versions,
+    plan_steps,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OPTIONS, Scene, actions
+from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, refusals_by_code, run
+
+STEPS = ("3.5.35", "3.6.16", "3.7.3")
+
+
+@pytest.mark.parametrize(
+    ("oldest", "desired", "through", "versions"),
+    [
+        ("3.4.45", "3.7.3", (), ["3.5.35", "3.6.16"]),
+        ("3.4.45", "3.6.11", (), ["3.5.35"]),
+        ("3.4.45", "3.5.35", (), []),
+        ("3.5.35", "3.6.16", (), []),
+        ("3.5.18", "3.5.35", (), []),
+        ("3.7.3", "3.5.35", (), []),
+        # too old for the next minor version
+        ("3.5.18", "3.6.16", (), ["3.5.35"]),
+        ("3.5.18", "3.7.3", (), ["3.5.35", "3.6.16"]),
+        ("3.6.1", "3.7.3", (), ["3.6.16"]),
+        # a mirror has a selection
+        ("3.4.45", "3.7.3", ("3.6.14", "3.5.30", "3.5.33"), ["3.5.33", "3.6.14"]),
+        ("3.4.45", "3.7.3", ("3.6.14",), ["3.5.35", "3.6.14"]),
+        ("3.4.45", "3.7.3", ("3.5.1", "3.6.14"), ["3.5.1", "3.6.14"]),
+        ("3.5.35", "3.9.0", (), ["3.6.16", "3.7.3"]),
+    ],
+)
+def test_the_way_to_a_version(oldest: str, desired: str, through: tuple[str, ...], versions: list[str]) -> None:
+    way = list_intermediate_versions(Version.parse(oldest), Version.parse(desired), map(Version.parse, through))
+    assert list(map(str, way)) == versions
+
+
+def planned(scene: Scene, *versions: str, settings: t.Any = None, **options: t.Any) -> Plan:
+    gone = {absent.host for absent in scene.absent}
+    steps = [
+        [
+            make_desired(number, version=version, settings=settings)
+            for number in range(1, len(scene.desired) + 1)
+            if f"etcd{number}" not in gone
+        ]
+        for version in versions
+    ]
+    observed = {host: shown for host, shown in scene.observed.items() if host not in gone}
+    allowed = dataclasses.replace(OPTIONS, backup_dir="/srv/backups", **options)
+    return plan_steps(steps, observed, scene.absent, allowed, with_name)
+
+
+def refused(scene: Scene, *versions: str, **options: t.Any) -> dict[str, list[str]]:
+    with pytest.raises(PlanRefused) as caught:
+        planned(scene, *versions, **options)
+    return refusals_by_code(caught.value)
+
+
+def test_every_step_is_planned_and_begins_with_a_snapshot() -> None:
+    made = planned(Scene(version="3.4.45"), *STEPS)
+    assert len(made.later) == 2
+    for part in (made, *made.later):
+        first, *others = actions(part)
+        assert list(first.values()) == ["backup"]
+        assert sorted(host for turn in others for host in turn) == ["etcd1", "etcd2", "etcd3"]
+        assert {action for turn in others for action in turn.values()} == {"restart"}
+    assert made.turns[0].steps[0].options == {"config_dir": "/etc/etcd", "path": "/srv/backups", "cluster": "etcd"}
+    lines = plan_text(made).splitlines()
+    assert lines[0] == "cluster etcd: converge, in three steps: 3.5.35, 3.6.16, 3.7.3"
+    assert sum(line.startswith("  step 3, turn ") for line in lines) == 4
+
+
+def test_later_rounds_of_a_run_show_what_is_left() -> None:
+    made = planned(Scene(version="3.5.35"), *STEPS[1:], again=True)
+    assert plan_text(made).splitlines()[0] == "cluster etcd: converge, the next step: 3.6.16, then 3.7.3"
+    assert made.later == ()
+    last = planned(Scene(version="3.6.16"), *STEPS[2:], again=True)
+    assert plan_text(last).splitlines()[0] == "cluster etcd: converge, the last step: 3.7.3"
+    assert [list(turn.values()) for turn in actions(last)] == [["backup"], ["restart"], ["restart"], ["restart"]]
+
+
+def test_one_step_has_no_snapshot_of_its_own() -> None:
+    assert "backup" not in str(actions(planned(Scene(version="3.6.16"), "3.7.3")))
+    assert planned(Scene(version="3.7.3"), "3.7.3", again=True).kind == "nothing"
+
+
+def test_a_scheduled_backup_ends_the_last_step_only() -> None:
+    scene = Scene(version="3.5.35")
+    taken = ObservedBackup(path="/var/backups/etcd/a.db", time=1.0, version="3.5.35", scheduled=True)
+    for number in (1, 2, 3):
+        scene.change(number, backup=taken)
+    made = planned(scene, *STEPS[1:])
+    ends = [list(actions(part)[-1].values()) for part in (made, *made.later)]
+    assert ends == [["restart"], ["backup"]]
+
+
+@pytest.mark.parametrize(
+    ("changes", "code"),
+    [
+        ({"v2_keys": True}, "v2-data-left"),
+        ({"v2_writes": True}, "v2-data-left"),
+        ({"problem": "no"}, "data-unreadable"),
+    ],
+)
+def test_what_a_later_step_would_refuse_is_refused_before_the_first(changes: dict[str, t.Any], code: str) -> None:
+    scene = Scene(version="3.4.45").change(2, "data", **changes)
+    assert refused(scene, *STEPS) == {code: ["etcd2"]}
+
+
+def test_all_reasons_are_given_at_once() -> None:
+    scene = Scene(version="3.4.45").change(2, "data", v2_keys=True)
+    found = refused(scene, *STEPS, users=True)
+    assert found == {"upgrade-with-authentication": ["etcd1", "etcd2", "etcd3"], "v2-data-left": ["etcd2"]}
+
+
+def test_a_release_that_is_too_old_for_the_next_step() -> None:
+    assert refused(Scene(version="3.4.45"), "3.5.1", "3.6.16") == {"release-too-old": ["etcd1", "etcd2", "etcd3"]}
+
+
+def test_all_members_must_take_part() -> None:
+    scene = Scene(4, version="3.4.45").leave_out(4)
+    assert refused(scene, *STEPS) == {"member-not-upgraded": ["etcd4"]}
+    assert planned(scene, *STEPS, remove=("etcd4",)).later
+    assert planned(scene, STEPS[0]).kind == "converge"
+    stranger = Member("ee", "old", ("http://10.0.0.9:2380",), ("http://10.0.0.9:2379",))
+    scene = Scene(version="3.4.45")
+    assert refused(scene.members(*scene.listed, stranger), *STEPS) == {"member-not-upgraded": ["old"]}
+    rebooting = Scene(5, version="3.4.45").down(5).change(5, "service", away=2e9)
+    assert refused(rebooting, *STEPS) == {"member-not-upgraded": ["etcd5"]}
+
+
+def test_a_host_joins_in_the_first_step() -> None:
+    made = planned(Scene(version="3.5.35").more(4), *STEPS[1:])
+    assert {"etcd4": "join"} in actions(made)
+    assert [{"etcd4": "restart"} in actions(part) for part in made.later] == [True]
+
+
+def test_a_member_that_leaves_does_not_come_back() -> None:
+    made = planned(Scene(4, version="3.5.35"), *STEPS[1:], remove=("etcd4",))
+    assert {"etcd4": "remove"} in actions(made)
+    assert "etcd4" not in str(actions(made.later[0]))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("size", [1, 3, pytest.param(5, marks=pytest.mark.long)])
+def test_a_run_that_is_killed_anywhere_goes_on(size: int) -> None:
+    """Each run finds the way anew, from what the members run by then."""
+    for seed in range(30):
+        chance = random.Random(seed)
+        world = World(size, chance)
+        numbers = range(1, size + 1)
+        assert run(world, [make_desired(number, version="3.5.18") for number in numbers], OPTIONS) == "bootstrap"
+        identity = world.hosts[0].data.cluster if world.hosts[0].data else ""
+        taken: list[str] = []
+        for _run in range(40):
+            present = [shown.version for host in world.hosts for shown in [world.observe(host)]]
+            oldest = min(version for version in present if version is not None)
+            way = [*map(str, list_intermediate_versions(oldest, Version.parse("3.7.3"))), "3.7.3"]
+            budget = chance.choice([None, chance.randint(0, 12)])
+            world.monitor(identity)
+            result = run(world, [make_desired(number, version=way[0]) for number in numbers], OPTIONS, budget)
+            taken.append(f"{way[0]} {result}")
+            if taken[-1] == "3.7.3 nothing":
+                break
+        assert taken[-1] == "3.7.3 nothing", (seed, taken)
+        assert {host.data.cluster for host in world.hosts if host.data} == {identity}
+        assert world.write()

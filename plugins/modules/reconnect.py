@@ -86,7 +86,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.restore import release_binaries
+from ..module_utils._backup.module_binaries import release_binaries
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._client.client import Client
 from ..module_utils._client.transport import local_url

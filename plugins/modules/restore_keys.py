@@ -196,7 +196,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._backup.formats.convert import open_backup
 from ..module_utils._backup.module_binaries import module_binaries
 from ..module_utils._backup.point_in_time import snapshot_from_archive
-from ..module_utils._backup.restore import is_staged_snapshot
+from ..module_utils._backup.restore.staging import is_staged_snapshot
 from ..module_utils._backup.schedule import Schedule
 from ..module_utils._backup.snapshot.directory import locked
 from ..module_utils._backup.snapshot.files import PARTIAL

@@ -222,9 +222,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._backup.fetch import copy_for_fetch
 from ..module_utils._backup.module_binaries import module_binaries
 from ..module_utils._backup.point_in_time import plan_replay, snapshot_from_archive
-from ..module_utils._backup.restore import copy_for_fetch
 from ..module_utils._backup.schedule import report
 from ..module_utils._backup.snapshot.binaries import Binaries
 from ..module_utils._backup.snapshot.directory import locked, require_mounted, service_user_name, verify_directory

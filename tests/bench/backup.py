@@ -24,7 +24,11 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, move_into_place, prepare
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
+    NewMember,
+    move_into_place,
+    prepare,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner

@@ -32,7 +32,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import pack_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import pack_snapshot
 from ansible_collections.quorum.etcd.tests.integration import support
 from ansible_collections.quorum.etcd.tests.system.harness import LAB, ROOT, SITE, VERSION, Cluster, Host, lab
 

@@ -23,7 +23,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history import
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import Span, choose_parts
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.read import Effect, Reader, Wanted
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import decode_request
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, move_into_place, prepare
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
+    NewMember,
+    move_into_place,
+    prepare,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import locked
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take

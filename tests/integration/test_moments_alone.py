@@ -20,12 +20,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time 
     snapshot_from_archive,
     snapshot_from_repository,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.base_snapshot import (
+    publish_base_snapshot,
+    stage_base_snapshot,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
     move_into_place,
     prepare,
-    publish_base_snapshot,
-    stage_base_snapshot,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import snapshot_of_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries

@@ -18,12 +18,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import salvage
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
     move_into_place,
     prepare,
-    verify_cluster,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import snapshot_of_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries

@@ -12,8 +12,11 @@ import typing as t
 
 from .._client.transport import Connection
 from .._core.errors import InvalidInput
+from .._core.model import RunCommand
+from .._deployment.containers import ENGINES, Engine
 from .._module_support.argspec import connection_from_params
-from .snapshot.binaries import Binaries, instance_binaries
+from .snapshot.binaries import Binaries, copy_image_binaries, instance_binaries
+from .snapshot.unprivileged import Ids
 
 
 def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
@@ -60,3 +63,18 @@ def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     if not directory:
         raise InvalidInput("etcdctl is not installed.", remedy="Set programs to the directory that has it.")
     return Binaries(directory, variables)
+
+
+def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Binaries:
+    """Return the etcd binaries of a release, which is either an absolute directory or a container image.
+
+    The binaries of an image are copied into ``config_dir``, by the image ID from the first container engine that has
+    the image.
+
+    :param owner: the user ID and group ID with which etcd and etcdutl run; by default, see ``find_owner``.
+    :raises SnapshotError: no container engine has the image.
+    """
+    if release.startswith("/"):
+        return Binaries(release, owner=owner)
+    ids = (Engine(name, run).image_id(release) for name in ENGINES)
+    return Binaries(copy_image_binaries(next(filter(None, ids), release), config_dir), image=release, owner=owner)

@@ -24,9 +24,8 @@ from .._core.errors import Refused
 from .._core.image_name import ImageName
 from .._core.lineage import Position
 from .._core.version import Version
-from .restore import pack_snapshot
 from .snapshot.binaries import Binaries, copy_image_binaries
-from .snapshot.files import Snapshot, SnapshotError, is_intact
+from .snapshot.files import Snapshot, SnapshotError, is_intact, pack_snapshot
 from .snapshot.order import read_position
 from .snapshot.server import Hash
 from .snapshot.unprivileged import scratch_directory

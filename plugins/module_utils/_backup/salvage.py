@@ -38,9 +38,8 @@ from .._data_directory.wal_scan import read_entries
 from .._machine.files import verify_free
 from .._machine.owner_files import copy_files
 from .._machine.waiting import Waiting
-from .restore import pack_snapshot
 from .snapshot.binaries import Binaries
-from .snapshot.files import SnapshotError
+from .snapshot.files import SnapshotError, pack_snapshot
 from .snapshot.server import serving
 from .snapshot.unprivileged import scratch_directory
 from .wal_archive.replay import apply_wal

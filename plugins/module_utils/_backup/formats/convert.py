@@ -17,11 +17,10 @@ from ..._core.version import Version
 from ..._data_directory import datadir
 from ..._data_directory.bolt import Database
 from ..._machine.files import reporting_os_errors, verify_free
-from ..restore import pack_snapshot
 from ..salvage import Salvaged, snapshot_of_data
 from ..snapshot.binaries import Binaries
 from ..snapshot.database import open_database, read_cluster_version, verify_structure
-from ..snapshot.files import DAMAGED, PARTIAL, DamagedBackup, SnapshotError, is_intact
+from ..snapshot.files import DAMAGED, PARTIAL, DamagedBackup, SnapshotError, is_intact, pack_snapshot
 from ..snapshot.unprivileged import local_scratch_directory
 from .recognize import has_checksum, needs_conversion
 from .unpack import Unpacked, unpack

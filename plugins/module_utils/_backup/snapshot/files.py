@@ -12,6 +12,7 @@ import hashlib
 import json
 import os
 import re
+import shutil
 import typing as t
 
 from ..._core.errors import QuorumError
@@ -228,3 +229,18 @@ def plain_name(name: str) -> str:
     if re.search(r"[^A-Za-z0-9._-]", name) or not plain:
         return f"{plain.strip('_')[:60]}_{hashlib.sha256(name.encode()).hexdigest()[:8]}".lstrip("_")
     return plain
+
+
+def pack_snapshot(data_dir: str, file: str) -> None:
+    """Turn the database of a stopped server into the snapshot ``file`` by appending its SHA-256 checksum.
+
+    The database is moved out of ``data_dir``, because there may be no space for two copies. ``file`` gets mode 0600.
+    """
+    digest = hashlib.sha256()
+    database = os.path.join(data_dir, "member", "snap", "db")
+    with open(database, "r+b") as stream:
+        for block in iter(lambda: stream.read(_BLOCK_BYTES), b""):
+            digest.update(block)
+        stream.write(digest.digest())
+    os.chmod(database, 0o600)
+    shutil.move(database, file)  # the scratch directory may be on another file system

@@ -18,7 +18,15 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore as _restore
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
+    lost_clusters,
+    prepare,
+    provide,
+    sources,
+    staging,
+    verify,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.request import RestoreRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
@@ -35,22 +43,39 @@ from ansible_collections.quorum.etcd.plugins.modules import restore
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
+def make_request(**options: t.Any) -> RestoreRequest:
+    """Return the request that the module builds from ``options`` and its defaults."""
+    defaults = {name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()}
+    return restore.build_request({**defaults, **options}, check_mode=options.get("check_mode", False))
+
+
+def run_command(*_arguments: t.Any, **_options: t.Any) -> tuple[int, str, str]:
+    return 0, "", ""
+
+
+def test_a_request_does_not_show_its_secrets() -> None:
+    request = make_request(restic={"RESTIC_PASSWORD": "first-secret"}, user="root", password="second-secret")
+    assert "secret" not in repr(request)
+
+
 def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch) -> None:
-    def verify(clients: t.Sequence[str], *_limits: object) -> list[str]:
+    def verify_cluster(clients: t.Sequence[str], *_limits: object) -> list[str]:
         if clients != ["former"]:
             raise Unauthenticated("n1 rejected the credentials.")
         return []
 
-    monkeypatch.setattr(_restore, "verify_cluster", verify)
+    monkeypatch.setattr(verify, "verify_cluster", verify_cluster)
     monkeypatch.setattr(restore, "connection_from_params", lambda params: params["password"])
     monkeypatch.setattr(restore, "connected", lambda _urls, password, _transport: contextlib.nullcontext([password]))
+    monkeypatch.setattr(restore, "lock_instance", contextlib.nullcontext)
+    defaults = {name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()}
 
     def verified(password: str) -> t.Any:
-        params = {"endpoints": ["n1"], "transport": "auto", "password": password}
-        return restore.verify_restored_cluster(t.cast("t.Any", types.SimpleNamespace(check_mode=False, params=params)))
+        params = {**defaults, "state": "verified", "endpoints": ["n1"], "password": password}
+        return restore.act(mock.Mock(check_mode=False, params=params))
 
     tried(
-        "modules/restore.py",
+        "module_utils/_backup/restore/verify.py",
         "Run quorum.etcd.site with the password from the time of the backup in etcd_auth_password, and the "
         "current password in etcd_auth_new_password.",
         lambda: verified("present"),
@@ -64,7 +89,7 @@ def test_members_with_much_data_serve_at_once(size: int, hashed: int) -> None:
     client = mock.Mock(endpoint="http://n1")
     client.members.return_value = client.alarms.return_value = ()
     client.status.return_value.db_size = size
-    assert _restore.verify_cluster([client], time, 1.0)
+    assert verify.verify_cluster([client], time, 1.0)
     assert client.hash_kv.call_count == hashed
 
 
@@ -99,30 +124,25 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
         Path(file).touch()
         return Salvaged(1, "database", "")
 
-    monkeypatch.setattr(restore, "snapshot_of_data", snapshot_of_data)
-    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Binaries("/nowhere"))
-    given = {"source": "data", "data_dir": str(data), "backups": str(prepared), "keep": True}
-    params = {**dict.fromkeys(restore.argument_spec()["argument_spec"]), "identity": {}, **given}
-    module: t.Any = types.SimpleNamespace(check_mode=check_mode, params=params, warn=str)
-    assert ("kept" in restore.provide_snapshot(module)) != check_mode
+    monkeypatch.setattr(sources, "snapshot_of_data", snapshot_of_data)
+    monkeypatch.setattr(provide, "find_binaries", lambda _request, _run: Binaries("/nowhere"))
+    request = make_request(source="data", data_dir=str(data), backups=str(prepared), keep=True, check_mode=check_mode)
+    assert ("kept" in provide.provide_snapshot(request, run_command)) != check_mode
     assert (prepared if check_mode else data).joinpath("member").is_dir()
 
 
 def test_new_data_needs_the_members_and_a_token(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Without them, etcdutl would take the text None."""
     (tmp_path / "db").touch()
-    monkeypatch.setattr(restore, "owner_from_params", lambda _params: mock.Mock(**{"missing.return_value": False}))
-    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Binaries("/nowhere"))
-    monkeypatch.setattr(_restore, "prepare", lambda *_arguments, **_options: None)
-    spec = restore.argument_spec()["argument_spec"]
+    monkeypatch.setattr(prepare, "find_binaries", lambda _request, _run: Binaries("/nowhere"))
+    monkeypatch.setattr(prepare, "prepare", lambda *_arguments, **_options: None)
     given = {"name": "n1", "data_dir": str(tmp_path / "etcd"), "snapshot": str(tmp_path / "db")}
 
     def prepared(**options: str) -> dict[str, t.Any]:
-        params = {**{name: option.get("default") for name, option in spec.items()}, **given, **options}
-        return restore.prepare_data(t.cast("t.Any", types.SimpleNamespace(check_mode=True, params=params)))
+        return prepare.prepare_data(make_request(check_mode=True, **given, **options), run_command)
 
     tried(
-        "modules/restore.py",
+        "module_utils/_backup/restore/prepare.py",
         "Set both for all members.",
         lambda: prepared(token="new"),
         lambda: prepared(token="new", initial_cluster="n1=http://192.0.2.1:2380"),
@@ -131,12 +151,12 @@ def test_new_data_needs_the_members_and_a_token(tmp_path: Path, monkeypatch: pyt
 
 def test_a_snapshot_of_unknown_size_must_fit_the_quota() -> None:
     """The size of one in a repository is only known once it is there."""
-    _restore.verify_quota(Space(3 << 30, 4 << 30))
+    staging.verify_quota(Space(3 << 30, 4 << 30))
     tried(
-        "module_utils/_backup/restore.py",
+        "module_utils/_backup/restore/staging.py",
         "Set quota-backend-bytes in etcd_settings to 3222798337 at least.",
-        lambda: _restore.verify_quota(Space(3 << 30, 0)),
-        lambda: _restore.verify_quota(Space(3 << 30, 3222798337)),
+        lambda: staging.verify_quota(Space(3 << 30, 0)),
+        lambda: staging.verify_quota(Space(3 << 30, 3222798337)),
     )
 
 
@@ -146,12 +166,12 @@ def test_without_space_nothing_is_prepared(tmp_path: Path, monkeypatch: pytest.M
 
     def mend() -> None:
         free[0] = 1 << 30
-        _restore.verify_space(str(tmp_path / "etcd"), 4096)
+        staging.verify_space(str(tmp_path / "etcd"), 4096)
 
     tried(
         "module_utils/_machine/files.py",
         "Free space there.",
-        lambda: _restore.verify_space(str(tmp_path / "etcd"), 4096),
+        lambda: staging.verify_space(str(tmp_path / "etcd"), 4096),
         mend,
     )
 
@@ -161,28 +181,33 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
 
     def run_again() -> None:
         os.mkdir(datadir.staging_path(data))
-        assert _restore.move_into_place(data, "", 5.0) == [f"restore {data}"]
+        assert staging.move_into_place(data, "", 5.0) == [f"restore {data}"]
 
-    tried("module_utils/_backup/restore.py", "Run again.", lambda: _restore.move_into_place(data, "", 5.0), run_again)
+    tried(
+        "module_utils/_backup/restore/staging.py",
+        "Run again.",
+        lambda: staging.move_into_place(data, "", 5.0),
+        run_again,
+    )
 
 
 def test_members_that_were_restored_from_different_data() -> None:
-    def verify(*hashes: int) -> object:
+    def compare(*hashes: int) -> object:
         clients = [mock.Mock(endpoint=f"http://n{number}") for number in range(len(hashes))]
         for client, found in zip(clients, hashes):
             client.members.return_value = client.alarms.return_value = ()
             client.status.return_value.db_size = 1
             client.hash_kv.return_value = (found, 1)
-        return _restore.verify_cluster(clients, time, 1.0)
+        return verify.verify_cluster(clients, time, 1.0)
 
-    tried("module_utils/_backup/restore.py", "Restore again.", lambda: verify(7, 8), lambda: verify(7, 7))
+    tried("module_utils/_backup/restore/verify.py", "Restore again.", lambda: compare(7, 8), lambda: compare(7, 7))
 
 
 def test_what_a_killed_restore_leaves_is_removed(tmp_path: Path) -> None:
     data_dir = str(tmp_path / "etcd")
     left = Path(datadir.staging_path(data_dir), "partial")
     left.mkdir(parents=True)
-    with _restore.work_directory(data_dir) as place:
+    with staging.work_directory(data_dir) as place:
         assert os.listdir(place) == []
         assert os.listdir(tmp_path) == [os.path.basename(datadir.staging_path(data_dir))]
     assert os.listdir(tmp_path) == []
@@ -197,17 +222,13 @@ def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch:
         clock[0] += 500
         return Snapshot(file, "etcd", "c1", "n1", "3.6.16", 7, 5000.0, 0)
 
-    monkeypatch.setattr(restore, "snapshot_from_archive", make)
+    monkeypatch.setattr(sources, "snapshot_from_archive", make)
     monkeypatch.setattr("time.time", lambda: clock[0])
-    names = ("config_dir", "release", "service", "cluster", "wal_dir")
-    params: dict[str, t.Any] = {**dict.fromkeys(names, "/"), "moment": None, "source": "moment"}
-    params.update(
-        identity={}, complete=True, data_dir=str(tmp_path / "etcd"), backups=str(tmp_path), copy_to="", keep=True
-    )
+    paths = {"config_dir": "/", "release": "/", "data_dir": str(tmp_path / "etcd"), "backups": str(tmp_path)}
+    request = make_request(source="moment", cluster="etcd", complete=True, keep=True, **paths)
     left = tmp_path / "etcd.aside-restored.db.ids"
     left.touch()
-    module: t.Any = types.SimpleNamespace(params=params, check_mode=False, run_command=lambda *_words: (0, "", ""))
-    result = restore.provide_snapshot(module)
+    result = provide.provide_snapshot(request, run_command)
     assert result["snapshot"]["revision"] == 7
     assert os.listdir(tmp_path) == [os.path.basename(result["kept"])], "what a killed run has left is removed"
     assert os.stat(result["kept"]).st_mode & 0o777 == 0o600
@@ -215,18 +236,18 @@ def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch:
 
 def test_the_latest_moment_is_not_an_hour_old() -> None:
     """The plan takes a log for complete that was written to within the last hour."""
-    restore.verify_age(3590.0, 3600.0, "etcd")
+    sources.verify_age(3590.0, 3600.0, "etcd")
 
     def all_the_same() -> None:
         """A moment that somebody names is not verified."""
         assert parse_time_or_none("1970-01-01T00:10:01Z") == 601.0
 
     tried(
-        "modules/restore.py",
+        "module_utils/_backup/restore/sources.py",
         "Check `journalctl --unit=events-backup-log` on this host. To restore anyway, add "
         "-e etcd_restore=1970-01-01T00:10:01Z.",
-        lambda: restore.verify_age(600.5, 3600.0, "events"),
-        lambda: restore.verify_age(3599.0, 3600.0, "events"),
+        lambda: sources.verify_age(600.5, 3600.0, "events"),
+        lambda: sources.verify_age(3599.0, 3600.0, "events"),
         all_the_same,
     )
 
@@ -234,16 +255,16 @@ def test_the_latest_moment_is_not_an_hour_old() -> None:
 def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
     """The member's data was reset to an older copy, and its backups were not."""
     furthest = Snapshot("", "etcd", "", "n1", "3.6.16", 900, 600.5, 0)
-    restore.verify_timeline(furthest, 601.0, 3600.0)
+    sources.verify_timeline(furthest, 601.0, 3600.0)
 
     def named(text: str, since: float, until: float) -> None:
         """A moment that somebody names is not verified, and must be in the archive."""
         assert since <= t.cast("float", parse_time_or_none(text)) <= until
 
     tried(
-        "modules/restore.py",
+        "module_utils/_backup/restore/sources.py",
         "Choose a state: -e etcd_restore=1970-01-01T00:10:00Z, or -e etcd_restore=1970-01-01T00:59:59Z.",
-        lambda: restore.verify_timeline(furthest, 3599.0, 3600.0),
+        lambda: sources.verify_timeline(furthest, 3599.0, 3600.0),
         lambda: named("1970-01-01T00:10:00Z", 600, 600.5),
         lambda: named("1970-01-01T00:59:59Z", 3599, 3599),
     )
@@ -251,21 +272,16 @@ def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
 
 def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def make(**environment: str) -> t.Any:
-        spec = restore.argument_spec()["argument_spec"]
-        params = {name: option.get("default") for name, option in spec.items()}
-        params.update(source="restic", cluster="etcd", restic=environment)
-        module = types.SimpleNamespace(params=params, check_mode=False)
-        return restore._build_snapshot(
-            t.cast("t.Any", module), Binaries("/nowhere"), str(tmp_path / restore.SNAPSHOT_FILE_NAME)
-        )
+        request = make_request(source="restic", cluster="etcd", restic=environment)
+        return sources.build_snapshot(request, Binaries("/nowhere"), str(tmp_path / "restore.db"), run_command)
 
     def stored(_programs: object, repository: OwnBackups, cluster: str, file: str, _moment: object) -> Snapshot:
         return Snapshot(file, cluster, "c1", "n1", "3.6.16", 7, 5.0, 0)
 
-    monkeypatch.setattr(restore, "snapshot_from_repository", stored)
+    monkeypatch.setattr(sources, "snapshot_from_repository", stored)
     monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
     tried(
-        "modules/restore.py",
+        "module_utils/_backup/restore/sources.py",
         "Set it to the value that it had when the backups were taken.",
         make,
         lambda: make(RESTIC_REPOSITORY="/mnt/nas"),
@@ -278,14 +294,14 @@ def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pyt
     def make(on_hosts: str, wanted: str) -> t.Any:
         planned = Restore(COPY, Trace(Identity((on_hosts,))), cluster_id="c9")
         params = {"cluster": "etcd", "moment": 5.0, "restic": {"RESTIC_REPOSITORY": "/mnt/nas"}}
-        options = {**params, "identity": {"ids": [wanted]}, "restore": encode(planned)}
-        return restore._build_from_repository(options, Binaries("/nowhere"), str(tmp_path / "restore.db"))
+        request = make_request(source="restic", identity={"ids": [wanted]}, restore=encode(planned), **params)
+        return sources.build_snapshot(request, Binaries("/nowhere"), str(tmp_path / "restore.db"), run_command)
 
     snapshot = Snapshot("", "etcd", "c1", "n1", "3.6.16", 7, 5.0, 0)
-    monkeypatch.setattr(restore, "snapshot_from_repository", lambda *_arguments: snapshot)
+    monkeypatch.setattr(sources, "snapshot_from_repository", lambda *_arguments: snapshot)
     monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
     tried(
-        "modules/restore.py",
+        "module_utils/_backup/restore/sources.py",
         "Use an inventory with other hosts, or name another cluster: -e etcd_restore=restic@ID",
         lambda: make(on_hosts="c1", wanted="c1"),
         lambda: make(on_hosts="", wanted="c1"),
@@ -299,26 +315,16 @@ def test_a_rehearsal_on_a_new_machine_ends_where_a_program_is_missing(
     """Only a restore installs them. Before it does, there is nothing to read a repository with."""
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(binaries, "_USUAL_PATH", "")
-    warnings: list[str] = []
-    params = {
-        **{name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()},
-        "source": "restic",
-        "restic": {"RESTIC_REPOSITORY": "/mnt/nas"},
-        "cluster": "etcd",
-        "data_dir": str(tmp_path / "data"),
-        "release": str(tmp_path),
-        "copy_to": str(tmp_path),
-    }
-    module: t.Any = types.SimpleNamespace(check_mode=True, params=params, run_command=None, warn=warnings.append)
+    paths = {"data_dir": str(tmp_path / "data"), "release": str(tmp_path), "copy_to": str(tmp_path)}
+    request = make_request(source="restic", restic={"RESTIC_REPOSITORY": "/mnt/nas"}, cluster="etcd", **paths)
     for program in ("restic", "etcd"):
-        warnings.clear()
-        assert restore.provide_snapshot(module) == {"changed": False, "actions": []}
-        assert "The test restore ends here" in warnings[0]
+        result = provide.provide_snapshot(dataclasses.replace(request, check_mode=True), run_command)
+        assert "The test restore ends here" in result.pop("warnings")[0]
+        assert result == {"changed": False, "actions": []}
         (tmp_path / program).touch(mode=0o755)
-    module.check_mode = False
     (tmp_path / "restic").unlink()
     with pytest.raises(SnapshotError, match="Install restic"):
-        restore.provide_snapshot(module)
+        provide.provide_snapshot(request, run_command)
 
 
 @pytest.mark.parametrize(
@@ -336,21 +342,20 @@ def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(
     program = tmp_path / "restic"
     program.write_text(f"#!/bin/sh\n{output}\n")
     program.chmod(0o755)
-    params = {"restic": {"RESTIC_REPOSITORY": "/srv"}, "identity": {"members": ["etcd1"]}, "cluster": "etcd"}
-    module: t.Any = types.SimpleNamespace(check_mode=False, params=params)
+    request = make_request(restic={"RESTIC_REPOSITORY": "/srv"}, identity={"members": ["etcd1"]}, cluster="etcd")
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    text = restore.list_backups(module)["progress"]
+    text = lost_clusters.list_backups(request)["progress"]
     assert re.search(told, text) if told else not text
     monkeypatch.setenv("PATH", "/nowhere")
     monkeypatch.setattr(binaries, "_USUAL_PATH", "")
-    assert "restic cannot be run" in restore.list_backups(module)["progress"]
+    assert "restic cannot be run" in lost_clusters.list_backups(request)["progress"]
 
 
 def test_a_lost_cluster_is_named_with_the_command_that_brings_it_back() -> None:
     now = time.time()
     lost = Trace(Identity(("2ae5f1",), (), ("etcd1",)), (), now - 90000, now - 7300, 53201, "etcd")
-    text = restore.first_start_text("etcd", [lost])
+    text = lost_clusters.first_start_text("etcd", [lost])
     assert "etcd (2ae5f1, etcd1), 2 h old, revision 53,201" in text
     assert "quorum.etcd.restore -e etcd_restore=restic@2ae5f1" in text
-    renamed = restore.first_start_text("etcd", [dataclasses.replace(lost, name="events")])
+    renamed = lost_clusters.first_start_text("etcd", [dataclasses.replace(lost, name="events")])
     assert "-e etcd_restore=restic@2ae5f1 -e etcd_cluster_name=events" in renamed

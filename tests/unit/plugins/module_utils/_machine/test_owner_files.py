@@ -11,7 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore, salvage
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import salvage
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.fetch import copy_for_fetch
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import work_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_gauges
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
@@ -130,7 +132,7 @@ def test_the_copy_of_a_survivor_follows_no_link(tmp_path: Path, secret: Path) ->
 
 def test_a_restore_stays_in_its_directory_if_that_is_replaced(tmp_path: Path, secret: Path) -> None:
     staging = tmp_path / "etcd.aside-restored"
-    with restore.work_directory(str(tmp_path / "etcd")) as directory:
+    with work_directory(str(tmp_path / "etcd")) as directory:
         staging.rename(tmp_path / "moved")
         staging.symlink_to(secret.parent)
         Path(directory, "secret").write_text("a snapshot")
@@ -141,7 +143,7 @@ def test_a_copy_for_the_controller_is_not_written_through_a_link(tmp_path: Path,
     (tmp_path / "fetch").mkdir()
     (tmp_path / "fetch" / "a.db").symlink_to(secret)
     (tmp_path / "a.db").write_text("a snapshot")
-    restore.copy_for_fetch([str(tmp_path / "a.db")], str(tmp_path / "fetch"))
+    copy_for_fetch([str(tmp_path / "a.db")], str(tmp_path / "fetch"))
     assert (secret.read_text(), (tmp_path / "fetch" / "a.db").read_text()) == ("untouched", "a snapshot")
 
 

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import copy_for_fetch
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.fetch import copy_for_fetch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import (
     OnController,

@@ -19,6 +19,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.sources import later_backup_text
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
@@ -41,7 +42,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
     Position,
     WantedCluster,
 )
-from ansible_collections.quorum.etcd.plugins.modules.restore import later_backup_text
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 

@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Keep a snapshot of restored data in the backup directory, as the base for point-in-time recovery."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import time
+
+from ..._data_directory import datadir, wal
+from ..._data_directory.bolt import Database
+from ..._machine.files import list_directory, move_atomically
+from ..._machine.owner_files import copy_stream, open_file
+from ..schedule import read_backup_config
+from ..snapshot.binaries import Binaries
+from ..snapshot.directory import is_safe
+from ..snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, pack_snapshot, plain_name
+from ..wal_archive.pieces import format_timestamp
+from .staging import NEW_WAL_BYTES, NewMember
+
+
+def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str]:
+    """Return the cluster name of the scheduled backups, and the directory for the pending snapshot of restored data.
+
+    Both strings are empty if there is no schedule, or if another user can change the backup directory. The restore then
+    continues without that snapshot.
+    """
+    config = read_backup_config(config_dir)
+    if not config or not is_safe(config["directory"]):
+        return "", ""
+    return config["cluster"], os.path.join(config["directory"], f".restored{data_dir.replace(os.sep, '-')}")
+
+
+def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
+    """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
+
+    Nothing happens if backups are not scheduled, or if another user can change the backup directory. Otherwise, any
+    earlier pending snapshot is deleted. The new snapshot and its description are written to a hidden subdirectory of
+    the backup directory, where they stay until ``publish_base_snapshot`` moves them. If there is not enough space, no
+    snapshot is written, and the member takes its own base snapshot later.
+
+    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
+    """
+    cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
+    prepared = datadir.staging_path(data_dir)
+    database = os.path.join(prepared, "member", "snap", "db")
+    if not waiting:
+        return
+    shutil.rmtree(waiting, ignore_errors=True)
+    os.makedirs(waiting, mode=0o700)
+    if shutil.disk_usage(waiting).free < os.path.getsize(database) + NEW_WAL_BYTES:
+        return
+    now = time.time()
+    path = os.path.join(waiting, f"{plain_name(cluster)}-{format_timestamp(now)}-{plain_name(member.name)}.db")
+    copy = os.path.join(waiting, "member", "snap")
+    os.makedirs(copy)
+    with open_file(database) as source:
+        copy_stream(source, os.path.join(copy, "db"))
+    pack_snapshot(waiting, path)
+    with contextlib.closing(Database(path)) as content:
+        revision = content.applied()[1]
+    _member_id, cluster_id = wal.identity(
+        datadir.staging_path(wal_dir) if wal_dir else os.path.join(prepared, "member", "wal")
+    )
+    keep_snapshot(
+        Snapshot(
+            path,
+            cluster,
+            cluster_id,
+            member.name,
+            programs.version,
+            revision,
+            now,
+            os.path.getsize(path),
+            problem=RESTORED_FROM,
+            former_ids=member.former_ids,
+            branches=member.branches,
+        ),
+        waiting,
+    )
+
+
+def publish_base_snapshot(config_dir: str, data_dir: str) -> None:
+    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first.
+
+    The pending directory is removed afterwards. Nothing happens if there is no pending snapshot.
+    """
+    waiting = _pending_snapshot_location(config_dir, data_dir)[1]
+    for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
+        move_atomically(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
+    shutil.rmtree(waiting, ignore_errors=True)

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Before a bootstrap, report the backups of lost clusters that the new cluster may be replacing (``state=listed``)."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..._core.lineage import Trace
+from ..._core.text import variable_option
+from ..snapshot.files import RepositoryMissing, SnapshotError
+from ..wal_archive.candidates import describe_cluster
+from .request import RestoreRequest, Result
+
+_LIST_TIMEOUT_SECONDS = 20.0  # how long a repository may be unresponsive before a bootstrap
+
+
+def list_backups(request: RestoreRequest) -> Result:
+    """Search the restic repository for backups with the cluster's name or identity, and describe them in ``progress``.
+
+    An unreadable repository must not prevent the bootstrap, so its error is only described.
+    """
+    problem, found = "", []
+    repository = request.open_repository(silence=_LIST_TIMEOUT_SECONDS, patience=0.0)
+    try:
+        repository.identify()
+        found = repository.like()
+    except RepositoryMissing:
+        pass
+    except (SnapshotError, OSError, LookupError, TypeError, ValueError) as error:  # other tools may store any data
+        problem = str(error)
+    return {"changed": False, "actions": [], "progress": first_start_text(request.cluster, found, problem)}
+
+
+def first_start_text(cluster: str, found: t.Sequence[Trace], problem: str = "") -> str:
+    """Return the notice that a new, empty cluster is starting although the repository has the backups in ``found``.
+
+    If ``problem`` is set, the notice only says that the repository could not be checked, and ``found`` is ignored.
+    Otherwise, it lists the backups and the command that restores the first entry. Returns an empty string if there is
+    neither a problem nor a backup.
+    """
+    if problem:
+        return f"cluster {cluster}: could not check the repository for backups of a previous cluster. {problem}"
+    if not found:
+        return ""
+    newest = found[0]
+    command = ["quorum.etcd.restore", variable_option("etcd_restore", "@".join(["restic", *newest.identity.ids[:1]]))]
+    command += [variable_option("etcd_cluster_name", newest.name)] if newest.name != cluster else []
+    now = time.time()
+    return "\n".join(
+        [
+            f"cluster {cluster}: a NEW, EMPTY cluster starts now, and the repository has backups of",
+            *(f"    {describe_cluster(each, now)}" for each in found),
+            f"  To restore that cluster instead: ansible-playbook … {' '.join(command)}",
+        ]
+    )

@@ -1,0 +1,84 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Create the new data of a member next to its current data (``state=prepared``)."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ..._core.errors import InvalidInput
+from ..._core.model import RunCommand, Space
+from ..._machine.service_user import Owner
+from .base_snapshot import stage_base_snapshot
+from .find_binaries import find_binaries
+from .provided_files import history_path, read_history, remove_kept_snapshot
+from .request import RestoreRequest, Result
+from .staging import NewMember, discard, prepare, staged_snapshot_path, verify_quota, verify_space
+
+
+def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
+    """Restore the snapshot into the staging directory, and return the module's result.
+
+    In check mode or after a failure, the staging directory is removed again.
+
+    :raises QuorumError: an option is missing, the snapshot is damaged or exceeds the quota, or the disk is too full.
+    """
+    data_dir, wal_dir = request.data_dir, request.wal_dir
+    if not request.keep:
+        remove_kept_snapshot(data_dir)  # a killed run may have left the snapshot behind
+    snapshot = staged_snapshot_path(data_dir) if request.keep else request.snapshot
+    former_ids, branches = read_history(history_path(snapshot) if request.keep else request.former_ids_file)
+    owner = _ensure_owner(request, run)
+    programs = find_binaries(request, run)
+    result: Result = {"changed": True, "actions": [f"prepare the new data of {request.name}"]}
+    if request.size is not None:
+        verify_space(data_dir, request.size)
+        return result
+    # In check mode, state=provided builds no snapshot if the binaries are not installed yet.
+    if programs is None or (request.check_mode and request.keep and not os.path.exists(snapshot)):
+        return result
+    member = _describe_member(request, former_ids, branches)
+    try:
+        verify_quota(Space(os.path.getsize(snapshot), request.quota))
+        content = prepare(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=request.rehearse)
+        if not request.check_mode:
+            stage_base_snapshot(programs, request.config_dir, data_dir, wal_dir, member)
+    except BaseException:
+        discard(data_dir, wal_dir)
+        raise
+    finally:
+        remove_kept_snapshot(data_dir)
+    if request.check_mode:
+        discard(data_dir, wal_dir)
+    return result if content is None else {**result, "revision": content.revision}
+
+
+def _ensure_owner(request: RestoreRequest, run: RunCommand) -> Owner:
+    """Return the owner of the new data. A missing user is created, or in check mode replaced by the current user."""
+    if request.owner.missing():
+        if request.check_mode:
+            return Owner.current()
+        request.owner.create(run, home=request.data_dir)
+    return request.owner
+
+
+def _describe_member(request: RestoreRequest, former_ids: t.Iterable[str], branches: t.Iterable[str]) -> NewMember:
+    """Return the requested member, with the previous cluster IDs and the branches that came with the snapshot.
+
+    :raises InvalidInput: the request does not describe the new cluster.
+    """
+    if not request.initial_cluster or not request.token:
+        raise InvalidInput("state=prepared requires initial_cluster and token.", remedy="Set both for all members.")
+    return NewMember(
+        name=request.name,
+        peer_urls=request.peer_urls,
+        initial_cluster=request.initial_cluster,
+        token=request.token,
+        bump=request.bump,
+        former_ids=(*request.former_ids, *former_ids),
+        former_end=request.former_end,
+        branches=(*request.branches, *branches),
+    )

@@ -1,0 +1,195 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Restore a member's data from a snapshot into a staging directory, and move the new data into place.
+
+The new data is prepared next to the current data, so that writes stop only for as long as it takes to restart the
+members. Nothing is deleted: the previous data is moved aside.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import shutil
+import typing as t
+
+from ..._core.errors import DataError, Refused
+from ..._core.model import Space, size_text
+from ..._data_directory import datadir
+from ..._data_directory.restore_note import date_last_restore
+from ..._machine.files import remove_path, sync, verify_free
+from ..._machine.owner_files import create_private_directory, open_directory
+from ..._machine.pinned_paths import descriptor_path
+from ..._machine.service_user import Owner, make_directory
+from ..snapshot.binaries import Binaries
+from ..snapshot.server import Hash
+from ..snapshot.verification import hash_snapshot
+
+NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
+
+
+@dataclasses.dataclass(frozen=True)
+class NewMember:
+    """A member of the restored cluster.
+
+    ``bump`` is added to the revision, so that clients which remember earlier revisions notice the restore.
+    ``former_ids``, ``former_end`` and ``branches`` go into the restore note, see ``_data_directory.restore_note``.
+    """
+
+    name: str
+    peer_urls: tuple[str, ...]
+    initial_cluster: str
+    token: str
+    bump: int
+    former_ids: tuple[str, ...] = ()
+    former_end: tuple[int, ...] = (0, 0)
+    branches: tuple[str, ...] = ()
+
+    @property
+    def options(self) -> tuple[str, ...]:
+        """The ``etcdutl snapshot restore`` options for the member's identity, revision bump and compaction."""
+        return (
+            f"--name={self.name}",
+            f"--initial-cluster={self.initial_cluster}",
+            f"--initial-cluster-token={self.token}",
+            f"--initial-advertise-peer-urls={','.join(self.peer_urls)}",
+            f"--bump-revision={self.bump}",
+            "--mark-compacted",
+        )
+
+
+def prepare(
+    programs: Binaries, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
+) -> Hash | None:
+    """Restore a snapshot file into the staging directories of a member's data and WAL.
+
+    The current data is not changed.
+
+    Previously staged data is discarded. The WAL only gets its own staging directory if ``wal_dir`` is set. The new data
+    belongs to ``owner``, and gets a restore note with the previous cluster IDs and the members that the current data
+    knows.
+
+    With ``rehearse``, first start etcd with the snapshot as a test, and return the hash of its content. Otherwise
+    return ``None``.
+
+    :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
+    :raises Refused: there is not enough disk space for the snapshot, or for two copies with ``rehearse``.
+    """
+    prepared = datadir.staging_path(data_dir)
+    discard(data_dir, wal_dir)
+    verify_space(data_dir, os.path.getsize(snapshot), copies=2 if rehearse else 1)
+    content = None
+    if rehearse:
+        with work_directory(data_dir) as temporary:
+            content = hash_snapshot(programs, snapshot, temporary)
+    with create_private_directory(prepared) as staging:
+        restored = os.path.join(staging, "data")
+        programs.restore(snapshot, restored, *member.options)
+        if wal_dir:
+            _move_wal(os.path.join(restored, "member", "wal"), datadir.staging_path(wal_dir))
+        os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
+        os.rmdir(restored)
+        history = (*member.former_ids, *member.branches)
+        datadir.mark_restored(staging, history, member.former_end, datadir.known_members(data_dir))
+    for prepared_path in filter(os.path.isdir, (prepared, datadir.staging_path(wal_dir) if wal_dir else "")):
+        make_directory(prepared_path, owner)
+    return content
+
+
+def _move_wal(source: str, target: str) -> None:
+    """Move the WAL files to the new private directory ``target``, sync them to disk, and remove ``source``."""
+    os.makedirs(os.path.dirname(target), exist_ok=True)
+    with create_private_directory(target) as staging:
+        for name in os.listdir(source):
+            sync(shutil.move(os.path.join(source, name), os.path.join(staging, name)))
+        sync(staging)
+    os.rmdir(source)
+
+
+def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
+    """Check that the disk of ``data_dir`` has room for ``copies`` restores of a snapshot of ``size`` bytes.
+
+    Each restore also needs space for a new WAL. The parent of the staging directory is created if it is missing.
+
+    :raises Refused: there is not enough disk space.
+    """
+    directory = os.path.dirname(datadir.staging_path(data_dir))
+    os.makedirs(directory, exist_ok=True)
+    verify_free(directory, copies * (size + NEW_WAL_BYTES), "restoring next to the current data")
+
+
+def verify_quota(space: Space) -> None:
+    """Check that a snapshot's size leaves room for a request of the maximum size below the database quota.
+
+    :raises Refused: the restored cluster would accept no writes.
+    """
+    if not space.has_room:
+        raise Refused(
+            f"The snapshot's size is {size_text(space.size)}. With quota-backend-bytes of {space.limit} "
+            f"({size_text(space.limit)}), the restored cluster would accept no writes.",
+            remedy=f"Set quota-backend-bytes in etcd_settings to {space.least_quota} at least.",
+        )
+
+
+def staged_snapshot_path(data_dir: str) -> str:
+    """Return the path of the snapshot that a host creates for a restore: ``staging_path(data_dir)`` plus ``.db``."""
+    return f"{datadir.staging_path(data_dir)}.db"
+
+
+def is_staged_snapshot(path: str) -> bool:
+    """Return whether ``path`` is named like a result of ``staged_snapshot_path``."""
+    stem, suffix = os.path.splitext(path)
+    return suffix == ".db" and datadir.is_staging_path(stem)
+
+
+@contextlib.contextmanager
+def work_directory(data_dir: str) -> t.Iterator[str]:
+    """Provide a private temporary directory on the disk of ``data_dir``, and remove it afterwards.
+
+    It uses the path of the staging directory, so staged data is discarded first. If this process is killed, the next
+    restore removes the directory. The service user may own the parent directory, so the path that is yielded does not
+    lead through that parent.
+    """
+    discard(data_dir, "")
+    path = datadir.staging_path(data_dir)
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    try:
+        with create_private_directory(path) as pinned:
+            work = os.path.join(pinned, "work")  # restic refuses a target that is a link, as the pinned path is
+            os.mkdir(work, 0o700)
+            yield work
+    finally:
+        discard(data_dir, "")
+
+
+def discard(data_dir: str, wal_dir: str) -> None:
+    """Remove the staging directories of ``data_dir`` and, unless it is empty, of ``wal_dir``, ignoring errors."""
+    for path in filter(None, (data_dir, wal_dir)):
+        parent, name = os.path.split(datadir.staging_path(path))
+        with contextlib.suppress(OSError), open_directory(parent) as directory:
+            remove_path(os.path.join(descriptor_path(directory), name))
+
+
+def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
+    """Move the current data and WAL aside, and move the staged directories into place. Return the actions.
+
+    The server must be stopped. The WAL is moved first, and is skipped if no separate WAL directory is staged.
+
+    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
+    :param now: seconds since the epoch, for the names of the directories that are moved aside.
+    :raises DataError: no data was staged, or a directory cannot be moved.
+    """
+    if not os.path.isdir(datadir.staging_path(data_dir)):
+        raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")
+    date_last_restore(datadir.staging_path(data_dir), now)
+    done = []
+    for path in filter(None, (wal_dir, data_dir)):  # the data last, because it marks the member as restored
+        if not os.path.isdir(datadir.staging_path(path)):
+            continue
+        aside = datadir.move_aside(path, now=now)
+        datadir.move_in(path)
+        done.append(f"restore {path}" + (f", the former data is in {aside}" if aside else ""))
+    return done

@@ -448,7 +448,7 @@ from ..module_utils._module_support.argspec import (
 from ..module_utils._module_support.background import OPTIONS, in_background
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ..module_utils._rollout.drain import change_drain_state
-from ..module_utils._rollout.fencing import update_fencing
+from ..module_utils._rollout.fencing_update import update_fencing
 from ..module_utils._rollout.local import build_context, run_locked, stringify
 from ..module_utils._rollout.unadopt import Unadoption
 from ..module_utils._rollout.update import ServerUpdate

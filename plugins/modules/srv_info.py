@@ -315,7 +315,7 @@ from ..module_utils._core.errors import InvalidInput, QuorumError
 from ..module_utils._core.model import fill
 from ..module_utils._discovery.dns.records import Expected, ObservedDomain
 from ..module_utils._discovery.dns.resolver import Resolver, nameservers, observe, system_addresses, use_dnspython
-from ..module_utils._discovery.dns.srv import AdvertisedHost, ResolvedRecord, Verdict, split_url
+from ..module_utils._discovery.dns.srv import AdvertisedHost, DomainCheck, ResolvedRecord, split_url
 from ..module_utils._machine.waiting import poll_until
 from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, check_waits, run_module
 
@@ -357,7 +357,7 @@ def resolve_own_url(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> 
     return AdvertisedHost(url, resolved or system_addresses([host], params["timeout"])[host].addresses)
 
 
-def build_result(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]:
+def build_result(observed: ObservedDomain, verdict: DomainCheck) -> dict[str, t.Any]:
     """Return the module's result: the verdict's public attributes, the ``domain`` and the ``resolvers``.
 
     The SRV records are in ``servers`` and ``clients``.
@@ -440,7 +440,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             system=system_addresses if system else None,
             in_order=params["resolvers"] is None,
         )
-        return build_result(observed, Verdict(observed, expected, resolve_own_url(params, observed)))
+        return build_result(observed, DomainCheck(observed, expected, resolve_own_url(params, observed)))
 
     return gather(observe_once, params["wait_timeout"]) if params["wait"] else observe_once()
 

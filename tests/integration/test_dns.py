@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import 
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import hold_queries
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records import Expected
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import DnsProblem, Resolver, observe
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import Verdict
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import DomainCheck
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port
 from ansible_collections.quorum.etcd.tests.unit.roles import rendered
 
@@ -129,7 +129,7 @@ THREE = [
 def test_what_dnsmasq_serves(dnsmasq: t.Callable[..., Dnsmasq], address: str) -> None:
     server = dnsmasq(LOCAL, *records(3), *records(3, "client", 2379), *ADDRESSES)
     observed = observe(DOMAIN, resolvers=[server.resolver(address)], timeout=5, system=None)
-    verdict = Verdict(observed, THREE)
+    verdict = DomainCheck(observed, THREE)
     assert verdict.problems == []
     assert verdict.notes == []
     assert verdict.peer_urls == [f"http://n{number}.{DOMAIN}:2380" for number in (1, 2, 3)]
@@ -165,7 +165,7 @@ def test_through_an_alias(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
 
 def test_a_target_without_address(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     server = dnsmasq(LOCAL, *records(3), *ADDRESSES[:2])
-    verdict = Verdict(observe(DOMAIN, resolvers=[server.resolver()], timeout=5, system=None), THREE)
+    verdict = DomainCheck(observe(DOMAIN, resolvers=[server.resolver()], timeout=5, system=None), THREE)
     assert verdict.unresolved == [f"n3.{DOMAIN}"]
     assert len(verdict.peer_urls) == 2
 
@@ -292,7 +292,7 @@ def test_silence_is_bounded_and_others_count(dnsmasq: t.Callable[..., Dnsmasq]) 
         assert 1.4 < time.monotonic() - start < 10
     assert [one.answered for one in observed.resolvers] == [False, True]
     assert len(observed.records) == 3
-    assert Verdict(observed).ok
+    assert DomainCheck(observed).ok
 
 
 def test_a_lost_packet_is_sent_again(dnsmasq: t.Callable[..., Dnsmasq]) -> None:

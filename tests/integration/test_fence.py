@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import Answer, LocalMember, Peer
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import Answer, LocalMember, Peer
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence

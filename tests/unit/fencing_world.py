@@ -19,7 +19,7 @@ import ssl
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing_rules as fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id, quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (

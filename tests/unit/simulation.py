@@ -29,7 +29,7 @@ import dataclasses
 import random
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing_rules as fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import (
     cluster_id,
     gate,

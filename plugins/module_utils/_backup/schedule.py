@@ -27,7 +27,7 @@ from .._core.errors import Refused, ServiceError
 from .._core.model import RunCommand
 from .._deployment.host_tool.installer import HostTool, is_stable_interpreter, stable_interpreter_path
 from .._machine.files import read_text, remove_file, write_atomically
-from .._machine.systemd_jobs import blocking_units
+from .._machine.systemd.jobs import blocking_units
 from .._machine.trust import find_untrusted, reclaim_directory
 from .._machine.unresponsive import require_responsive
 from .snapshot.directory import make_directory, verify_directory

@@ -20,7 +20,7 @@ MAX_PROMOTION_LAG_ENTRIES = 1000
 
 
 @dataclasses.dataclass(frozen=True)
-class Verdict:
+class GateDecision:
     """The decision of the quorum gate.
 
     ``reason`` is a clause for messages. ``downtime`` means that writes will stop until the member is back.
@@ -72,7 +72,7 @@ def gate(
     allow_downtime: bool = False,
     reachable: t.AbstractSet[str] | None = None,
     everyone: bool = False,
-) -> Verdict:
+) -> GateDecision:
     """Decide whether a member may be stopped now, which requires that the cluster keeps its quorum without it.
 
     The first rule that applies decides:
@@ -97,22 +97,22 @@ def gate(
     voters = [member for member in members if not member.is_learner]
     down = sorted(member.label for member in voters if member.id not in (member_id, *healthy))
     if everyone and down:
-        return Verdict(False, f"all other members must be healthy, not healthy: {', '.join(down)}")
+        return GateDecision(False, f"all other members must be healthy, not healthy: {', '.join(down)}")
     this = next((member for member in members if member.id == member_id), None)
     if this is None:
-        return Verdict(True, "it is not a member of the cluster")
+        return GateDecision(True, "it is not a member of the cluster")
     if this.is_learner:
-        return Verdict(True, "it is a learner and has no vote")
+        return GateDecision(True, "it is a learner and has no vote")
     others = [member for member in voters if member.id != member_id]
     up = [member for member in others if member.id in healthy]
     needed = quorum(len(others) + 1)
     apart = len(up) > 1 and reachable is not None and not any(member.id in reachable for member in up)
     if len(up) >= needed and not apart:
-        return Verdict(True, f"{len(up)} of the {len(others)} other voters are healthy, {needed} are needed")
+        return GateDecision(True, f"{len(up)} of the {len(others)} other voters are healthy, {needed} are needed")
     if not self_healthy and not up:
-        return Verdict(True, "no voter is healthy, so a restart cannot make it worse")
+        return GateDecision(True, "no voter is healthy, so a restart cannot make it worse")
     if not others:
-        return Verdict(True, "it is the only voter: writes stop until it is back", downtime=True)
+        return GateDecision(True, "it is the only voter: writes stop until it is back", downtime=True)
     if apart and len(up) >= needed:
         peers = ", ".join(f"{member.label} ({','.join(member.peer_urls)})" for member in up)
         reason = f"without it, the other members cannot reach each other: {peers}"
@@ -120,7 +120,7 @@ def gate(
         reason = "a cluster of two voters needs both for its quorum"
     else:
         reason = f"{needed} other voters must be healthy, not healthy: {', '.join(down)}"
-    return Verdict(allow_downtime, reason, downtime=allow_downtime)
+    return GateDecision(allow_downtime, reason, downtime=allow_downtime)
 
 
 def tolerates_restart(members: t.Sequence[Member], member_id: str) -> bool:  # pylint: disable=redefined-outer-name

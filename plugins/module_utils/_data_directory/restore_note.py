@@ -14,9 +14,7 @@ import re
 import typing as t
 
 from .._core.lineage import parse_branches
-from .._machine.files import move_atomically
-from .._machine.owner_files import create_entry, open_directory, read_file
-from .._machine.pinned_paths import descriptor_path
+from .._machine.owner_files import open_directory, read_file, replace_entry
 
 RESTORE_NOTE_FILE = "restored"  # the name of the file
 _MAX_NOTE_BYTES = 1 << 20
@@ -74,10 +72,8 @@ def date_last_restore(data_dir: str, now: float) -> None:
         if branch.cluster_id == branches[0].cluster_id
     }
     lines = read_file(os.path.join(data_dir, RESTORE_NOTE_FILE), _MAX_NOTE_BYTES).decode().splitlines()
-    with open_directory(data_dir) as directory:
-        path, owner = os.path.join(descriptor_path(directory), RESTORE_NOTE_FILE), os.fstat(directory)
-        with create_entry(directory, f"{RESTORE_NOTE_FILE}.new", 0o600) as stream:
-            stream.write("\n".join(dated.get(line, line) for line in lines).encode())
-            if os.geteuid() == 0:
-                os.fchown(stream.fileno(), owner.st_uid, owner.st_gid)
-        move_atomically(f"{path}.new", path)
+    with open_directory(data_dir) as directory, replace_entry(directory, RESTORE_NOTE_FILE, 0o600) as stream:
+        stream.write("\n".join(dated.get(line, line) for line in lines).encode())
+        if os.geteuid() == 0:
+            owner = os.fstat(directory)
+            os.fchown(stream.fileno(), owner.st_uid, owner.st_gid)

@@ -19,14 +19,13 @@ import typing as t
 from .._core.errors import ServiceError
 from .._core.model import RunCommand
 from .._machine.files import read_text, remove_file, reporting_os_errors, write_atomically
+from .._machine.systemd.properties import Properties, show_units
 
 RECORD_DIRECTORY = "run/quorum.etcd-dependents"
 PROPERTIES = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo")
 """The properties of a unit that list the units to which systemd propagates its stop."""
 
 _UNIT_NAME = re.compile(r"[\w:@\\][\w:.@\\-]*\.[a-z]+", re.ASCII)
-
-Properties = t.Mapping[str, str]
 
 
 class Dependents:
@@ -101,10 +100,8 @@ class Dependents:
 
         A failure of the call is ignored, so units may be missing.
         """
-        names = ",".join(("Id", "ActiveState", "Job", "Type", "AllowIsolate", *PROPERTIES))
-        output = self._run(["systemctl", "show", "--property", names, "--", *units])[1]
-        blocks = [dict(re.findall(r"(?m)^(\w+)=(.*)$", block)) for block in output.split("\n\n")]
-        return [block for block in blocks if "Id" in block]
+        names = ("Id", "ActiveState", "Job", "Type", "AllowIsolate", *PROPERTIES)
+        return [shown for shown in show_units(units, names, self._run) if "Id" in shown]
 
 
 def _list_direct_dependents(properties: Properties) -> set[str]:

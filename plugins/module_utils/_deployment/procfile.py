@@ -18,7 +18,8 @@ from .._core.duration import find_json_time
 from .._core.errors import InvalidInput, ServiceError
 from .._core.model import ObservedService, RunCommand
 from .._machine import process as _process
-from .._machine.files import file_lock, read_text, remove_file
+from .._machine.files import read_text, remove_file
+from .._machine.locks import file_lock
 from .._machine.waiting import poll_until
 from .service import Service, write_text
 

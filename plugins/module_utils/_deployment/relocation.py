@@ -41,6 +41,7 @@ from .._machine.files import (
     sync,
     write_atomically,
 )
+from .._machine.locks import try_lock
 from .._machine.mounts import is_below, missing_mounts, parse_mountinfo
 from .._machine.pinned_paths import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import Owner, make_directory, refuse_non_root_link
@@ -374,10 +375,8 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
     """
     path = os.path.join(data_dir, _SNAP_DIRECTORY, "db")
     with reporting_os_errors(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
-        try:
-            fcntl.flock(database, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise DataError(f"A process still uses {path}.", remedy="Stop it, and run again.") from None
+        if not try_lock(database.fileno()):
+            raise DataError(f"A process still uses {path}.", remedy="Stop it, and run again.")
         yield
 
 

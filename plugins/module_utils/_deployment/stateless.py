@@ -24,7 +24,7 @@ from .._core.model import Clock
 from .._core.settings.unit import DIGEST, is_stateless_unit
 from .._machine import process as _process
 from .._machine.files import read_text, remove_file, reporting_os_errors, write_atomically
-from .._machine.systemd_jobs import queued_text
+from .._machine.systemd.jobs import queued_text
 from .._machine.waiting import Waiting
 from .service import Service
 

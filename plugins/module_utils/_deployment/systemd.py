@@ -21,7 +21,8 @@ from .._core.settings.unit import split_words, start_overrides
 from .._machine import process as _process
 from .._machine.files import modification_time, read_text
 from .._machine.reboot import drained_until
-from .._machine.systemd_jobs import awaited_units, blocking_units, start_jobs
+from .._machine.systemd.jobs import awaited_units, blocking_units, start_jobs
+from .._machine.systemd.properties import show_unit
 from . import containers as _containers
 from .dependents import PROPERTIES as DEPENDENT_PROPERTIES
 from .dependents import Dependents
@@ -296,16 +297,11 @@ class SystemdService(Service):
         return tuple(line.rstrip() for line in reversed(out.splitlines()) if line.strip()) if code == 0 else ()
 
     def _show(self) -> dict[str, str]:
-        """Return the unit's ``_PROPERTIES`` from ``systemctl show``. Repeated properties are joined with newlines.
+        """Return the unit's ``_PROPERTIES``.
 
         :raises ServiceError: systemctl fails.
         """
-        out = self._systemctl("show", "--property", ",".join(self._PROPERTIES))
-        shown: dict[str, str] = {}
-        for name, equals, value in (line.partition("=") for line in out.splitlines()):
-            if equals:  # EnvironmentFiles has one line for each file
-                shown[name] = f"{shown[name]}\n{value}" if name in shown else value
-        return shown
+        return show_unit(self._unit, self._PROPERTIES, self._run_checked)
 
     def _set_enabled(self, wanted: bool) -> bool:
         """Enable or disable the unit, and return whether anything changed.
@@ -341,13 +337,18 @@ class SystemdService(Service):
     def _systemctl(self, verb: str, *options: str) -> str:
         """Run a systemctl command for this unit and return its output. Raise ``ServiceError`` if it fails."""
         unit = [] if verb == "daemon-reload" else [self._unit]
-        code, out, problem = self._run(["systemctl", verb, *options, *unit])
+        return self._run_checked(["systemctl", verb, *options, *unit])[1]
+
+    def _run_checked(self, command: list[str]) -> tuple[int, str, str]:
+        """Run the command ``systemctl VERB ...``, and raise ``ServiceError`` if it fails."""
+        code, out, problem = self._run(command)
         if code:
+            verb = command[1]
             raise ServiceError(
                 f"systemctl {verb} failed for {self._unit}: {problem.strip() or out.strip() or f'exit code {code}'}.",
                 remedy="Set become: true." if os.geteuid() else f"Check `systemctl status {self._unit}`.",
             )
-        return out
+        return code, out, problem
 
     def _require_manager(self) -> None:
         """Raise ``ServiceError`` unless systemd is running on this machine."""

@@ -17,7 +17,7 @@ import sys
 import time
 import typing as t
 
-from .._cluster.fencing import (
+from .._cluster.fencing_rules import (
     Doubt,
     find_problems,
     override_path,
@@ -35,6 +35,7 @@ from .._deployment.host_tool.launcher import COMMAND, read_options
 from .._deployment.relocation import DataDirectories
 from .._instance.fencing.check import Inquiry, prepare_inquiry
 from .._machine.files import read_text
+from .._machine.systemd.properties import show_unit
 from .._machine.waiting import start_in_thread
 from .commands import run_command
 
@@ -61,8 +62,7 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 def _check_start(options: t.Mapping[str, str]) -> int:
     """Return 0 once the member may start, or ``EXIT_FENCED`` once a later restore of its cluster has quorum."""
     service = options["service"]
-    output = run_command(["systemctl", "show", "--property=ActiveExitTimestampMonotonic,NRestarts", service])[1]
-    shown = dict(line.partition("=")[::2] for line in output.splitlines())
+    shown = show_unit(service, ["ActiveExitTimestampMonotonic", "NRestarts"], run_command)
     stopped_at = int(shown.get("ActiveExitTimestampMonotonic") or 0) / 1e6
     # A member that stopped only recently counts as running, so that a restart cannot take down a working cluster.
     is_restart = stopped_at > 0 and time.monotonic() - stopped_at < _RESTART_SECONDS

@@ -2,24 +2,19 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read, write, remove and lock local files. Writes are atomic and survive a crash of the machine."""
+"""Read, write and remove local files. Writes are atomic and survive a crash of the machine."""
 
 from __future__ import annotations
 
 import contextlib
 import errno
-import fcntl
 import os
 import shutil
 import stat
 import tempfile
-import time
 import typing as t
 
 from .._core.errors import DataError, QuorumError, Refused
-from .waiting import Waiting
-
-LOCK_POLL_SECONDS = 0.1
 
 _PERMISSION_REMEDY = (
     "Run as a user who may do this (become: true). If that is root, check whether the file or directory is immutable "
@@ -133,25 +128,50 @@ def inode_change_time(path: str) -> float:
         return 0.0
 
 
-def write_atomically(path: str, content: str | bytes, mode: int, *, errors: str = "strict") -> None:
+def write_atomically(
+    path: str, content: str | bytes, mode: int, *, errors: str = "strict", owner: tuple[int, int] | None = None
+) -> None:
     """Create or replace a file atomically, and sync it so that the change survives a crash of the machine.
 
-    ``path`` must include an existing directory. The new file has exactly ``mode`` and belongs to this process's user. A
+    ``path`` must include an existing directory. The new file has exactly ``mode`` and its owner before it appears. A
     symbolic link at ``path`` is replaced.
 
     :param errors: the error handler for encoding a string as UTF-8, such as ``surrogateescape``.
+    :param owner: the UID and GID of the file, if it must not belong to this process's user.
     :raises OSError: the write failed. The previous file is unchanged, unless only the sync of the directory failed.
     """
     directory, name = os.path.split(path)
     descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
+    with replacing(path, temporary, open(descriptor, "wb")) as stream:
+        stream.write(content if isinstance(content, bytes) else content.encode(errors=errors))
+        if owner is not None:
+            os.fchown(descriptor, *owner)
+        os.fchmod(descriptor, mode)
+
+
+@contextlib.contextmanager
+def replacing(path: str, temporary: str, stream: t.BinaryIO, *, dir_fd: int | None = None) -> t.Iterator[t.BinaryIO]:
+    """Yield ``stream``, the open file ``temporary``, and then sync it, close it and rename it to ``path``.
+
+    The file is never opened again by name, because another user may be able to change the directory. After an error,
+    the file is removed.
+
+    :param dir_fd: the open directory that contains both names.
+    """
     try:
-        with open(descriptor, "wb") as file:
-            file.write(content if isinstance(content, bytes) else content.encode(errors=errors))
-            os.fchmod(file.fileno(), mode)
-        move_atomically(temporary, path)
-    except (OSError, UnicodeError):
-        remove_file(temporary)
+        with stream:
+            yield stream
+            stream.flush()
+            _sync_descriptor(stream.fileno())
+        os.replace(temporary, path, src_dir_fd=dir_fd, dst_dir_fd=dir_fd)
+    except BaseException:
+        with contextlib.suppress(OSError):
+            os.unlink(temporary, dir_fd=dir_fd)
         raise
+    if dir_fd is None:
+        sync(os.path.dirname(path))
+    else:
+        _sync_descriptor(dir_fd)
 
 
 def open_nofollow(path: str, flags: int) -> int:
@@ -221,34 +241,18 @@ def sync(path: str) -> None:
     """Flush a file or directory to disk. For a directory, this makes renames and removals survive a crash."""
     descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_NOCTTY)
     try:
-        os.fsync(descriptor)
-    except OSError as error:
-        if error.errno != errno.EINVAL:  # some file systems cannot sync a directory
-            raise
+        _sync_descriptor(descriptor)
     finally:
         os.close(descriptor)
 
 
-@contextlib.contextmanager
-def file_lock(path: str, *, limit: float | None = None) -> t.Iterator[None]:
-    """Hold an exclusive ``flock`` on a directory or file during a ``with`` block. A missing file is created.
-
-    Wait for the lock up to ``limit`` seconds, or forever if ``limit`` is ``None``. The kernel releases the lock if the
-    process exits. The file is never removed, because another process may be waiting for it.
-
-    :raises BlockingIOError: another process still holds the lock after ``limit`` seconds.
-    :raises OSError: the path cannot be opened.
-    """
-    flags = os.O_RDONLY if os.path.isdir(path) else os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW
-    handle = os.open(path, flags, 0o600)
+def _sync_descriptor(descriptor: int) -> None:
+    """Flush an open file or directory to disk."""
     try:
-        if limit is None:
-            fcntl.flock(handle, fcntl.LOCK_EX)
-        else:
-            _wait_for_lock(handle, Waiting(path, time.monotonic(), limit))
-        yield
-    finally:
-        os.close(handle)
+        os.fsync(descriptor)
+    except OSError as error:
+        if error.errno != errno.EINVAL:  # some file systems cannot sync a directory
+            raise
 
 
 @contextlib.contextmanager
@@ -287,14 +291,3 @@ def no_space_error(path: str, target: str) -> DataError:
         f"{path} cannot be copied to {os.path.dirname(target.rstrip('/'))}: No space left on device.",
         remedy="Free space there, or set ansible_remote_tmp to a directory on a larger disk.",
     )
-
-
-def _wait_for_lock(handle: int, waiting: Waiting) -> None:
-    """Try to take an exclusive ``flock`` until ``waiting`` is over, and then raise ``BlockingIOError``."""
-    while True:
-        try:
-            return fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            if waiting.is_over(time.monotonic()):
-                raise
-        time.sleep(LOCK_POLL_SECONDS)

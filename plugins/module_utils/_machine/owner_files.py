@@ -17,6 +17,7 @@ import shutil
 import stat
 import typing as t
 
+from .files import replacing
 from .pinned_paths import UnsafeLinkError, descriptor_path, path_for_children, resolve_path
 
 _READ = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY
@@ -98,6 +99,15 @@ def create_entry(directory: int, name: str, mode: int) -> t.BinaryIO:
     with contextlib.suppress(PermissionError):  # some network shares have fixed modes
         os.fchmod(stream.fileno(), mode)
     return stream
+
+
+def replace_entry(directory: int, name: str, mode: int) -> t.ContextManager[t.BinaryIO]:
+    """Return a context manager that yields a new file with ``mode``, which then replaces ``name`` atomically.
+
+    The temporary name is fixed, so that killed processes leave at most one file. Only one process may write at a time.
+    """
+    temporary = f"{name}.new"
+    return replacing(name, temporary, create_entry(directory, temporary, mode), dir_fd=directory)
 
 
 def copy_stream(source: t.BinaryIO, target: str) -> None:

@@ -15,7 +15,8 @@ from .._client.cluster import request_from_any
 from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, InvalidInput
 from .._core.model import NOSPACE, Status, size_text
-from .._machine.files import file_lock, reporting_os_errors, verify_free
+from .._machine.files import reporting_os_errors, verify_free
+from .._machine.locks import file_lock
 from .._machine.pinned_paths import pinned_directory
 from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 from .gate import Gate

@@ -14,7 +14,7 @@ import typing as t
 from .._client.client import Client
 from .._client.cluster import request_from_any
 from .._client.transport import local_url
-from .._cluster.fencing import override_path
+from .._cluster.fencing_rules import override_path
 from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
 from .._core.model import Change, ObservedProcess, ObservedService, size_text
@@ -32,7 +32,7 @@ from .._data_directory.catching_up import (
 )
 from .._deployment.server_log import relevant_lines, summary
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
-from .._machine.systemd_jobs import queued_text
+from .._machine.systemd.jobs import queued_text
 from .._machine.waiting import Waiting
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
 

@@ -21,7 +21,8 @@ import os
 import re
 import typing as t
 
-from ...module_utils._machine.files import file_lock, read_text, remove_file, write_atomically
+from ...module_utils._machine.files import read_text, remove_file, write_atomically
+from ...module_utils._machine.locks import file_lock
 from .compat import ansible_setting, is_ignored_in_inventory
 from .team_access import make_secret_directory
 

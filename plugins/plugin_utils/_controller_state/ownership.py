@@ -36,7 +36,7 @@ from .._planner.refusals import refusal_headline
 from .ownership_evidence import (
     Directory,
     NamedCluster,
-    Verdict,
+    Ownership,
     choose_directory,
     compare_with_owner,
     count_ties,
@@ -112,7 +112,7 @@ def own_directory(
         restores_old_snapshot = not cluster.ids and restored is not None and is_from_version_1_0(restored)
         shares_ca = accepts(path) or (restores_old_snapshot and is_used(path))
         return free_directory(path), path if shares_ca else ""
-    if choice.evidence.verdict is Verdict.UNKNOWN and asks:
+    if choice.evidence.verdict is Ownership.UNKNOWN and asks:
         raise _uncertain_owner_error(cluster, choice.directory.path, choice.directory.owner, free_directory(path))
     return choice.directory.path, ""
 
@@ -127,7 +127,7 @@ def directory_of_copy(path: str, cluster: NamedCluster, is_used: t.Callable[[str
     owners = {sibling: read_owner(sibling) for sibling in _with_siblings(path)}
     for sibling, owner in owners.items():
         is_there = owner is not None and set(cluster.inventory_addresses) <= set(owner.addresses)
-        if is_there and compare_with_owner(cluster, read_directory(sibling)).verdict is Verdict.OWN:
+        if is_there and compare_with_owner(cluster, read_directory(sibling)).verdict is Ownership.OWN:
             return sibling
     return free_directory(path) if owners[path] or is_used(path) else path
 
@@ -226,7 +226,7 @@ def with_recorded_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
     with data report their previous IDs themselves, and any other recorded ID belongs to a destroyed predecessor.
     """
     recorded = Directory(directory) if cluster.ids else read_directory(directory)
-    is_own = compare_with_owner(cluster, recorded).verdict is Verdict.OWN
+    is_own = compare_with_owner(cluster, recorded).verdict is Ownership.OWN
     former = recorded.owner.ids if recorded.owner is not None and is_own else ()
     return dataclasses.replace(cluster, ids=known_ids((*cluster.ids, *former)))
 
@@ -266,7 +266,7 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
         return
     with contextlib.suppress(OSError), _locked_for_change(path) as directory:
         present = read_owner(directory)
-        if compare_with_owner(cluster, read_directory(path)).verdict is Verdict.FOREIGN:
+        if compare_with_owner(cluster, read_directory(path)).verdict is Ownership.FOREIGN:
             raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
         write_atomically(os.path.join(directory, OWNER_FILE), render_owner(_merge_record(cluster, present)), 0o644)
 

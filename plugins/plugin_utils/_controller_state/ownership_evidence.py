@@ -72,7 +72,7 @@ class Directory:
     endpoint_hosts: frozenset[str] = frozenset()
 
 
-class Verdict(enum.Enum):
+class Ownership(enum.Enum):
     """Whether a directory belongs to the cluster."""
 
     OWN = enum.auto()
@@ -84,36 +84,39 @@ class Evidence(enum.Enum):
     """The kinds of evidence about a directory. Within each group, the first kind that applies decides."""
 
     # What hosts report, checked against the inventory. See ``choose_directory``.
-    ACCEPTED_CA = Verdict.OWN, "the members accept the directory's CA, and have certificates from it"
-    CONTRADICTED_CLAIM = Verdict.FOREIGN, "hosts claim to be the owner, but the inventory points to another directory"
-    UNCONFIRMED_CLAIM = Verdict.UNKNOWN, "hosts claim to be the owner, and nothing confirms that"
+    ACCEPTED_CA = Ownership.OWN, "the members accept the directory's CA, and have certificates from it"
+    CONTRADICTED_CLAIM = Ownership.FOREIGN, "hosts claim to be the owner, but the inventory points to another directory"
+    UNCONFIRMED_CLAIM = Ownership.UNKNOWN, "hosts claim to be the owner, and nothing confirms that"
 
     # The cluster, compared with the recorded owner. See ``compare_with_owner``.
-    SAME_ID = Verdict.OWN, "a member has a recorded cluster ID"
-    RESTORED_IN_PLACE = Verdict.OWN, "the ID differs at a recorded address, as after a restore"
-    OTHER_ID = Verdict.FOREIGN, "the ID and the addresses differ"
-    SAME_ADDRESS = Verdict.OWN, "a host has a recorded address, and either has data or competes with no inventory"
-    LOOKALIKE = Verdict.UNKNOWN, "the owner is in another inventory, but shares an address and a member name"
-    OTHER_INVENTORY = Verdict.FOREIGN, "the owner is in another inventory, which still exists"
-    SAME_INVENTORY = Verdict.OWN, "the inventory file and the directory's location are unchanged; the machines are new"
-    NOTHING_IN_COMMON = Verdict.FOREIGN, "the addresses and the member names differ"
-    INCONCLUSIVE = Verdict.UNKNOWN, "only names match or nothing can be compared, as in a copy for other machines"
+    SAME_ID = Ownership.OWN, "a member has a recorded cluster ID"
+    RESTORED_IN_PLACE = Ownership.OWN, "the ID differs at a recorded address, as after a restore"
+    OTHER_ID = Ownership.FOREIGN, "the ID and the addresses differ"
+    SAME_ADDRESS = Ownership.OWN, "a host has a recorded address, and either has data or competes with no inventory"
+    LOOKALIKE = Ownership.UNKNOWN, "the owner is in another inventory, but shares an address and a member name"
+    OTHER_INVENTORY = Ownership.FOREIGN, "the owner is in another inventory, which still exists"
+    SAME_INVENTORY = (
+        Ownership.OWN,
+        "the inventory file and the directory's location are unchanged; the machines are new",
+    )
+    NOTHING_IN_COMMON = Ownership.FOREIGN, "the addresses and the member names differ"
+    INCONCLUSIVE = Ownership.UNKNOWN, "only names match or nothing can be compared, as in a copy for other machines"
 
     # The snapshot that is being restored, unless the directory is already known to be the cluster's.
-    OTHER_SNAPSHOT = Verdict.FOREIGN, "the snapshot is from another cluster than the owner"
-    OWNER_SNAPSHOT_ELSEWHERE = Verdict.UNKNOWN, "the owner's snapshot is restored with another inventory or in a copy"
-    OWNER_SNAPSHOT = Verdict.OWN, "the owner's snapshot is restored"
+    OTHER_SNAPSHOT = Ownership.FOREIGN, "the snapshot is from another cluster than the owner"
+    OWNER_SNAPSHOT_ELSEWHERE = Ownership.UNKNOWN, "the owner's snapshot is restored with another inventory or in a copy"
+    OWNER_SNAPSHOT = Ownership.OWN, "the owner's snapshot is restored"
 
     # A directory without a record. Version 1.0 wrote none, and gave one directory to all clusters of a name.
-    UNUSED = Verdict.OWN, "no run has used the directory"
-    ENDPOINT_IN_INVENTORY = Verdict.OWN, "etcdctl.env has an address from the inventory"
-    ENDPOINT_ONLY_REPORTED = Verdict.UNKNOWN, "etcdctl.env has an address that only a host reports"
-    MATCHING_SNAPSHOT_IN_COPY = Verdict.UNKNOWN, "the restored snapshot matches, but the directory is a copy"
-    MATCHING_SNAPSHOT = Verdict.OWN, "the restored snapshot is from version 1.0, or has an address in etcdctl.env"
-    RUNS_ELSEWHERE = Verdict.FOREIGN, "the cluster has data, and is at other addresses"
-    NO_RECORD = Verdict.UNKNOWN, "the cluster has no data, and is at other addresses"
+    UNUSED = Ownership.OWN, "no run has used the directory"
+    ENDPOINT_IN_INVENTORY = Ownership.OWN, "etcdctl.env has an address from the inventory"
+    ENDPOINT_ONLY_REPORTED = Ownership.UNKNOWN, "etcdctl.env has an address that only a host reports"
+    MATCHING_SNAPSHOT_IN_COPY = Ownership.UNKNOWN, "the restored snapshot matches, but the directory is a copy"
+    MATCHING_SNAPSHOT = Ownership.OWN, "the restored snapshot is from version 1.0, or has an address in etcdctl.env"
+    RUNS_ELSEWHERE = Ownership.FOREIGN, "the cluster has data, and is at other addresses"
+    NO_RECORD = Ownership.UNKNOWN, "the cluster has no data, and is at other addresses"
 
-    def __init__(self, verdict: Verdict, description: str) -> None:
+    def __init__(self, verdict: Ownership, description: str) -> None:
         self.verdict = verdict
         self.description = description
 
@@ -186,7 +189,7 @@ def choose_directory(
     if default.owner is None:
         evidence = _weigh_unrecorded(cluster, default, restored, is_used=is_used(default.path))
         choices.append(Choice(default, evidence))
-    return next((choice for choice in choices if choice.evidence.verdict is not Verdict.FOREIGN), None)
+    return next((choice for choice in choices if choice.evidence.verdict is not Ownership.FOREIGN), None)
 
 
 def count_ties(cluster: NamedCluster, directory: Directory) -> int:
@@ -268,7 +271,7 @@ def _reported_directories(
         if compare_with_owner(cluster, directory) is Evidence.SAME_ID:
             yield Choice(directory, Evidence.SAME_ID)
     for directory in directories:
-        if compare_with_owner(cluster, directory).verdict is not Verdict.FOREIGN and accepts(directory.path):
+        if compare_with_owner(cluster, directory).verdict is not Ownership.FOREIGN and accepts(directory.path):
             yield Choice(directory, Evidence.ACCEPTED_CA)
 
 
@@ -284,7 +287,7 @@ def _weigh_recorded(
     is a copy.
     """
     evidence = compare_with_owner(cluster, directory)
-    if restored is None or evidence.verdict is Verdict.OWN:
+    if restored is None or evidence.verdict is Ownership.OWN:
         return evidence
     is_owners_snapshot = restored.is_same(owner)
     is_elsewhere = belongs_to_other_inventory(cluster, directory) or directory.is_original is False
@@ -331,7 +334,7 @@ def _rank(cluster: NamedCluster, choice: Choice) -> tuple[bool, bool]:
     """Return a key that sorts known verdicts before ``UNKNOWN``, and then owners that share an address first."""
     owner = choice.directory.owner
     has_address = owner is not None and cluster.shares_address(owner)
-    return choice.evidence.verdict is Verdict.UNKNOWN, not has_address
+    return choice.evidence.verdict is Ownership.UNKNOWN, not has_address
 
 
 def _first_that_applies(rules: t.Iterable[tuple[Evidence, bool]], *, otherwise: Evidence) -> Evidence:

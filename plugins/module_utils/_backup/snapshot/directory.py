@@ -14,7 +14,8 @@ import tempfile
 import typing as t
 
 from ..._core.errors import Refused
-from ..._machine.files import file_lock, list_directory, nearest_existing_directory, remove_file
+from ..._machine.files import list_directory, nearest_existing_directory, remove_file
+from ..._machine.locks import file_lock
 from ..._machine.mounts import unmounted_parent
 from ..._machine.owner_files import change_tree_owner, open_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted, user_name

@@ -20,7 +20,7 @@ import sys
 import time
 import typing as t
 
-from ..._machine.owner_files import UnsafePathError, create_entry, open_directory, open_entry, read_file
+from ..._machine.owner_files import UnsafePathError, open_directory, open_entry, read_file, replace_entry
 from .files import Snapshot
 
 Config = t.Mapping[str, t.Any]
@@ -98,13 +98,10 @@ def write_gauges(
     ]
     name = _file_name(config, subject)
     try:
-        with open_directory(directory) as descriptor:
-            with create_entry(descriptor, f"{name}.new", 0o644) as stream:
-                stream.write("".join(lines).encode())
-                stream.flush()
-                os.fsync(stream.fileno())  # otherwise a power cut could leave an empty file, and no alert would fire
+        with open_directory(directory) as descriptor, replace_entry(descriptor, name, 0o644) as stream:
+            stream.write("".join(lines).encode())
+            stream.flush()  # a full disk must fail the write before any file is removed
             remove_metrics(config, subject, except_file=name)
-            os.replace(f"{name}.new", name, src_dir_fd=descriptor, dst_dir_fd=descriptor)
     except OSError as error:
         if strict or not (isinstance(error, UnsafePathError) or error.errno in _INTERFERENCE):
             raise

@@ -26,7 +26,8 @@ import subprocess
 import tempfile
 import typing as t
 
-from ..._machine.files import file_lock, list_directory, reporting_os_errors, verify_free
+from ..._machine.files import list_directory, reporting_os_errors, verify_free
+from ..._machine.locks import file_lock
 from ..._machine.owner_files import change_tree_owner, copy_stream, open_directory, open_file
 from ..._machine.pinned_paths import descriptor_path
 from .files import PARTIAL, SnapshotError, required_space

@@ -37,7 +37,7 @@ import zlib
 from ..._core.duration import time_text
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
-from ..._machine.files import list_directory, move_atomically, remove_file
+from ..._machine.files import list_directory, replacing
 from ..snapshot.files import PARTIAL, Snapshot, SnapshotError, plain_name
 
 PRECISION_SECONDS = 1.0  # a restored point in time can include writes that are this much later
@@ -427,13 +427,8 @@ def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> P
     raft = "" if piece.raft is None else f"-{piece.raft:x}"
     path = os.path.join(folder, f"{piece.number:08}-{stamp}-{piece.last:x}{raft}.gz")
     handle, temporary = tempfile.mkstemp(prefix=PARTIAL, dir=chain)
-    try:
-        with open(handle, "wb") as stream:
-            stream.write(gzip.compress(json.dumps(dataclasses.asdict(content)).encode() + b"\n" + records, 3))
-        move_atomically(temporary, path)
-    except BaseException:
-        remove_file(temporary)
-        raise
+    with replacing(path, temporary, open(handle, "wb")) as stream:
+        stream.write(gzip.compress(json.dumps(dataclasses.asdict(content)).encode() + b"\n" + records, 3))
     return dataclasses.replace(piece, path=path)
 
 

@@ -19,7 +19,8 @@ import typing as t
 import zlib
 
 from ..._core.errors import ReleaseError
-from ..._machine.files import file_lock, nearest_existing_directory, sync
+from ..._machine.files import nearest_existing_directory, sync
+from ..._machine.locks import file_lock
 
 # --- Directories that appear complete or not at all, even if a run is killed ---
 

@@ -20,7 +20,8 @@ import typing as t
 from ..._core.errors import Refused, ReleaseError
 from ..._core.model import RunCommand, size_text
 from ..._core.version import Version
-from ..._machine.files import file_lock, nearest_existing_directory, read_bytes, write_atomically
+from ..._machine.files import nearest_existing_directory, read_bytes, write_atomically
+from ..._machine.locks import file_lock
 from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, is_changeable, reclaim_directory
 from .archive import (

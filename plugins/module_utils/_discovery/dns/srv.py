@@ -74,7 +74,7 @@ def _normalize_address(address: str) -> str:
     return str(parse_ip(address) or address)
 
 
-class Verdict:
+class DomainCheck:
     """The result of checking a domain's records, including a comparison with the expected members, if any.
 
     ``peer_urls`` are the URLs that etcd would currently find on this host. ``missing`` and ``wrong_addresses`` contain

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Apply the rules of ``_cluster/fencing`` to the member on this host, for its unit and for an observation."""
+"""Apply the rules of ``_cluster/fencing_rules`` to the member on this host, for its unit and for an observation."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import struct
 import time
 import typing as t
 
-from ..._cluster.fencing import (
+from ..._cluster.fencing_rules import (
     Answer,
     LocalMember,
     Peer,

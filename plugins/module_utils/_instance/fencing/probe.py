@@ -19,7 +19,7 @@ import urllib.parse
 
 from ..._client.gateway import tls_context
 from ..._client.transport import Connection
-from ..._cluster.fencing import Answer, LocalMember, Peer, is_suspicious
+from ..._cluster.fencing_rules import Answer, LocalMember, Peer, is_suspicious
 from ..._core.lineage import CLUSTER_ID
 from ..._machine.waiting import call_with_timeout, start_in_thread
 

@@ -9,10 +9,11 @@ from __future__ import annotations
 import re
 import shlex
 
-from ..._cluster.fencing import FAILING, MISSING, OUTDATED, RUNNING
+from ..._cluster.fencing_rules import FAILING, MISSING, OUTDATED, RUNNING
 from ..._core.errors import ServiceError
 from ..._core.model import RunCommand
 from ..._machine.process import arguments
+from ..._machine.systemd.properties import show_unit
 
 _START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILINE)
 
@@ -29,8 +30,7 @@ def observe_watcher(service: str, run: RunCommand) -> str:
     it is waiting for an automatic restart, ``OUTDATED`` if it runs the script of a release without the host tool, and
     otherwise ``RUNNING``.
     """
-    output = run(["systemctl", "show", "--property=ActiveState,SubState,MainPID", f"{service}-fence.service"])[1]
-    shown = dict(line.partition("=")[::2] for line in output.splitlines())
+    shown = show_unit(f"{service}-fence.service", ["ActiveState", "SubState", "MainPID"], run)
     if shown.get("ActiveState") not in ("active", "activating"):
         return MISSING
     if shown.get("SubState", "").startswith("auto-restart"):

@@ -24,7 +24,6 @@ import os
 import shutil
 import signal
 import stat
-import tempfile
 import typing as t
 
 from ..._backup.snapshot.binaries import find_executable
@@ -32,7 +31,7 @@ from ..._core.errors import Refused, ServiceError
 from ..._core.model import RunCommand
 from ..._core.settings.certificate_names import is_ca_file, managed_files
 from ..._deployment.files import BOOTSTRAP, ENVIRONMENT
-from ..._machine.files import list_directory, open_nofollow, remove_file, reporting_os_errors, sync
+from ..._machine.files import list_directory, open_nofollow, reporting_os_errors, sync, write_atomically
 from ..._machine.pinned_paths import UnsafeLinkError, path_for_children, pinned_directory
 from ..._machine.service_user import Owner, make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted
@@ -357,23 +356,12 @@ class KeyDirectory:
         )
 
     def _install(self, path: str, content: bytes) -> None:
-        """Write ``content`` to a temporary file, sync the file, and rename it to ``path``.
+        """Replace a file atomically. The caller must skip this method in check mode.
 
-        The file has its owner and mode before it appears, because etcd may read it immediately. The caller must skip
-        this method in check mode.
+        The file has its owner and mode before it appears, because etcd may read it immediately.
         """
-        directory, name = os.path.split(path)
-        descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
-        try:
-            with open(descriptor, "wb") as stream:
-                stream.write(content)
-                stream.flush()
-                self._give_access(descriptor, self._mode(name))
-            os.replace(temporary, path)
-        except OSError:
-            remove_file(temporary)
-            raise
-        sync(directory)
+        owner = None if self._owner.unprivileged else self._owner.ids()
+        write_atomically(path, content, self._mode(os.path.basename(path)), owner=owner)
 
     def _give_access(self, descriptor: int, mode: int) -> None:
         """Set the mode of an open file and, if this process is root, its owner. Then sync the file."""

@@ -11,14 +11,12 @@ the lock is held, which keeps it out of repositories and out of the directories 
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import os
-import time
 import typing as t
 
 from ..._core.errors import Refused
-from ..._machine.files import LOCK_POLL_SECONDS, open_nofollow, remove_file
-from ..._machine.waiting import Waiting
+from ..._machine.files import open_nofollow, remove_file
+from ..._machine.locks import try_lock, wait_for_lock
 
 LOCK_FILE = ".lock"
 _TIMEOUT_SECONDS = 60.0
@@ -33,45 +31,30 @@ def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
     :raises OSError: the lock file cannot be created.
     """
     lock_path = os.path.join(path, LOCK_FILE)
-    waiting = Waiting(lock_path, time.monotonic(), _TIMEOUT_SECONDS)
-    descriptor = _try_to_lock(lock_path)
-    while descriptor is None:
-        if waiting.is_over(time.monotonic()):
+    with contextlib.ExitStack() as held:
+        if not wait_for_lock(lambda: _try_to_lock(lock_path, held), _TIMEOUT_SECONDS):
             raise Refused(
                 f"Another process has locked {os.path.join(shown_as or path, LOCK_FILE)} "
                 f"(waited {_TIMEOUT_SECONDS:g} s).",
                 remedy="Run again once it has ended. If no other run is active, remove this file.",
                 temporary=True,
             )
-        time.sleep(LOCK_POLL_SECONDS)
-        descriptor = _try_to_lock(lock_path)
-    try:
+        held.callback(remove_file, lock_path)  # runs before the lock is released
         yield
-    finally:
-        try:
-            remove_file(lock_path)
-        finally:
-            os.close(descriptor)
 
 
-def _try_to_lock(lock_path: str) -> int | None:
-    """Create and lock the lock file without waiting, and return its descriptor, or ``None`` if it is not available.
-
-    The lock is not available if another process holds it, if the file was removed or replaced in the meantime, or if
-    the directory is writable but this user may not open the existing file. Any other ``PermissionError`` is raised.
-    """
+def _try_to_lock(lock_path: str, held: contextlib.ExitStack) -> bool:
+    """Create and lock the lock file without waiting, and return whether that succeeded. ``held`` releases the lock."""
     try:
         descriptor = open_nofollow(lock_path, os.O_RDWR | os.O_CREAT)
     except PermissionError:
         if os.access(os.path.dirname(lock_path), os.W_OK) and os.path.lexists(lock_path):
-            return None  # the lock of another operator who shares the directory
+            return False  # the lock of another operator who shares the directory
         raise
-    with contextlib.ExitStack() as cleanup:
+    with contextlib.ExitStack() as cleanup, contextlib.suppress(FileNotFoundError):
         cleanup.callback(os.close, descriptor)
-        with contextlib.suppress(BlockingIOError, FileNotFoundError):
-            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            # The previous holder may have removed the file after this process opened it.
-            if os.path.samestat(os.fstat(descriptor), os.lstat(lock_path)):
-                cleanup.pop_all()
-                return descriptor
-    return None
+        # The previous holder may have removed the file after this process opened it.
+        if try_lock(descriptor) and os.path.samestat(os.fstat(descriptor), os.lstat(lock_path)):
+            held.enter_context(cleanup.pop_all())
+            return True
+    return False

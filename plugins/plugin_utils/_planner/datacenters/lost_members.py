@@ -15,7 +15,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._cluster.fencing import FAILING, MISSING, OUTDATED, override_path
+from ....module_utils._cluster.fencing_rules import FAILING, MISSING, OUTDATED, override_path
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.former_members import address_of, combine_members
 from ....module_utils._core.lineage import distance, is_related

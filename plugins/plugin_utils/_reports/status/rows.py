@@ -11,7 +11,7 @@ import typing as t
 
 from ....module_utils._cluster.health import ServersView, member_health
 from ....module_utils._core.model import Member, ObservedData, ObservedHost, fill, size_text
-from ....module_utils._machine.systemd_jobs import queued_text
+from ....module_utils._machine.systemd.jobs import queued_text
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import observed_cluster_id

@@ -38,7 +38,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import COPY, Restore, Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 

@@ -430,7 +430,7 @@ def test_a_queued_start_names_what_it_waits_for(
     after = {"etcd.service": "basic.target network-online.target", "network-online.target": "wait-online.service"}
 
     def run(args: list[str], **_options: t.Any) -> tuple[int, str, str]:
-        if "--" in args:
+        if "After" in args:
             return 0, "\n".join(f"After={after.get(name, '')}\n" for name in args[args.index("--") + 1 :]), ""
         return 0, jobs if args[1] == "list-jobs" else shown, ""
 

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import LocalMember, Peer
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import LocalMember, Peer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import fence
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import Inquiry

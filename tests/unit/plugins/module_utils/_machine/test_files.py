@@ -8,7 +8,8 @@ import errno
 import os
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock, reporting_os_errors
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import reporting_os_errors
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import defragment as _defragment
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import ClusterAccess
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import DefragmentRequest, defragment

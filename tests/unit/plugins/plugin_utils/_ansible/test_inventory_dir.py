@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.inventory_dir import (
     common_default_directory,
     existing_path,

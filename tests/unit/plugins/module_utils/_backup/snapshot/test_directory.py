@@ -17,7 +17,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can create files of another user")

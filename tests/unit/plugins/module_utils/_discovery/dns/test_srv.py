@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import (
     AdvertisedHost,
-    Verdict,
+    DomainCheck,
     first,
     split_url,
 )
@@ -51,14 +51,14 @@ THREE = [member("n1"), member("n2"), member("n3")]
 WELL = domain(RECORDS, HOSTS)
 
 
-def errors(verdict: Verdict) -> dict[str, t.Any]:
+def errors(verdict: DomainCheck) -> dict[str, t.Any]:
     """What the verdict finds wrong, by kind."""
     kinds = ("missing", "surplus", "wrong_port", "wrong_scheme", "wrong_addresses", "unresolved", "mixed")
     return {kind: getattr(verdict, kind) for kind in kinds if getattr(verdict, kind)}
 
 
 def test_healthy_cluster() -> None:
-    verdict = Verdict(WELL, THREE, AdvertisedHost("http://192.0.2.2:2380", ("192.0.2.2",)))
+    verdict = DomainCheck(WELL, THREE, AdvertisedHost("http://192.0.2.2:2380", ("192.0.2.2",)))
     assert verdict.ok
     assert verdict.notes == []
     assert errors(verdict) == {}
@@ -68,7 +68,7 @@ def test_healthy_cluster() -> None:
 
 
 def test_nothing_expected_nothing_compared() -> None:
-    assert Verdict(WELL).ok
+    assert DomainCheck(WELL).ok
 
 
 @pytest.mark.parametrize(
@@ -198,7 +198,7 @@ def test_what_is_wrong(
     found: dict[str, t.Any],
     reported: t.Sequence[str],
 ) -> None:
-    verdict = Verdict(domain(records, hosts), expected)
+    verdict = DomainCheck(domain(records, hosts), expected)
     assert errors(verdict) == found
     assert list(verdict.problems) == list(reported)
     assert not verdict.ok
@@ -207,15 +207,15 @@ def test_what_is_wrong(
 def test_members_may_share_a_host() -> None:
     records = [srv("n1", 2380), srv("n1", 2390)]
     both = [Expected("a", "n1.example.com", 2380), Expected("b", "n1.example.com", 2390)]
-    assert Verdict(domain(records, HOSTS), both).problems == []
-    moved = Verdict(domain([srv("n1", 2380), srv("n1", 2400)], HOSTS), both)
+    assert DomainCheck(domain(records, HOSTS), both).problems == []
+    moved = DomainCheck(domain([srv("n1", 2380), srv("n1", 2400)], HOSTS), both)
     assert moved.problems == ["b has port 2400 in _etcd-server._tcp.example.com instead of 2390."]
 
 
 def test_the_spelling_of_servers_counts() -> None:
     """IDs are drawn from it; nothing follows from that of clients."""
     records = [srv("N1", 2380), srv("N1", 2379, "etcd-client")]
-    verdict = Verdict(domain(records, HOSTS), [Expected("a", "n1.example.com", 2380, client_port=2379)])
+    verdict = DomainCheck(domain(records, HOSTS), [Expected("a", "n1.example.com", 2380, client_port=2379)])
     (problem,) = verdict.problems
     assert problem == (
         "The record of a has the host name N1.example.com instead of n1.example.com. This matters, as etcd derives IDs "
@@ -236,20 +236,20 @@ def test_a_host_may_have_its_own_name_for_itself(dns: str, system: str, own: str
     expected = [Expected("n1", "n1.example.com", addresses=("192.0.2.1",)), Expected("n2", "n2.example.com")]
     hosts = [host("n1", dns, system=[system]), host("n2", "192.0.2.2")]
     me = AdvertisedHost(f"http://{own}.example.com:2380", (system if own == "n1" else "192.0.2.2",))
-    verdict = Verdict(domain([srv("n1"), srv("n2")], hosts), expected, me)
+    verdict = DomainCheck(domain([srv("n1"), srv("n2")], hosts), expected, me)
     assert list(verdict.wrong_addresses) == wrong
     assert verdict.ok == (not wrong)
 
 
 def test_what_does_not_resolve_is_no_member_for_etcd() -> None:
-    verdict = Verdict(domain(RECORDS, HOSTS[:2]))
+    verdict = DomainCheck(domain(RECORDS, HOSTS[:2]))
     assert verdict.peer_urls == ["http://n1.example.com:2380", "http://n2.example.com:2380"]
 
 
 def test_the_hosts_own_view_counts() -> None:
     """DNS knows n3, this host does not; DNS does not know n2, this host does."""
     hosts = [HOSTS[0], host("n2", system=["192.0.2.2"]), host("n3", "192.0.2.3", system=())]
-    verdict = Verdict(domain(RECORDS, hosts))
+    verdict = DomainCheck(domain(RECORDS, hosts))
     assert verdict.peer_urls == ["http://n1.example.com:2380", "http://n2.example.com:2380"]
     assert verdict.unresolved == ["n3.example.com"]
     assert verdict.notes == ["n2.example.com only resolves on this host, to 192.0.2.2, but not in DNS."]
@@ -276,7 +276,7 @@ def test_the_hosts_own_view_counts() -> None:
     ],
 )
 def test_what_should_be_known(observed: ResolvedHost, note: str) -> None:
-    verdict = Verdict(domain(RECORDS, [observed, *HOSTS[1:]]), THREE)
+    verdict = DomainCheck(domain(RECORDS, [observed, *HOSTS[1:]]), THREE)
     assert verdict.ok
     assert verdict.notes == [note]
 
@@ -293,7 +293,7 @@ def test_what_should_be_known(observed: ResolvedHost, note: str) -> None:
     ],
 )
 def test_a_member_that_would_not_find_itself(url: str, addresses: t.Sequence[str], reported: str) -> None:
-    verdict = Verdict(WELL, THREE, AdvertisedHost(url, tuple(addresses)))
+    verdict = DomainCheck(WELL, THREE, AdvertisedHost(url, tuple(addresses)))
     (problem,) = verdict.problems
     assert reported in problem
     assert verdict.own_peer_url == ""
@@ -301,39 +301,39 @@ def test_a_member_that_would_not_find_itself(url: str, addresses: t.Sequence[str
 
 def test_own_name_on_loopback_is_well_where_the_record_is_there_too() -> None:
     hosts = [host("n1", "192.0.2.1", system=["127.0.1.1"]), *HOSTS[1:]]
-    verdict = Verdict(domain(RECORDS, hosts), THREE, AdvertisedHost("http://n1.example.com:2380", ("127.0.1.1",)))
+    verdict = DomainCheck(domain(RECORDS, hosts), THREE, AdvertisedHost("http://n1.example.com:2380", ("127.0.1.1",)))
     assert verdict.ok
     assert verdict.own_peer_url == "http://n1.example.com:2380"
 
 
 def test_a_resolver_that_is_silent_is_said_by_name() -> None:
     silent = ObservedResolver("192.0.2.54", 5353, answered=False, problem="no answer within 5 s")
-    verdict = Verdict(dataclasses.replace(WELL, resolvers=(silent, ANSWERS)), THREE)
+    verdict = DomainCheck(dataclasses.replace(WELL, resolvers=(silent, ANSWERS)), THREE)
     assert verdict.ok
     assert verdict.notes == ["Resolver 192.0.2.54 (port 5353) does not answer: no answer within 5 s."]
-    verdict = Verdict(domain([], [], resolvers=(silent,)))
+    verdict = DomainCheck(domain([], [], resolvers=(silent,)))
     assert verdict.problems == ["No resolver answers (192.0.2.54 (port 5353))."]
 
 
 def test_why_there_is_no_record() -> None:
     refuses = ObservedResolver("192.0.2.54", 53, answered=True, problem="answers REFUSED for x")
-    verdict = Verdict(domain([], [], resolvers=(refuses,)))
+    verdict = DomainCheck(domain([], [], resolvers=(refuses,)))
     (problem,) = verdict.problems
     assert problem.endswith("(192.0.2.54: answers REFUSED for x).")
 
 
 def test_no_resolver() -> None:
-    verdict = Verdict(domain([], [], resolvers=()))
+    verdict = DomainCheck(domain([], [], resolvers=()))
     assert verdict.problems == ["There is no resolver in /etc/resolv.conf."]
 
 
 def test_resolvers_that_differ_are_a_fault() -> None:
-    verdict = Verdict(dataclasses.replace(WELL, differences=("Resolver b differs.",)), THREE)
+    verdict = DomainCheck(dataclasses.replace(WELL, differences=("Resolver b differs.",)), THREE)
     assert verdict.problems == ["Resolver b differs."]
 
 
 def test_a_fallback_that_differs_is_noted() -> None:
-    verdict = Verdict(dataclasses.replace(WELL, differences=("Resolver b differs.",), in_order=True), THREE)
+    verdict = DomainCheck(dataclasses.replace(WELL, differences=("Resolver b differs.",), in_order=True), THREE)
     assert verdict.ok
     assert verdict.notes == ["Resolver b differs. It is used if the previous ones fail."]
 
@@ -341,7 +341,7 @@ def test_a_fallback_that_differs_is_noted() -> None:
 def test_service_name() -> None:
     records = (srv("n1", service="etcd-server-dev"), srv("n1", 2379, "etcd-client-ssl-dev"), srv("n2"))
     observed = ObservedDomain(DOMAIN, "dev", records, tuple(HOSTS), (ANSWERS,))
-    verdict = Verdict(observed)
+    verdict = DomainCheck(observed)
     assert verdict.peer_urls == ["http://n1.example.com:2380"]
     assert verdict.client_urls == ["https://n1.example.com:2379"]
 

@@ -13,6 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls import lock_file
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import locks
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -51,7 +52,7 @@ def test_the_file_of_a_killed_run_is_removed(tmp_path: Path) -> None:
 
 
 def test_one_holder_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(lock_file, "LOCK_POLL_SECONDS", 0.0)
+    monkeypatch.setattr(locks, "_POLL_SECONDS", 0.0)
     counter = tmp_path / "counter"
     counter.write_text("0")
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 
-from .._cluster.fencing import MISSING, OUTDATED
+from .._cluster.fencing_rules import MISSING, OUTDATED
 from .._core.errors import DataError
 from .._core.model import FenceRecord, RunCommand
 from .._data_directory.fence_record import read_record, write_record

@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import (
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import (
     STRANGER_MEMORY_SECONDS,
     Answer,
     Doubt,

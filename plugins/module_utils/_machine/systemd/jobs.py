@@ -9,7 +9,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._core.model import RunCommand
+from ..._core.model import RunCommand
+from .properties import show_units
 
 _START_JOB_TYPES = ("start", "restart", "try-restart", "reload-or-start")
 _AFTER = re.compile(r"^After=(.*)$", re.MULTILINE)
@@ -70,6 +71,5 @@ def _ordered_after(units: t.Sequence[str], run: RunCommand) -> list[frozenset[st
 
     All sets are empty if systemctl's answer is incomplete.
     """
-    shown = run(["systemctl", "show", "--property", "After", "--", *units])[1] if units else ""
-    found = [frozenset(line.split()) for line in _AFTER.findall(shown)]
+    found = [frozenset(shown["After"].split()) for shown in show_units(units, ["After"], run) if "After" in shown]
     return found if len(found) == len(units) else [frozenset() for _unit in units]

@@ -1,0 +1,38 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read the properties of systemd units with ``systemctl show``."""
+
+from __future__ import annotations
+
+import typing as t
+
+Properties = t.Dict[str, str]
+_Run = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
+
+
+def show_unit(unit: str, names: t.Iterable[str], run: _Run) -> Properties:
+    """Return the properties ``names`` of a unit. If systemctl fails, properties are missing from the result."""
+    return _parse(_show([unit], names, run))
+
+
+def show_units(units: t.Sequence[str], names: t.Iterable[str], run: _Run) -> list[Properties]:
+    """Return the properties ``names`` of each unit, from one call. If systemctl fails, units may be missing."""
+    if not units:
+        return []  # systemctl would show the properties of the service manager
+    return [_parse(block) for block in _show(units, names, run).split("\n\n")]
+
+
+def _show(units: t.Sequence[str], names: t.Iterable[str], run: _Run) -> str:
+    """Return the output of ``systemctl show``."""
+    return run(["systemctl", "show", "--property", ",".join(names), "--", *units])[1]
+
+
+def _parse(text: str) -> Properties:
+    """Parse ``NAME=VALUE`` lines. The values of a repeated property, such as ``EnvironmentFiles``, become lines."""
+    properties: Properties = {}
+    for name, equals, value in (line.partition("=") for line in text.splitlines()):
+        if equals:
+            properties[name] = f"{properties[name]}\n{value}" if name in properties else value
+    return properties

@@ -6,19 +6,15 @@
 
 from __future__ import annotations
 
-import functools
 import os
 import time
-import typing as t
 
 from ..module_utils._core.model import encode
 from ..plugin_utils._ansible.action import Action, Result
-from ..plugin_utils._ansible.hosts import PlayHost, VariablesOf, play_hosts
-from ..plugin_utils._ansible.inventory_addresses import name_addresses
 from ..plugin_utils._ansible.inventory_dir import inventory_sources, move_out_of_inventory
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import variables_in
-from ..plugin_utils._reports.status.status import ClusterStatus, cluster_status
+from ..plugin_utils._reports.status.collect import statuses
 from ..plugin_utils._reports.status.table import table
 
 
@@ -46,35 +42,3 @@ class ActionModule(Action):
             "clusters": [encode(cluster) for cluster in clusters],
             **({"warnings": warnings} if warnings else {}),
         }
-
-
-def statuses(
-    hosts: t.Sequence[str],
-    variables: t.Mapping[str, t.Any],
-    variables_of: VariablesOf | None = None,
-) -> tuple[ClusterStatus, ...]:
-    """Group ``hosts`` by cluster name, and return each cluster's status, in the order of the clusters' first hosts.
-
-    A cluster is left out if none of its hosts is in the play. A status is built from the hosts' earlier observations
-    and performance measurements, and includes the reason why each unobserved host is absent.
-
-    :param variables: the variables of the task.
-    :param variables_of: returns the variables of a host. The default reads ``hostvars``.
-    :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
-    """
-    selected = set(map(str, variables["ansible_play_hosts_all"]))
-    clusters: dict[str, list[PlayHost]] = {}
-    for play_host in play_hosts(hosts, variables, variables_of, for_status=True):
-        clusters.setdefault(play_host.known.cluster, []).append(play_host)
-    return tuple(
-        cluster_status(
-            name,
-            {host.known.host: host.observed for host in members if host.observed is not None},
-            {host.known.host: host.absent for host in members if host.observed is None},
-            {host.known.host: host.known.name for host in members},
-            {host.known.host: host.performance for host in members if host.performance is not None},
-            functools.partial(name_addresses, variables),
-        )
-        for name, members in clusters.items()
-        if any(host.known.host in selected for host in members)
-    )

@@ -21,7 +21,6 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.action.backup_schedule import build_schedule
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import etcdctl_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
     snapshot_from_archive,
@@ -55,6 +54,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisi
 )
 from ansible_collections.quorum.etcd.plugins.modules import backup_schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.schedule_options import build_schedule
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
     Server,

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.action.backup_schedule import validate_options
 from ansible_collections.quorum.etcd.plugins.modules.backup_schedule import argument_spec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.schedule_options import validate_options
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 DEFAULTS = {name: option.get("default") for name, option in argument_spec().items()}
@@ -39,7 +39,7 @@ def test_what_units_cannot_use_is_refused(option: str, value: object, valid: boo
 
 def test_a_path_that_is_not_absolute() -> None:
     tried(
-        "action/backup_schedule.py",
+        "plugin_utils/_pipeline/schedule_options.py",
         "Begin it with /.",
         lambda: list(validate_options({**OPTIONS, "data_dir": "srv/etcd"})),
         lambda: list(validate_options({**OPTIONS, "data_dir": "/srv/etcd"})),

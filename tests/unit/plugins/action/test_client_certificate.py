@@ -19,12 +19,13 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
-from ansible_collections.quorum.etcd.plugins.action.client_certificate import ActionModule, check
+from ansible_collections.quorum.etcd.plugins.action.client_certificate import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import ownership
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.application import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -193,7 +194,7 @@ def test_files_as_kubeadm_names_them(application: Application) -> None:
 
 def test_a_file_that_would_be_both() -> None:
     tried(
-        "action/client_certificate.py",
+        "plugin_utils/_controller_state/tls/application.py",
         "Set file or ca_file.",
         lambda: check("", ["app1"], "ca.crt", "ca.crt"),
         lambda: check("", ["app1"], "client.crt", "ca.crt"),

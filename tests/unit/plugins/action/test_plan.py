@@ -27,7 +27,6 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action import plan as action
 from ansible_collections.quorum.etcd.plugins.action import reboots
-from ansible_collections.quorum.etcd.plugins.action.status import statuses
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
@@ -67,6 +66,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import statuses
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.simulation import UNIT, World, make_desired, run
 

@@ -11,15 +11,16 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.action import reboots
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedData,
     ObservedFiles,
     ObservedHost,
     ObservedService,
+    fill,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import system as _system
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
 
 HERE, ELSEWHERE = "own boot", "another boot"
 UNMANAGED, WRITTEN = ObservedFiles(), ObservedFiles(environment={})
@@ -46,7 +47,9 @@ def planned(boot: str, namespace: str, **variables: str) -> str:
     arguments = {"registries": [], "dns_hosts": [], "without_members": [], "selected": ["all"], "with_tasks": False}
     hosts = {"a": observed(boot_id=boot, pid_namespace=namespace), "b": observed(boot_id=ELSEWHERE)}
     known = [PlayHost(KnownHost(name, "etcd", name, name), observed=host) for name, host in hosts.items()]
-    return reboots.plan(known, arguments, HostVars(a=variables, b={})).text
+    return reboot_hosts.plan_host_reboots(
+        known, fill(reboot_hosts.RebootRequest, arguments), HostVars(a=variables, b={})
+    ).text
 
 
 @pytest.mark.parametrize(
@@ -63,8 +66,8 @@ def planned(boot: str, namespace: str, **variables: str) -> str:
 def test_the_controller_is_found_however_it_is_reached(
     monkeypatch: pytest.MonkeyPatch, boot: str, namespace: str, own: str, is_controller: bool
 ) -> None:
-    monkeypatch.setattr(reboots, "boot_id", lambda: HERE)
-    monkeypatch.setattr(reboots, "pid_namespace", lambda: own)
+    monkeypatch.setattr(reboot_hosts, "boot_id", lambda: HERE)
+    monkeypatch.setattr(reboot_hosts, "pid_namespace", lambda: own)
     assert ("a runs Ansible" in planned(boot, namespace)) == is_controller
     assert "a runs Ansible" in planned(boot, namespace, ansible_connection="local")
 
@@ -89,4 +92,4 @@ def test_the_command_is_one_that_the_host_has(
     deployment: str, service: str, files: ObservedFiles, command: str
 ) -> None:
     host = PlayHost(KnownHost("a", "etcd", "a", "a"), spec={"deployment": deployment})
-    assert reboots._manual_reboot_command(host, observed(service, files)) == command
+    assert reboot_hosts._manual_reboot_command(host, observed(service, files)) == command

@@ -24,11 +24,17 @@ from jinja2.nativetypes import NativeEnvironment
 
 from ansible_collections.quorum.etcd.plugins.action import remedy as action
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import (
+    parse_alerts,
+    parse_timestamp,
+    send,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import remedies
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import (
     Inventory,
     users_environment,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.run import run_remedies
 
 ROOT = Path(__file__).resolve().parents[4]
 RULEBOOK = ROOT / "extensions" / "eda" / "rulebooks" / "alerts.yml"
@@ -74,7 +80,7 @@ def calls(inventory: Inventory) -> list[str]:
 def answer(inventory: Inventory, *names: str, cluster: str = "etcd", received: float = 0.0, check: bool = False) -> str:
     labels = [{"alertname": name, "cluster": cluster} for name in names]
     due = remedies([{"status": "firing", "labels": each} for each in labels])
-    return action.run_remedies(inventory, due, received or time.time(), check=check).get(cluster, "")
+    return run_remedies(inventory, due, received or time.time(), check=check).get(cluster, "")
 
 
 def test_the_playbook_runs_beside_the_inventory_for_this_cluster_alone(inventory: Inventory) -> None:
@@ -156,8 +162,8 @@ def test_what_the_rulebook_passes_has_no_templates() -> None:
         for name, text in module["module_args"].items()
     }
     assert not [name for name, value in values.items() if "{" in str(value)]
-    assert action.parse_alerts(values["alerts"]) == alerts
-    assert action.parse_timestamp(values["received"]) == 1797822000.5
+    assert parse_alerts(values["alerts"]) == alerts
+    assert parse_timestamp(values["received"]) == 1797822000.5
 
 
 def test_alertmanager_need_not_wait_for_playbooks() -> None:
@@ -170,7 +176,7 @@ def test_alertmanager_need_not_wait_for_playbooks() -> None:
 @pytest.mark.parametrize("alerts", ["", "{}x", "[1]", '[{"labels": 1}]', "[{}]", "1"])
 def test_other_data_is_refused(alerts: str) -> None:
     with pytest.raises(InvalidInput):
-        action.parse_alerts(alerts)
+        parse_alerts(alerts)
 
 
 @pytest.fixture
@@ -199,9 +205,9 @@ def alertmanager() -> t.Iterator[http.server.HTTPServer]:
 
 def test_a_notice_reaches_alertmanager(alertmanager: t.Any) -> None:
     url, text = f"http://127.0.0.1:{alertmanager.server_port}", "etcd cluster main: lost\nTo go on, type:\n  command"
-    action.send(f"{url}/", {})
+    send(f"{url}/", {})
     assert not alertmanager.requests
-    action.send(f"{url}/", {"main": text})
+    send(f"{url}/", {"main": text})
     ((path, content_type, (alert,)),) = alertmanager.requests
     assert (path, content_type) == ("/api/v2/alerts", "application/json")
     assert alert["labels"] == {"alertname": "etcdNeedsPerson", "cluster": "main", "severity": "critical"}

@@ -29,10 +29,9 @@ from ansible import constants
 from ansible.parsing.vault import VaultLib, VaultSecret
 from jinja2.nativetypes import NativeEnvironment
 
-from ansible_collections.quorum.etcd.plugins.action import reboots, remedy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedFiles, fill
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import require_linear_strategy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
@@ -52,8 +51,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.va
     check_steps,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import parse_alerts, parse_timestamp
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, simultaneous, spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_plan as plans
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_reboots as machines
@@ -296,7 +297,11 @@ def planned(names: t.Sequence[str] = plans.HOSTS, *, observed: bool = True) -> l
 def rebooting(selected: str) -> list[object]:
     known = [PlayHost(KnownHost(name, "etcd", name, name), observed=machines.observed(boot_id=name)) for name in "ab"]
     arguments = {"registries": [], "dns_hosts": [], "without_members": [], "selected": [selected], "with_tasks": False}
-    return raised(lambda: reboots.plan(known, arguments, machines.HostVars(a={}, b={})))
+    return raised(
+        lambda: reboot_hosts.plan_host_reboots(
+            known, fill(reboot_hosts.RebootRequest, arguments), machines.HostVars(a={}, b={})
+        )
+    )
 
 
 def upgrading(*, problem: str = "", upgrade: t.Sequence[str] = ("3.5", "3.6.16")) -> list[object]:
@@ -325,11 +330,11 @@ def rendered(template: str) -> dict[str, t.Any]:
 
 
 def alerts(text: str) -> list[object]:
-    return raised(lambda: remedy.parse_alerts(text))
+    return raised(lambda: parse_alerts(text))
 
 
 def received(text: str) -> list[object]:
-    return raised(lambda: remedy.parse_timestamp(text))
+    return raised(lambda: parse_timestamp(text))
 
 
 def in_tenths(timeout: str) -> dict[str, int]:

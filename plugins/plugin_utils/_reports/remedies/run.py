@@ -1,0 +1,66 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run the playbooks that fix firing alerts, and collect the problems that need an operator."""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+import time
+import typing as t
+
+from ..._ansible.output import show
+from .decide import Attempt, Remedy, failure, has_run_since, needs_operator, notice, objection
+from .inventory import Inventory
+
+
+def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, check: bool) -> dict[str, str]:
+    """Run the due remedies for the inventory's clusters, and return the notices for an operator by cluster.
+
+    For each remedy, the first of these rules applies:
+
+    1. The remedy is skipped if its cluster is not in the inventory or already has a notice, or if the remedy has
+       succeeded since the alerts were ``received``.
+    2. The cluster gets a notice if the alerts need an operator, or if the remedy has run too often.
+    3. The cluster's status is queried. If it shows a lost quorum or a split brain, the cluster gets a notice that names
+       the playbook for that case.
+    4. The remedy runs, and the cluster gets a notice if the remedy fails.
+
+    :param received: the time at which the alerts arrived, in seconds since the epoch.
+    :param check: whether to run the playbooks in check mode, without recording the attempts.
+    :raises OSError: an attempt cannot be recorded.
+    """
+    notices: dict[str, str] = {}
+    for remedy in due:
+        if remedy.cluster not in inventory.clusters or remedy.cluster in notices:
+            continue
+        attempts, command = inventory.attempts(), inventory.command(remedy.cluster, remedy.playbook)
+        now = time.time()
+        if not has_run_since(remedy, attempts, received, now):
+            reason = objection(remedy, attempts, now)
+            if not reason:
+                reason, playbook = needs_operator(inventory.status(remedy.cluster))
+                command = inventory.command(remedy.cluster, playbook) if reason else command
+            reason = reason or run_remedy(inventory, remedy, command, check=check)
+            if reason:
+                notices[remedy.cluster] = notice(remedy, reason, shlex.join(command))
+    return notices
+
+
+def run_remedy(inventory: Inventory, remedy: Remedy, command: list[str], *, check: bool) -> str:
+    """Print and run the remedy's command, and return why it failed, or an empty string on success.
+
+    The attempt and its outcome are recorded. With ``check``, the playbook runs in check mode and nothing is recorded.
+
+    :raises OSError: the attempt cannot be recorded.
+    """
+    show(f"etcd cluster {remedy.cluster}: {', '.join(remedy.alerts)}: {shlex.join(command)}")
+    if check:
+        return failure(inventory.run([*command, "--check"]))
+    attempt = Attempt(remedy.cluster, remedy.playbook, time.time())
+    inventory.record(attempt)
+    outcome = inventory.run(command)
+    inventory.record(dataclasses.replace(attempt, outcome=outcome.get("outcome", attempt.outcome)))
+    return failure(outcome)

@@ -101,6 +101,11 @@ def test_a_dns_host_is_used_until_its_records_are_removed(tmp_path: Path) -> Non
     [
         ({}, False),
         ({"inventory_hostname": "etcd1"}, True),
+        ({"etcd_hosts": ["staging1", "etcd1"]}, False),
+        ({"etcd_hosts": ["etcd1"]}, True),
+        ({"etcd_hosts": "etcd1,ns1"}, True),
+        ({"etcd_hosts": "10.0.0.1:2379,10.0.0.2:2379"}, False),
+        ({"etcd_hosts": ["staging1"], "inventory_hostname": "etcd1", "__etcd_selected_group": ""}, True),
         ({"etcd_bootstrap": "dns"}, False),
         ({"etcd_bootstrap": "dns", "__etcd_dns_hosts": ["ns1"]}, True),
         ({"etcd_bootstrap": "dns", "__etcd_dns_hosts": ["ns1"], "__etcd_omits_services": False}, False),

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check that a playbook can honor ``etcd_inventory_group``."""
+"""Check that a playbook can honor ``etcd_inventory_group`` and ``etcd_hosts``."""
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -17,9 +18,16 @@ def selection_error(variables: t.Mapping[str, t.Any]) -> str:
     :param variables: the host's evaluated variables. Only the collection's playbooks set ``__etcd_selected_group``.
     """
     group = variables.get("__etcd_selected_group")
-    if not group or group == "etcd":
+    if group is None:
         return ""
     host, groups = variables["inventory_hostname"], variables["groups"]
+    if host in groups.get(group or "etcd", ()) and _is_left_out(host, variables.get("etcd_hosts"), groups):
+        return (
+            f"etcd_hosts does not contain {host}, but the playbooks manage the whole group {group or 'etcd'}. Remove "
+            "etcd_hosts, and select hosts with --limit or -e etcd_inventory_group=GROUP."
+        )
+    if not group or group == "etcd":
+        return ""
     if host not in groups.get(group, ()):
         return (
             f"etcd_inventory_group is {group}, but the play runs on {host}, which is not in that group. Ansible "
@@ -38,3 +46,10 @@ def selection_error(variables: t.Mapping[str, t.Any]) -> str:
             f"{group} a child of the group etcd, and select {group} and the DNS hosts with --limit instead."
         )
     return ""
+
+
+def _is_left_out(host: str, etcd_hosts: object, groups: t.Mapping[str, t.Sequence[str]]) -> bool:
+    """Return whether ``etcd_hosts`` names other inventory hosts only. Other roles keep endpoints in that variable."""
+    listed = etcd_hosts if isinstance(etcd_hosts, (list, tuple)) else re.findall(r"[^\s,'\"\[\]]+", str(etcd_hosts))
+    names = set(map(str, listed))
+    return bool(names) and host not in names and names.issubset(groups.get("all", ()))

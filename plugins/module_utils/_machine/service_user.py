@@ -89,6 +89,8 @@ class Owner:
         lines = [f'u {self.user} {"-" if self.group == self.user else "-:" + self.group} "etcd" {home}\n']
         if self.group != self.user:
             lines.insert(0, f"g {self.group} -\n")
+        if os.path.lexists(path):  # the file may belong to the administrator or to a package
+            path = os.path.join(sysusers_dir, f"quorum-etcd-{self.user}.conf")
         with reporting_os_errors(path, "written", DataError):
             make_public_directory(sysusers_dir)
             write_atomically(path, "".join(lines), 0o644)

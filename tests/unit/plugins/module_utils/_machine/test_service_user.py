@@ -151,6 +151,13 @@ def test_create_user_with_sysusers(
     assert calls == [["systemd-sysusers", str(tmp_path / "sysusers.d" / "etcd.conf")]]
 
 
+def test_an_existing_sysusers_file_stays(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "etcd.conf").write_text("g backup -\n")
+    monkeypatch.setattr(Owner, "missing", lambda _self: False)
+    Owner("etcd", "etcd").create(lambda _args, **_options: (0, "", ""), home="/x", sysusers_dir=str(tmp_path))
+    assert {path.read_text() for path in tmp_path.iterdir()} == {"g backup -\n", 'u etcd - "etcd" /x\n'}
+
+
 def test_create_user_with_another_group_where_sysusers_cannot(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """systemd 239 takes the group for a number."""
     calls: list[list[str]] = []

@@ -32,8 +32,7 @@ _SOCKET_CLOSE_SECONDS = (
     0.1  # how long an exiting process needs to close its sockets after it has released its descriptors
 )
 DELETED_SUFFIX = " (deleted)"
-_PASSWORD_FLAG = re.compile("-+discovery-password")
-_PASSWORD = re.compile(r"(?s)(?<=^-discovery-password=).+|(?<=^--discovery-password=).+")
+_SECRET_FLAG = re.compile("-+discovery-(?:password|proxy)")
 _CONFIG_FILE = "ETCD_CONFIG_FILE"
 ETCD_BINARY_NAME = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
 _PROXY_COMMANDS = {"gateway", "grpc-proxy"}
@@ -440,11 +439,15 @@ def _boot_time(root: str) -> float:
 
 
 def _without_secrets(words: t.Sequence[str]) -> tuple[str, ...]:
-    """Return the arguments with the value of ``--discovery-password`` replaced by ``***``."""
-    return tuple(
-        "***" if _PASSWORD_FLAG.fullmatch(before) else _PASSWORD.sub("***", word)
-        for before, word in zip(("", *words), words)
-    )
+    """Return the arguments with the values of secret settings replaced by ``***``."""
+
+    def hide(previous_word: str, word: str) -> str:
+        flag, _equals, value = word.partition("=")
+        if _SECRET_FLAG.fullmatch(previous_word):
+            return "***"
+        return f"{flag}=***" if value and _SECRET_FLAG.fullmatch(flag) else word
+
+    return tuple(map(hide, ("", *words), words))
 
 
 def read_or_empty(path: str) -> bytes:

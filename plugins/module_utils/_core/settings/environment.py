@@ -11,8 +11,8 @@ import typing as t
 from ..model import Change
 from .envfile import parse, parse_raw, render_quoted, render_raw
 
-# Variables whose values are never displayed.
-SECRETS = frozenset({"ETCD_DISCOVERY_PASSWORD"})
+# Variables whose values are never displayed. The URL of a proxy can contain a password.
+SECRETS = frozenset({"ETCD_DISCOVERY_PASSWORD", "ETCD_DISCOVERY_PROXY"})
 
 # Prefixes of the variables that etcd reads only at its first start. They exclude ETCD_INITIAL_ELECTION_TICK_ADVANCE.
 BOOTSTRAP = ("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCD_DISCOVERY")

@@ -243,6 +243,7 @@ def test_descendants(proc: Proc) -> None:
     [
         ["--discovery-password=hunter2", "--name=n1"],
         ["-discovery-password=hunter2"],
+        ["--discovery-proxy=http://user:hunter2@proxy:3128"],
         ["--discovery-password", "hunter2", "--name", "n1"],
     ],
 )

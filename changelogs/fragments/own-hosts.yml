@@ -24,3 +24,10 @@ bugfixes:
   - srv_info - do not report a refused or failed query as a missing record, and explain why systemd-resolved does not
     resolve a ``.local`` domain.
   - etcd and dnsmasq roles - wait ten minutes instead of two for the dpkg lock.
+  - etcd role and server - refuse a new member whose data directory or WAL directory contains other files. The whole
+    data directory was moved aside.
+  - restore and destroy playbooks - leave files in the data directory that do not belong to etcd. They were moved aside
+    or deleted with the data.
+  - all playbooks - refuse an ``etcd_hosts`` that leaves out a host of the group. The variable was ignored.
+  - server - keep an existing file ``/etc/sysusers.d/USER.conf``.
+  - server_info - hide the value of ``discovery-proxy``, which can contain a password.

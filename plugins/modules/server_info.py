@@ -475,6 +475,14 @@ server:
           elements: str
           version_added: 1.1.0
           sample:
+        other_files:
+          description:
+            - If there is no data, up to three paths in O(data_dir) and the WAL directory that do not belong to etcd.
+          type: list
+          elements: str
+          version_added: 1.2.0
+          sample:
+            - /data/postgresql
         path:
           description:
             - The path of the data directory. It is taken from the running server, or else from its C(etcd.env), or else
@@ -487,7 +495,7 @@ server:
           sample: /var/lib/etcd/member/wal
         state:
           description:
-            - One of V(absent), V(empty), V(incomplete) (the directory has files, but no WAL) and V(initialised).
+            - One of V(absent), V(empty), V(incomplete) (etcd has files there, but no WAL) and V(initialised).
           type: str
           sample: initialised
         member_id:

@@ -397,6 +397,7 @@ class ObservedData:
     stuck_term: int = 0
     branches: t.Tuple[str, ...] = ()
     salvage: t.Optional[ObservedSalvage] = None
+    other_files: t.Tuple[str, ...] = ()
 
     @property
     def ids(self) -> t.Tuple[str, ...]:

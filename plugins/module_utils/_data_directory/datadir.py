@@ -25,6 +25,7 @@ from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import refuse_non_root_link
 from .bolt import Database
 from .fence_record import read_record
+from .other_files import ASIDE, is_shared_data_directory, list_other_files
 from .restore_note import RESTORE_NOTE_FILE, read_restore_note
 from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
 from .wal_record import Fields, fields, message, number
@@ -203,7 +204,6 @@ def find_damage_message(lines: t.Iterable[str]) -> str:
 
 # --- Inspect, move and delete the data directory ---
 
-_ASIDE = ".aside-"
 _STAGING_SUFFIX = "restored"
 _TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 # The member ID that results from etcd's defaults for peer URL and token: http://localhost:2380 and etcd-cluster.
@@ -281,7 +281,8 @@ def move_aside(path: str, *, now: float) -> str | None:
 
     The timestamp is ``now``, in seconds since the epoch, and a number is appended if the name is taken. If ``path`` is
     a mount point or a symbolic link, its content moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, so that the data
-    stays on the same disk. ``observe`` ignores that directory. The move is synced to disk.
+    stays on the same disk. The same happens if other files are next to a member's data, and these files stay. The move
+    is synced to disk.
 
     :raises DataError: the directory cannot be moved, or root was given a link that another user owns. Nothing is ever
         deleted.
@@ -289,12 +290,12 @@ def move_aside(path: str, *, now: float) -> str | None:
     stamp = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(now))
     path = path.rstrip("/") or "/"
     with reporting_os_errors(path, "moved aside", DataError):
-        if not os.path.lexists(path) or (os.path.isdir(path) and not _list_content(path)):
+        if not os.path.lexists(path) or (os.path.isdir(path) and not _list_own_content(path)):
             return None
         refuse_non_root_link(path)
         parent_path, name = os.path.split(path)
-        if not os.path.islink(path) and not os.path.ismount(path):
-            target = _unused_path(f"{path}{_ASIDE}{stamp}")
+        if not _must_stay(path):
+            target = _unused_path(f"{path}{ASIDE}{stamp}")
             try:
                 with pinned_directory(parent_path) as parent:
                     os.rename(os.path.join(parent, name), os.path.join(parent, os.path.basename(target)))
@@ -304,12 +305,23 @@ def move_aside(path: str, *, now: float) -> str | None:
                     raise
             else:
                 return target
-        target = _unused_path(os.path.join(path, f"{_ASIDE}{stamp}"))
+        target = _unused_path(os.path.join(path, f"{ASIDE}{stamp}"))
         with pinned_directory(path) as directory:
-            names = _list_content(directory)
+            names = _list_own_content(directory)
             os.mkdir(os.path.join(directory, os.path.basename(target)), 0o700)
         _move_entries(names, path, target)
     return target
+
+
+def _must_stay(path: str) -> bool:
+    """Return whether only the content of a directory may be moved or deleted, and not the directory itself."""
+    return os.path.islink(path) or os.path.ismount(path) or is_shared_data_directory(path)
+
+
+def _list_own_content(path: str) -> list[str]:
+    """List what is moved aside or deleted with a member's data."""
+    other_files = list_other_files(path) if is_shared_data_directory(path) else []
+    return [name for name in _list_content(path) if name not in other_files]
 
 
 def _move_entries(names: t.Iterable[str], source_path: str, target_path: str) -> None:
@@ -329,17 +341,17 @@ def staging_path(path: str) -> str:
     """
     path = path.rstrip("/") or "/"
     if os.path.islink(path) or os.path.ismount(path):
-        return os.path.join(path, f"{_ASIDE}{_STAGING_SUFFIX}")
-    return f"{path}{_ASIDE}{_STAGING_SUFFIX}"
+        return os.path.join(path, f"{ASIDE}{_STAGING_SUFFIX}")
+    return f"{path}{ASIDE}{_STAGING_SUFFIX}"
 
 
 def is_staging_path(path: str) -> bool:
     """Return whether ``path`` ends with ``.aside-restored``, like the staging directory of a restore."""
-    return path.endswith(f"{_ASIDE}{_STAGING_SUFFIX}")
+    return path.endswith(f"{ASIDE}{_STAGING_SUFFIX}")
 
 
 def move_in(path: str) -> None:
-    """Move the data in the staging directory of ``path`` to ``path``, which must be missing or empty.
+    """Move the data in the staging directory of ``path`` to ``path``, which must have no data.
 
     The move is synced to disk.
 
@@ -348,12 +360,12 @@ def move_in(path: str) -> None:
     prepared = staging_path(path)
     parent_path, name = os.path.split(path.rstrip("/"))
     with reporting_os_errors(prepared, f"moved to {path}", DataError), pinned_directory(parent_path) as parent:
-        if os.path.dirname(prepared) != path.rstrip("/"):
+        if os.path.dirname(prepared) != path.rstrip("/") and not list_directory_strict(path):
             os.rename(os.path.join(parent, os.path.basename(prepared)), os.path.join(parent, name))
             sync(parent)
         else:
             _move_entries(list_directory_strict(prepared), prepared, path)
-            with pinned_directory(path) as directory:
+            with pinned_directory(os.path.dirname(prepared)) as directory:
                 os.rmdir(os.path.join(directory, os.path.basename(prepared)))
                 sync(directory)
 
@@ -383,7 +395,7 @@ def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] 
     ``visited``, which belongs to a later restore.
     """
     since = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(restored_at))
-    for prefix in (f"{path.rstrip('/')}{_ASIDE}", os.path.join(path, _ASIDE)) if restored_at else ():
+    for prefix in (f"{path.rstrip('/')}{ASIDE}", os.path.join(path, ASIDE)) if restored_at else ():
         directory, beginning = os.path.split(prefix)
         stamped = [name for name in list_directory_strict(directory) if re.match(rf"{re.escape(beginning)}\d", name)]
         for former in [os.path.join(directory, name) for name in stamped if name[len(beginning) :] >= since]:
@@ -397,12 +409,7 @@ def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] 
 
 
 def _classify_directory(path: str, wal: str) -> str:
-    """Return the state of the data directory ``path``, whose WAL directory is ``wal``.
-
-    The state is ``initialised`` if ``wal`` has a WAL file, even if ``path`` is missing. Otherwise it is ``absent`` if
-    ``path`` does not exist, ``empty`` for a directory with at most ``lost+found`` and ``.aside-*`` entries, and
-    ``incomplete`` for anything else.
-    """
+    """Return the state of the data directory ``path``, whose WAL directory is ``wal``. Other files do not count."""
     # etcd uses the same criterion.
     if any(name.endswith(".wal") for name in list_directory_strict(wal)):
         return "initialised"
@@ -412,7 +419,7 @@ def _classify_directory(path: str, wal: str) -> str:
         return "absent"
     if not os.path.isdir(path):
         return "incomplete"
-    return "incomplete" if _list_content(path) else "empty"
+    return "incomplete" if _list_own_content(path) else "empty"
 
 
 def _list_content(path: str) -> list[str]:
@@ -420,14 +427,14 @@ def _list_content(path: str) -> list[str]:
 
     The list is empty if the directory does not exist.
     """
-    return [name for name in list_directory_strict(path) if name != "lost+found" and not name.startswith(_ASIDE)]
+    return [name for name in list_directory_strict(path) if name != "lost+found" and not name.startswith(ASIDE)]
 
 
 def delete(path: str) -> None:
     """Delete a directory with its content, if the directory exists.
 
     If ``path`` is a mount point or a symbolic link, only the content is deleted, except for ``lost+found`` and data
-    that was moved aside or staged there.
+    that was moved aside or staged there. Other files next to a member's data stay, too.
 
     :raises DataError: the directory cannot be deleted, or root was given a link that another user owns.
     """
@@ -436,11 +443,11 @@ def delete(path: str) -> None:
         return
     with reporting_os_errors(path, "deleted", DataError):
         refuse_non_root_link(path)
-        keeps_directory = os.path.islink(path) or os.path.ismount(path)
+        keeps_directory = _must_stay(path)
         if keeps_directory and not os.path.isdir(path):
             return
         with pinned_directory(path if keeps_directory else os.path.dirname(path)) as directory:
-            for name in _list_content(directory) if keeps_directory else [os.path.basename(path)]:
+            for name in _list_own_content(directory) if keeps_directory else [os.path.basename(path)]:
                 remove_path(os.path.join(directory, name))  # shutil.rmtree follows no link, even in a race
 
 

@@ -49,6 +49,7 @@ from .._data_directory import datadir as _datadir
 from .._data_directory.assessment import assess
 from .._data_directory.catching_up import failed_to_publish, stuck_term
 from .._data_directory.datadir import find_damage_message
+from .._data_directory.other_files import find_occupying_files
 from .._deployment import containers as _containers
 from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
 from .._deployment.relocation import DataDirectories, find_manual_move, original_directories_during_adoption, plan_moves
@@ -62,7 +63,7 @@ from .._machine import policy as _policy
 from .._machine import process as _process
 from .._machine import system as _system
 from .._machine.files import inode_change_time, list_directory
-from .._machine.mounts import is_below, missing_mounts
+from .._machine.mounts import is_below, missing_mounts, unmounted_parent
 from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
 from .._unmanaged.adoptable import AdoptableService
@@ -85,6 +86,7 @@ from .tls.certificates import Reader, observed_certificates
 _FENCE_TIMEOUT_SECONDS = 2.0
 _MAX_LOG_LINES = 200
 _MAX_WAL_NEIGHBOURS = 3
+_MAX_OTHER_FILES = 3
 _LOG_MARGIN_SECONDS = 2.0  # journal lines from just before the change of the WAL directory are included
 
 
@@ -194,6 +196,9 @@ def observe(
     if not data.initialised or data.unused:
         places = (instance.data_dir, wal_dir, data.path, data.wal_path)
         data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
+    if not data.initialised:
+        other_files = find_occupying_files(instance.data_dir, wal_dir)
+        data = dataclasses.replace(data, other_files=tuple(other_files[:_MAX_OTHER_FILES]))
     if not data.initialised and process is not None:
         data = dataclasses.replace(data, held=_process.has_wal_open(process.pid))
     if wal_dir and data.initialised:
@@ -361,8 +366,10 @@ def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -
     own = Trace(Identity(data.ids), data.branches, data.restored)
 
     def read() -> _Backups:
+        mount_point = unmounted_parent(wanted.directory)
+        problem = f"{mount_point} is not mounted, so no backup is written to {wanted.directory}." if mount_point else ""
         kept = summarize_backups(wanted.directory, wanted.cluster, own, verifies=wanted.verifies, moment=wanted.moment)
-        return _Backups(kept, read_store_outcome(note))
+        return _Backups(kept, read_store_outcome(note), problem)
 
     try:
         return read_in_child(wanted.directory, read)

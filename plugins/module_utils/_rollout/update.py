@@ -27,6 +27,7 @@ from .._core.settings import environment as _environment
 from .._core.settings.listen_addresses import listen_addresses, port_conflicts
 from .._core.settings.unit import conflicting_drop_ins, unit_drift
 from .._core.version import Version
+from .._data_directory.other_files import find_occupying_files
 from .._deployment import files as _instance
 from .._machine import service_user as _owner
 from .._machine.process import data_directories
@@ -244,6 +245,12 @@ class ServerUpdate:
                 f"{data.path} holds no data, but this member has already joined the cluster: its data is lost or not "
                 "mounted.",
                 remedy="Mount or restore the data, or replace the member.",
+            )
+        other_files = [] if data.initialised else find_occupying_files(request.data_dir, request.wal_dir or "")
+        if starts and other_files:
+            raise Refused(
+                f"The new data would share a directory with {other_files[0]}, which does not belong to etcd.",
+                remedy="Choose a directory of its own for the data, or move the other files away.",
             )
         if starts:
             self._relocation.validate(data)

@@ -120,11 +120,12 @@ Backups and restores:
 
   backup-directory-unresponsive:
     page: |
-      A backup or an upgrade must write a snapshot to `etcd_backup_dir`, but that directory's file system hangs on every
-      healthy voter. For example, the directory may be on a network share whose server is down. Repair the file system,
-      or set `etcd_backup_dir` to another directory. Runs that need no snapshot continue with a warning.
-    reason: the file system of etcd_backup_dir does not answer on {hosts}, so no snapshot can be written
-    remedy: Repair the file server or the disk, or set etcd_backup_dir to another directory.
+      A backup or an upgrade must write a snapshot to `etcd_backup_dir`, but that directory's file system hangs or is
+      not mounted on every healthy voter. For example, the directory may be on a network share whose server is down.
+      Repair or mount the file system, or set `etcd_backup_dir` to another directory. Runs that need no snapshot
+      continue with a warning.
+    reason: the file system of etcd_backup_dir hangs or is not mounted on {hosts}, so no snapshot can be written
+    remedy: Repair the file server or the disk and mount it, or set etcd_backup_dir to another directory.
 
   no-healthy-member:
     page: |
@@ -496,6 +497,15 @@ Data:
       exists, remove its entry from `/etc/fstab`, or remove its systemd mount unit.
     reason: the new data of {subject} would be created in {path}, but {mounts} should be mounted there, and is not
     remedy: Mount the file system. If it no longer exists, remove it from /etc/fstab, or remove its mount unit.
+
+  data-dir-taken:
+    page: |
+      A new member's data directory or WAL directory contains files that do not belong to etcd. The playbook would give
+      the directory to etcd's user and close it to all other users, and etcd deletes the content of a new WAL directory.
+      Set `etcd_data_dir` and the setting `wal-dir` to directories of their own, such as `/data/etcd` instead of
+      `/data`, or move the other files away.
+    reason: "the new data of {subject} would share a directory with files that do not belong to etcd: {files}"
+    remedy: Set etcd_data_dir and wal-dir to directories of their own, or move the other files away.
 
   member-data-lost:
     page: |

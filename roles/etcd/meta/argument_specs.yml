@@ -448,8 +448,8 @@ argument_specs:
       etcd_data_dir:
         description:
           - The data directory. It must be unique on a machine. If you change it, the next run moves the data when it
-            restarts the member. Do not keep other files in it, because a run changes the owner of the whole
-            directory, and moves it aside or deletes it with all its content.
+            restarts the member. A new member is refused if the directory contains other files. Files that you add later
+            are never deleted or moved aside with the data, but only etcd's user can reach them.
           - By default, a directory named after O(etcd_service) in C(/var/lib), or below O(etcd_procfile_dir) for a
             Procfile.
         type: str

@@ -36,6 +36,7 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     """
     desired, observed = view.get_desired(step.host), view.observed[step.host]
     yield from _check_mounts(step, observed)
+    yield from _check_other_files(step, observed)
     yield from _check_config_dir(desired, observed)
     yield from check_policy(desired, observed)
     yield from _check_drop_ins(desired, observed)
@@ -54,6 +55,15 @@ def _check_mounts(step: Step, observed: ObservedHost) -> t.Iterator[Refusal]:
     data = observed.data
     if data.missing_mounts and (step.starts_new_member or step.action == RESTORE):
         yield Refusal.of("mount-missing", step.host, path=data.path, mounts=", ".join(data.missing_mounts))
+
+
+def _check_other_files(step: Step, observed: ObservedHost) -> t.Iterator[Refusal]:
+    """Refuse new data in a directory with other files.
+
+    The directory would get another owner and mode, and etcd deletes the content of a new WAL directory.
+    """
+    if observed.data.other_files and (step.starts_new_member or step.action == RESTORE):
+        yield Refusal.of("data-dir-taken", step.host, files=", ".join(observed.data.other_files))
 
 
 def _check_config_dir(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:

@@ -542,8 +542,8 @@ def test_a_directory_is_deleted_but_not_what_a_link_points_to_itself(tmp_path: P
     disk, data, link = tmp_path / "disk", tmp_path / "data", tmp_path / "link"
     for place in (disk, data):
         (place / "member").mkdir(parents=True)
-        (place / "file").touch()
-    (data / "outside").symlink_to(disk)
+        (place / "restored").touch()
+    (data / "member" / "outside").symlink_to(disk)
     link.symlink_to(disk)
     _datadir.delete(str(data))
     assert not data.exists()

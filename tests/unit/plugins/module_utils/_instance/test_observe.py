@@ -116,6 +116,21 @@ def test_a_damaged_archive_does_not_prevent_a_restore(instance: Instance, tmp_pa
     assert (backup.revision, backup.reached) == (7, 0)
 
 
+def test_backups_below_a_missing_mount_are_unknown(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_observe, "unmounted_parent", lambda _path: "/mnt/share")
+    place = BackupQuery("/mnt/share/etcd", "etcd", "", verifies=False)
+    backup = observe(instance, run=no_command, connect=no_server, backup=place).backup
+    assert backup is not None
+    assert "/mnt/share" in backup.problem
+
+
+def test_other_files_in_a_new_data_directory_are_observed(instance: Instance) -> None:
+    other = Path(instance.data_dir, "postgresql")
+    other.mkdir(parents=True)
+    data = observe(instance, run=no_command, connect=no_server).data
+    assert (data.state, data.other_files) == ("empty", (str(other),))
+
+
 def test_listeners_are_observed_while_the_server_is_down(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
     other = Listener("0.0.0.0", 2379, 8, "etcd")
     monkeypatch.setattr(_process, "listeners", lambda: (other,))

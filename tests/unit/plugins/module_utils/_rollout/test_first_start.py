@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import dataclasses
+from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     BOOTSTRAP,
@@ -62,6 +63,16 @@ def test_incomplete_data_is_moved_aside_before_a_first_start(host: Host) -> None
     result = update(host, first_start(host))
     assert result.actions[0] == f"move {host.root}/data aside to {host.root}/data.aside, as it has no complete WAL"
     assert host.calls.index("move aside") < host.calls.index("start")
+
+
+def test_a_directory_with_other_files_is_not_taken(host: Host) -> None:
+    host.data_state = "empty"
+    other = Path(host.root, "data", "postgresql")
+    other.mkdir(parents=True)
+    other.parent.chmod(0o755)
+    with pytest.raises(Refused):
+        update(host, first_start(host))
+    assert (host.calls, other.parent.stat().st_mode & 0o777) == ([], 0o755)
 
 
 def test_changed_bootstrap_settings_restart_a_waiting_server(host: Host) -> None:

@@ -752,6 +752,13 @@ CASES: dict[str, Case] = {
             "remove it from /etc/fstab": shows(1, "data", missing_mounts=()),
         },
     ),
+    "data-dir-taken": Case(
+        lambda: Scene(formed=False).change(1, "data", other_files=("/var/lib/etcd/postgresql",)),
+        {
+            "Set etcd_data_dir": shows(1, "data", other_files=()),
+            "move the other files away": shows(1, "data", other_files=()),
+        },
+    ),
     "member-data-lost/member": Case(
         lambda: Scene().wipe(2),
         {

@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Tell etcd's files in a data directory or WAL directory from files that others keep there."""
+
+from __future__ import annotations
+
+import os
+
+from .._machine.files import list_directory
+from .fence_record import FILE_NAME as FENCE_RECORD_FILE
+from .restore_note import RESTORE_NOTE_FILE
+
+ASIDE = ".aside-"
+# Debian's package keeps its data in the subdirectory "default".
+_OWN_NAMES = frozenset({"member", "proxy", "wal", "default", "lost+found", RESTORE_NOTE_FILE, FENCE_RECORD_FILE})
+_OWN_SUFFIXES = (".wal", ".tmp", ".broken")
+
+
+def list_other_files(directory: str) -> list[str]:
+    """Return the names in a directory that belong neither to etcd nor to the collection.
+
+    A subdirectory with a WAL or a member counts as etcd's. So do hidden files, such as the shell profile of a service
+    user whose home is the data directory.
+    """
+    return [name for name in list_directory(directory) if not _is_own(directory, name)]
+
+
+def is_shared_data_directory(path: str) -> bool:
+    """Return whether a directory has other files, and is neither a WAL directory nor ``member/snap``.
+
+    Other files cannot stay in a WAL directory, because etcd deletes its content when it creates a new WAL.
+    """
+    is_wal_directory = any(name.endswith(".wal") for name in list_directory(path))
+    is_snap_directory = os.path.realpath(path).endswith("/member/snap")
+    return not is_wal_directory and not is_snap_directory and bool(list_other_files(path))
+
+
+def find_occupying_files(*directories: str) -> list[str]:
+    """Return the paths of the other files in those directories that have never held a member's data."""
+    return [
+        os.path.join(directory, name)
+        for directory in filter(None, directories)
+        if not any(name == "member" or name.startswith(ASIDE) for name in list_directory(directory))
+        for name in list_other_files(directory)
+    ]
+
+
+def _is_own(directory: str, name: str) -> bool:
+    path = os.path.join(directory, name)
+    if name in _OWN_NAMES or ASIDE in name:
+        return True
+    if not os.path.isdir(path):
+        return name.startswith(".") or name.endswith(_OWN_SUFFIXES)
+    content = list_directory(path)
+    return name.endswith(".tmp") or any(each == "member" or each.endswith(".wal") for each in content)

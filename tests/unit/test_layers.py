@@ -14,6 +14,7 @@ import typing as t
 from pathlib import Path
 
 import pytest
+import yaml
 
 PLUGINS = Path(__file__).resolve().parents[2] / "plugins"
 PREFIX = "ansible_collections.quorum.etcd.plugins."
@@ -266,9 +267,9 @@ def test_undocumented_uses_are_found(source: str) -> None:
 
 def test_the_result_of_each_module_passes_the_filter() -> None:
     """Without an action plugin, Ansible would take a module's answer as it is."""
-    assert [
-        path.name for path in (PLUGINS / "modules").glob("*.py") if not (PLUGINS / "action" / path.name).exists()
-    ] == []
+    modules = [path for path in (PLUGINS / "modules").glob("*.py") if not (PLUGINS / "action" / path.name).exists()]
+    routes = yaml.safe_load((PLUGINS.parent / "meta" / "runtime.yml").read_text())["plugin_routing"]["modules"]
+    assert routes == {path.stem: {"action_plugin": "quorum.etcd.run_module"} for path in modules}
     callers = sorted(path.name for path in SOURCES if "._execute_module(" in path.read_text())
     assert callers == ["action.py", "arguments.py"]
 

@@ -156,6 +156,17 @@ class ModuleAction(Action):
         return {"wrap_async": bool(self._task.async_val) and not self._connection.has_native_async}
 
 
+def find_module_name(action: str) -> str:
+    """Return the short name of the module that a task calls, such as ``kv`` for ``quorum.etcd.kv``.
+
+    :raises InvalidInput: the action does not end with the name of a module of this collection.
+    """
+    name = action.rpartition(".")[2]
+    if not os.path.isfile(os.path.join(_MODULES, f"{name}.py")):
+        raise InvalidInput(f"{action} is not a module of quorum.etcd. Use the module's name, such as quorum.etcd.kv.")
+    return name
+
+
 def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
     """Return the options that give a module the host tool or its checksum, if this call of the module needs either.
 

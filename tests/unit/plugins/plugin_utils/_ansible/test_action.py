@@ -14,7 +14,7 @@ from unittest import mock
 import pytest
 from ansible.playbook.task import Task
 
-from ansible_collections.quorum.etcd.plugins.action import server, validate
+from ansible_collections.quorum.etcd.plugins.action import run_module, validate
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import action
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.action import Action
@@ -90,7 +90,7 @@ def test_a_host_with_an_old_python_is_told_what_to_install(output: dict[str, str
 
 def make_plugin(plugin_class: t.Any, **options: t.Any) -> t.Any:
     task = Task()
-    task.args = options
+    task.action, task.args = "quorum.etcd.server", options
     plugin = plugin_class(task, mock.Mock(has_native_async=False), mock.Mock(), None, None, None)
     plugin._execute_module = mock.Mock(return_value={"failed": True, "module_stdout": "", "module_stderr": "Killed"})
     return plugin
@@ -101,7 +101,7 @@ def asks_to_parse(text: str) -> dict[str, t.Any]:
 
 
 def test_a_configuration_file_is_parsed_once_for_all_calls_of_a_task() -> None:
-    plugin = make_plugin(server.ActionModule)
+    plugin = make_plugin(run_module.ActionModule)
     plugin._execute_module.side_effect = [asks_to_parse("name: n1"), {"changed": True}, {"changed": False}]
     assert [plugin.call("server", {"state": "stopped"}, {}) for _call in range(2)] == [
         {"changed": True},
@@ -113,20 +113,27 @@ def test_a_configuration_file_is_parsed_once_for_all_calls_of_a_task() -> None:
 
 @pytest.mark.parametrize(("numbers", "calls"), [(itertools.repeat(1), 2), (itertools.count(), 17)])
 def test_a_host_cannot_ask_forever_and_its_file_is_in_no_result(numbers: t.Iterator[int], calls: int) -> None:
-    plugin = make_plugin(server.ActionModule, state="stopped")
+    plugin = make_plugin(run_module.ActionModule, state="stopped")
     plugin._execute_module.side_effect = (asks_to_parse(f"name: n{number}") for number in numbers)
     assert plugin.run(task_vars={}) == {"failed": True, "msg": "no PyYAML"}
     assert plugin._execute_module.call_count == calls
 
 
+def test_the_shared_action_plugin_cannot_be_called_by_its_own_name() -> None:
+    plugin = make_plugin(run_module.ActionModule)
+    plugin._task.action = "quorum.etcd.run_module"
+    assert "is not a module" in plugin.run(task_vars={})["msg"]
+    plugin._execute_module.assert_not_called()
+
+
 def test_a_module_that_dies_is_not_run_again() -> None:
-    plugin = make_plugin(server.ActionModule, state="stopped")
+    plugin = make_plugin(run_module.ActionModule, state="stopped")
     assert plugin.run(task_vars={})["failed"]
     plugin._execute_module.assert_called_once()
 
 
 def test_a_module_without_the_role_gets_the_host_tool_and_can_run_in_the_background() -> None:
-    plugin = make_plugin(server.ActionModule, version="3.6.16")
+    plugin = make_plugin(run_module.ActionModule, version="3.6.16")
     plugin._task.async_val = 60
     plugin.run(task_vars={})
     call = plugin._execute_module.call_args

@@ -18,7 +18,7 @@ import pytest
 import yaml
 from ansible.playbook.task import Task
 
-from ansible_collections.quorum.etcd.plugins.action import image, kv, release, snapshot
+from ansible_collections.quorum.etcd.plugins.action import image, release, run_module, snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.url_passwords import with_password
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.injected_facts import refuse_injected_facts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.inventory_dir import ignore_earlier_snapshots_in_git
@@ -46,7 +46,7 @@ class Host:
 
     def run(self, action: t.Any, **options: t.Any) -> dict[str, t.Any]:
         task = Task()
-        task.args = options
+        task.action, task.args = "quorum.etcd.kv", options  # only run_module reads the action
         plugin = action.ActionModule(task, mock.Mock(fetch_file=self._fetch), mock.Mock(), None, None, None)
         plugin._execute_module = self._execute
         plugin._make_tmp_path = lambda: str(self._directory / "remote")
@@ -72,7 +72,7 @@ class Host:
 def test_keys_that_steer_ansible_are_dropped(tmp_path: Path) -> None:
     facts = {"etcd_status_file": "/etc/passwd", "discovered_interpreter_python": "/usr/bin/python3"}
     answer = {"changed": True, "key": "a", "add_host": {"host_name": "x"}, "ansible_stats": {}, "ansible_facts": facts}
-    assert Host(tmp_path, answer).run(kv) == {
+    assert Host(tmp_path, answer).run(run_module) == {
         "changed": True,
         "key": "a",
         "ansible_facts": {"discovered_interpreter_python": "/usr/bin/python3"},
@@ -95,7 +95,7 @@ def test_all_documented_keys_pass(path: Path) -> None:
 def test_control_sequences_do_not_reach_the_terminal(tmp_path: Path) -> None:
     text = "a\tb\x1b[2J\x9b1m\rü\n"
     answer = {"failed": True, "msg": text, "warnings": [text], "diff": [{"before": text}], "value": text}
-    result = Host(tmp_path, answer).run(kv)
+    result = Host(tmp_path, answer).run(run_module)
     assert {result["msg"], result["warnings"][0], result["diff"][0]["before"]} == {"a\tb\\x1b[2J\\x9b1m\\rü\n"}
     assert result["value"] == text, "data stays exact"
 

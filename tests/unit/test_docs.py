@@ -131,7 +131,8 @@ def test_module_is_documented(path: Path) -> None:
     assert "_info_module" in fragments(path) or attributes <= set(documented["attributes"])
     assert load(blocks["RETURN"])
     examples = yaml.safe_load(blocks["EXAMPLES"])
-    assert any(f"quorum.etcd.{path.stem}" in task for task in examples)
+    is_called_by_name = path.stem != "run_module"
+    assert any(f"quorum.etcd.{path.stem}" in task for task in examples) == is_called_by_name
     assert all(task["name"] for task in examples)
 
 

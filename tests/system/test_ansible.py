@@ -63,7 +63,6 @@ def use_modules(cluster: Cluster) -> dict[str, t.Any]:
     tasks = [
         {"quorum.etcd.kv": {**connection, "key": KEY, "value": "red"}, **on_controller},
         {"quorum.etcd.kv_info": {**connection, "key": KEY}, "register": "result_of_read", **on_controller},
-        {"ansible.builtin.debug": {"msg": "read {{ result_of_read.kvs[0].key }}"}},
         {"quorum.etcd.snapshot": failing, "register": "result_of_failure", "ignore_errors": True},
         {"ansible.builtin.copy": {"content": registered, "dest": "/root/registered"}},
     ]
@@ -93,8 +92,8 @@ def test_a_cluster_with_tls_users_backups_and_fencing(cluster: Cluster, ansible:
     assert [one.action for one in later.changes] == ["turn", "kv", "copy"], "the second run of site changes nothing"
 
     voter = cluster.hosts["etcd1"]
-    assert f"read {KEY}" in later.output, "a key is not garbled by the password that it contains"
     registered = voter.run("cat /root/registered")
+    assert KEY in registered, "a key is not garbled by the password that it contains"
     assert "result_of_failure" in registered
     journal = voter.run("journalctl --no-pager")
     for run in (first, later):

@@ -6,8 +6,9 @@
 
 For the controller, see ``plugin_utils/_ansible/compat``.
 
-Ansible masks the value of a ``no_log`` option wherever the same characters occur. With the password ``app``, the key
-``/apps/apple`` becomes ``/********s/********le``. There is no documented way to hide only the option itself.
+Before ansible-core 2.22, a module masks the value of a ``no_log`` option wherever the same characters occur in its
+result. With the password ``app``, a later task would read the key ``/apps/apple`` as ``/********s/********le``. There
+is no documented way to hide only the option itself. Newer versions mask only the output, and leave results exact.
 """
 
 from __future__ import annotations
@@ -35,14 +36,3 @@ def unmask_in_result(module: t.Any, values: t.Iterable[str]) -> None:
     """Remove values from ``no_log_values``, so that the result shows them. Do nothing on ansible-core 2.22 or later."""
     if register_secrets is None:
         module.no_log_values.difference_update(values)
-
-
-def unmask_in_output(module: t.Any, values: t.Iterable[str]) -> None:
-    """Keep ansible-core 2.22 and newer from replacing these values in all later output of the run.
-
-    Values that the controller already knows as secrets, such as those from a vault, stay masked. Do nothing on older
-    versions of ansible-core.
-    """
-    pending = getattr(getattr(module, "_new_secrets", None), "_new_secrets", None)
-    if isinstance(pending, set):
-        pending.difference_update(value.strip() for value in values)

@@ -8,14 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from .compat import unmask_in_output, unmask_in_result
+from .compat import unmask_in_result
 
 _HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"  # as Ansible shows it
 # Options that mix secrets with ordinary values, such as the URL of a repository, or that are only hidden for their
 # size. No result contains their secrets. Other dictionaries stay masked, as their values may be in a server's log.
 _MIXED_OPTIONS = ("restic", "files", "host_tool")
-# A password of this length does not occur in a key or a message by chance.
-_DISTINCT_PASSWORD_LENGTH = 12
 
 
 def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
@@ -25,24 +23,18 @@ def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
     each secret option, and is empty if no secret option is set. This is safe because no result of this collection
     contains a password, except in the ``invocation`` that Ansible would add.
 
-    The values of ``_MIXED_OPTIONS`` are unmasked too, and the values of other secret dictionaries and lists stay
-    masked. With ansible-core 2.22 and newer, passwords of at least ``_DISTINCT_PASSWORD_LENGTH`` characters stay masked
-    in the output.
+    ansible-core 2.22 and newer still mask all secret options in the output of the run.
     """
     secrets: list[tuple[str, t.Any]] = []
     shown = _replace_secrets(module.argument_spec, module.params, secrets)
-    passwords, mixed, masked = set(), set(), set()
+    unmasked, masked = set(), set()
     for name, secret in secrets:
         values = set(map(str, _values_in(secret)))
-        if name in _MIXED_OPTIONS:
-            mixed |= values
-        elif isinstance(secret, (dict, list)):
+        if isinstance(secret, (dict, list)) and name not in _MIXED_OPTIONS:
             masked |= values
         else:
-            passwords |= values
-    unmask_in_result(module, (passwords | mixed) - masked)
-    short = {password for password in passwords if len(password) < _DISTINCT_PASSWORD_LENGTH}
-    unmask_in_output(module, (short | mixed) - masked - (passwords - short))
+            unmasked |= values
+    unmask_in_result(module, unmasked - masked)
     return {"invocation": {"module_args": shown}} if secrets else {}
 
 

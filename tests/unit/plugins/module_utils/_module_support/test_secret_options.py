@@ -32,7 +32,7 @@ OPTIONS: dict[str, dict[str, t.Any]] = {
 
 
 def run(capsys: pytest.CaptureFixture[str], *, fails: bool = False, **options: t.Any) -> t.Any:
-    """Run a module with these options, and return its result as the controller would print it."""
+    """Run a module with these options, and return its result with the secrets that the controller masks in output."""
 
     def read_keys(module: AnsibleModule) -> dict[str, t.Any]:
         mask(module, [":mirror-password@"])
@@ -44,10 +44,12 @@ def run(capsys: pytest.CaptureFixture[str], *, fails: bool = False, **options: t
         run_module(read_keys, ArgumentSpec(OPTIONS, connection_spec()))
     result = json.loads(capsys.readouterr().out)
     secrets = result.pop("_ansible_new_secrets", ())  # since ansible-core 2.22, the controller masks these
-    text = json.dumps(result)
-    for secret in secrets:
-        text = text.replace(secret, "$REDACTED$")
-    return {**json.loads(text), "masked_later": secrets}
+    return {**result, "masked_later": secrets}
+
+
+def is_masked(result: t.Mapping[str, t.Any], key: str, secret: str) -> bool:
+    """Return whether the output of a run hides a secret in a value of the result."""
+    return secret not in result[key] or any(secret in masked for masked in result["masked_later"])
 
 
 @contextlib.contextmanager
@@ -75,19 +77,21 @@ def test_the_message_of_an_error_has_no_control_characters(capsys: pytest.Captur
 
 
 def test_a_part_of_an_option_can_be_masked(capsys: pytest.CaptureFixture[str]) -> None:
-    assert "mirror-password" not in run(capsys)["url"]
+    assert is_masked(run(capsys), "url", "mirror-password")
 
 
 def test_the_values_for_restic_are_not_masked_in_other_words(capsys: pytest.CaptureFixture[str]) -> None:
     result = run(capsys, restic={"AWS_DEFAULT_REGION": "eu", "RESTIC_PASSWORD": "the repository's password"})
     assert result["url"].endswith("/eu")
+    del result["masked_later"]
     assert "the repository's password" not in json.dumps(result)
 
 
-def test_a_long_password_stays_masked_on_the_controller(capsys: pytest.CaptureFixture[str]) -> None:
-    result = run(capsys, user="root", password="correct horse battery")
-    assert ("correct horse battery" in result.pop("masked_later")) == MASKS_ON_THE_CONTROLLER
-    assert "correct horse battery" not in json.dumps(result)
+@pytest.mark.parametrize("password", ["pear", "correct horse battery"])
+def test_a_password_stays_masked_on_the_controller(capsys: pytest.CaptureFixture[str], password: str) -> None:
+    result = run(capsys, user="root", password=password)
+    assert (password in result.pop("masked_later")) == MASKS_ON_THE_CONTROLLER
+    assert password not in json.dumps(result)
 
 
 @pytest.mark.parametrize("option", ["password", "login_password"])
@@ -96,7 +100,7 @@ def test_results_are_exact_whatever_the_password_is(capsys: pytest.CaptureFixtur
     login: dict[str, t.Any] = {"user": "root", option: "app", "settings": {"PASSWORD": "sesame"}}
     result = run(capsys, **login)
     assert result["keys"] == ["/apps/apple", "app"]
-    assert "sesame" not in result["log"], "a program may have logged it"
+    assert is_masked(result, "log", "sesame"), "a program may have logged it"
     # newer versions of ansible-core only return them where the controller asks for it
     arguments = result.get("invocation", {"module_args": {"user": "root"}})["module_args"]
     assert arguments["user"] == "root"
@@ -115,4 +119,4 @@ def test_a_password_that_several_options_have(capsys: pytest.CaptureFixture[str]
         assert [user["name"] for user in (*arguments["users"], arguments["admin"])] == ["app", "other", "admin"]
         assert "sesame" not in json.dumps(arguments)
         assert "apple" not in json.dumps(arguments)
-    assert "sesame" not in run(capsys, **options, settings={"PASSWORD": "sesame"})["log"], "it may be in the log"
+    assert is_masked(run(capsys, **options, settings={"PASSWORD": "sesame"}), "log", "sesame"), "it may be in the log"

@@ -148,110 +148,17 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.auto import check_certificate
-from ..module_utils._cluster.users.accounts import Accounts, open_accounts
-from ..module_utils._cluster.users.changes import ACCESS, ROOT, User, parse_permissions, show_permissions
-from ..module_utils._core.errors import InvalidInput
+from ..module_utils._cluster.users.accounts import open_accounts
+from ..module_utils._cluster.users.authentication import AuthRequest, ListedUser, converge_authentication
+from ..module_utils._cluster.users.changes import ACCESS, ROOT
+from ..module_utils._core.model import fill
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
-UserDiff = t.Dict[str, t.Any]
 
-
-def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callable[[], None]) -> dict[str, t.Any]:
-    """Bring the users and authentication to the desired state.
-
-    Return ``changed``, ``enabled``, ``was_enabled`` and ``diff``.
-
-    Each user has a role of the same name. Enabling authentication also creates root, with ``new_password`` or else
-    ``password``. Users that are not listed are left unchanged. Unless authentication is being enabled, ``new_password``
-    changes the password of the user that logs in. Without ``state``, authentication stays enabled or disabled.
-
-    :param check: called before any change if authentication is to be enabled. It raises an error if the module could
-        not log in afterwards.
-    :raises QuorumError: an option is invalid, authentication is to be enabled without the user root and a password, or
-        a request to etcd failed.
-    """
-    _validate(params["users"], params["user"])
-    before = accounts.enabled()
-    after = before if params["state"] is None else params["state"] == "enabled"
-    password = params["new_password"] or params["password"]
-    if after and not before:
-        if params["user"] != ROOT or not password:
-            raise InvalidInput(
-                "Only root can enable authentication.",
-                remedy="Set user to root, and password to the password that root should have.",
-            )
-        check()
-    users = [_converge_user(accounts, options) for options in params["users"]]
-    if after and not before:
-        accounts.enable(password)
-        for options in params["users"]:  # etcd checks passwords only once authentication is enabled
-            _converge_user(accounts, options)
-    elif params["new_password"]:
-        _change_password(accounts, params["user"], params["new_password"])
-    if before and not after:
-        accounts.disable()
-    sides = {"before": {"enabled": before}, "after": {"enabled": after}}
-    for options, shown in zip(params["users"], users):
-        for side, user in zip(sides.values(), shown):
-            if user is not None:
-                side[options["name"]] = user
-    return {"changed": accounts.changed, "enabled": after, "was_enabled": before, "diff": sides}
-
-
-def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> None:
-    """Check the option ``users``. ``login`` is the user that the module logs in as.
-
-    :raises InvalidInput: a user is listed twice with different options, is root or ``login``, or has the state
-        ``present`` without exactly one of a password and a certificate.
-    """
-    for user in users:
-        if any(other["name"] == user["name"] and other != user for other in users):
-            raise InvalidInput(
-                f"{user['name']} is in users more than once, with different options.",
-                remedy="Keep one entry for each user.",
-            )
-        if user["name"] == ROOT:
-            raise InvalidInput(
-                "root must not be listed in users.",
-                remedy="Remove root from users. To change its password, set password and new_password.",
-            )
-        if user["name"] == login:
-            raise InvalidInput(
-                f"{login} is the user that this module logs in with, and would lose the role root.",
-                remedy="Remove this user from users, or log in as another user.",
-            )
-        if user["state"] == "present" and bool(user["password"]) == user["certificate"]:
-            raise InvalidInput(f"{user['name']} needs a way to log in.", remedy="Set either password or certificate.")
-
-
-def _converge_user(accounts: Accounts, options: t.Mapping[str, t.Any]) -> tuple[UserDiff | None, UserDiff | None]:
-    """Create, update or remove one user together with the role of the same name.
-
-    The user loses any other role. Return the user's permissions before and after the change, for the diff. Each is
-    ``None`` if the user does not exist at that time.
-
-    The second value also has the key ``login`` if the user was created or received a new password.
-    """
-    name = options["name"]
-    desired = parse_permissions(options) if options["state"] == "present" else None
-    roles, permissions = accounts.roles_of(name), accounts.permissions_of(name)
-    before = None if roles is None else show_permissions(permissions)
-    if desired is None:
-        accounts.remove_user(name, roles)
-        accounts.change_role(name, permissions, None)
-        return before, None
-    accounts.change_role(name, permissions, desired)
-    user = User(name, options["password"], certificate=options["certificate"], roles=(name,))
-    renewed = accounts.change_user(user, roles)
-    return before, {**show_permissions(desired), **({"login": "changed"} if renewed else {})}
-
-
-def _change_password(accounts: Accounts, user: str, password: str) -> None:
-    """Set the password of an existing user, and log in with the new password. Do nothing if the user does not exist."""
-    roles = accounts.roles_of(user)
-    if roles is not None:
-        accounts.change_user(User(user, password, append=True), roles, set_unseen=True)
-        accounts.roles_of(user)  # any request logs in with the new password
+def build_request(params: t.Mapping[str, t.Any]) -> AuthRequest:
+    """Build the request from the module's options."""
+    users = (fill(ListedUser, user, access={kind: user.get(kind) for kind in ACCESS}) for user in params["users"])
+    return fill(AuthRequest, params, users=tuple(users))
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -272,7 +179,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             check_certificate(endpoint, connection, transport=params["transport"])
 
     with open_accounts(params, connection, dry=module.check_mode) as accounts:
-        return converge(accounts, params, check)
+        return converge_authentication(accounts, build_request(params), check)
 
 
 def main() -> None:

@@ -127,106 +127,18 @@ actions:
   sample: [create client.key]
 """
 
-import contextlib
-import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.schedule import report_certificates
-from ..module_utils._core.errors import InvalidInput
-from ..module_utils._instance.tls.key_directory import KeyDirectory
-from ..module_utils._machine.service_user import Owner
-from ..module_utils._machine.trust import find_untrusted
+from ..module_utils._core.model import fill
+from ..module_utils._instance.tls.install_files import FilesRequest, install_files
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
-def validate_files(params: t.Mapping[str, t.Any]) -> None:
-    """Check the file names in the options ``keys``, ``files``, ``read`` and ``absent``, and the content of ``files``.
-
-    :raises InvalidInput: a name is not a normalized relative path, a name starts with a dot, or a certificate is not a
-        string.
-    """
-    for name in (*params["keys"], *params["files"], *params["read"], *params["absent"]):
-        if os.path.normpath(name) != name or name.startswith(("/", ".")):
-            raise InvalidInput(
-                f"{name!r} is not the name of a file below {params['path']}.",
-                remedy="Use a relative path such as etcd/ca.crt.",
-            )
-    for name, text in params["files"].items():
-        if not isinstance(text, str):
-            raise InvalidInput(
-                f"files: The content of {name} is not a string.",
-                remedy="Pass each certificate as a string in PEM format.",
-            )
-
-
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Create the keys, write and remove certificates, correct the permissions, and return the module's result.
-
-    The result has the actions, the public keys, and the content of the certificates in ``read`` before any write. Check
-    mode changes nothing, and leaves out the keys that it would create.
-
-    The owner defaults to the current user. If there are keys or certificates to handle, a missing owner is created if
-    ``home`` is set. With ``read_only`` and root privileges, root owns the directory and its files, and the owner reads
-    them through its group. If ``files`` is set, the metrics of the certificates are written too, unless root would
-    write them to a directory that another user can change. A failure to write the metrics is ignored.
-
-    :raises InvalidInput: an option is invalid, or the owner cannot be set, or is missing outside check mode.
-    :raises Refused: another run has set up the instance since the plan was made. This is checked only if both ``files``
-        and ``authorities`` are given.
-    """
-    params = module.params
-    validate_files(params)
-    certificates = [*params["files"], *params["read"]]
-    current, group = Owner.current(), params["group"] or ""
-    owner = Owner.named(params["owner"], group) if params["owner"] else Owner(current.user, group or current.group)
-    if owner.unprivileged and (owner.user != current.user or group not in ("", current.group)):
-        raise InvalidInput(
-            f"{current.user} cannot change the owner of files to {owner.user} and the group {owner.group}.",
-            remedy="Set become: true, or leave owner and group out.",
-        )
-    actions = []
-    if owner.missing() and (params["keys"] or certificates):
-        if params["home"]:
-            actions.append(f"create the system user {owner.user}")
-            if not module.check_mode:
-                owner.create(module.run_command, home=params["home"])
-        elif not module.check_mode:  # in check mode, an earlier task may only have predicted their creation
-            raise InvalidInput(
-                f"The user {owner.user} or the group {owner.group} does not exist.",
-                remedy="Create the user and the group.",
-            )
-    read_only = params["read_only"] and not owner.unprivileged
-    directory = KeyDirectory(
-        params["path"],
-        Owner(current.user, owner.group) if read_only else owner,
-        module.run_command,
-        group_reads=params["group_reads"] or (read_only and owner.user != current.user),
-        dry=module.check_mode,
-    )
-    keys = [f"{name}.key" for name in params["keys"]]
-    if read_only:
-        actions += [f"make {path} writable by root only" for path in directory.reclaim(owner.user)]
-        certificates += directory.managed_names()
-    with directory.locked(create=bool(keys or params["files"])):
-        if params["files"] and params["authorities"] is not None:
-            directory.refuse_concurrent_changes(params["authorities"], first=params["first"])
-        actions += [f"correct the access to {name}" for name in directory.correct_access([*keys, *certificates])]
-        texts = directory.read_certificates(params["read"])
-        created = directory.create_keys(params["keys"])
-        actions += [f"create {name}.key" for name in created]
-        actions += [f"write {name}" for name in directory.write(params["files"])]
-        actions += [f"remove {name}" for name in directory.remove(params["absent"])]
-    if params["files"] and not module.check_mode:
-        config_dir = os.path.dirname(params["path"])
-        with contextlib.suppress(OSError):  # the backup timer writes the metrics again
-            # If an application owned this directory, it could otherwise choose where root writes the metrics.
-            if owner.unprivileged or find_untrusted(config_dir) is None:
-                report_certificates(config_dir)
-    existing = [name for name in params["keys"] if name not in created or not module.check_mode]
-    public_keys = directory.public_keys(existing)
-    return {"changed": bool(actions), "actions": actions, "public_keys": public_keys, "texts": texts}
+    """Create the keys, read, write or remove the certificates, and return the module's result."""
+    return install_files(fill(FilesRequest, module.params), module.run_command, check_mode=module.check_mode)
 
 
 def main() -> None:

@@ -320,40 +320,16 @@ remedy:
   sample: Set programs to the directory that has it.
 """
 
-import contextlib
-import dataclasses
 import os
-import shutil
-import tempfile
-import time
-import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.history.parts import Part, choose_parts, find_entry_time, measure_coverage, missing_seconds
-from ..module_utils._backup.history.read import Reader, Wanted
-from ..module_utils._backup.history.requests import COMPACTIONS, KEYS, KINDS
-from ..module_utils._backup.point_in_time import compatible_binaries
-from ..module_utils._backup.schedule import Schedule
-from ..module_utils._backup.snapshot.binaries import Binaries, instance_binaries, read_variables
-from ..module_utils._backup.snapshot.directory import locked, make_directory
-from ..module_utils._backup.snapshot.files import PARTIAL, SnapshotError
-from ..module_utils._backup.wal_archive.candidates import clusters_text
-from ..module_utils._backup.wal_archive.own_backups import OwnBackups
-from ..module_utils._backup.wal_archive.pieces import Chain
-from ..module_utils._backup.wal_archive.stored import ClusterBackups, find_cluster_backups
-from ..module_utils._core.duration import parse_point_in_time
-from ..module_utils._core.errors import InvalidInput, Refused
-from ..module_utils._core.identity import known_ids
-from ..module_utils._core.lineage import Trace, WantedCluster
-from ..module_utils._core.model import RunCommand
-from ..module_utils._data_directory.datadir import observe
-from ..module_utils._machine.unresponsive import require_responsive
+from ..module_utils._backup.history.query import HistoryRequest, Result, read_history
+from ..module_utils._backup.history.requests import KINDS
+from ..module_utils._core.model import fill
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, run_module
 
 _NICE_INCREMENT = 10
-
-Result = t.Dict[str, t.Any]
 
 
 def argument_spec() -> ArgumentSpec:
@@ -377,187 +353,10 @@ def argument_spec() -> ArgumentSpec:
     )
 
 
-def build_filter(params: t.Mapping[str, t.Any], now: float) -> Wanted:
-    """Build the filter for changes from the module's options. Relative times such as ``2h`` count back from ``now``.
-
-    The default range is the last hour. Without ``kinds``, the filter selects only changes of keys if ``keys`` is set,
-    and otherwise everything except compactions.
-
-    :param now: the current time in seconds since the epoch, which is also the default of ``until``.
-    :raises InvalidInput: a time cannot be parsed, ``since`` is not before ``until``, or ``limit`` is less than 1.
-    """
-    try:
-        since = parse_point_in_time(params["since"] or "1h", now)
-        until = parse_point_in_time(params["until"], now) if params["until"] else now
-    except ValueError as error:
-        raise InvalidInput(
-            f"{error}.", remedy="Correct the time, or give a duration before now, such as 2h."
-        ) from error
-    if since >= until:
-        raise InvalidInput("since must be earlier than until.", remedy="Correct since and until.")
-    if params["limit"] < 1:
-        raise InvalidInput("The limit is less than 1.", remedy="Set limit to the maximum number of changes to return.")
-    all_kinds = [KEYS] if params["keys"] else [kind for kind in KINDS if kind != COMPACTIONS]
-    return Wanted(
-        since,
-        until,
-        tuple(key.encode("utf-8", "surrogateescape") for key in params["keys"]) or (b"",),
-        params["user"] or "",
-        tuple(params["kinds"] or all_kinds),
-        params["values"],
-        params["limit"],
-        params["order"] == "oldest",
-    )
-
-
-def find_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
-    """Return the etcd binaries with which the WAL is replayed.
-
-    If the option ``programs`` is set, only that directory is tried. Otherwise the binaries of the instance in
-    ``config_dir`` are used if they are available, or else those in ``PATH``.
-
-    :raises Refused: no etcd binary was found.
-    """
-    if params["config_dir"] and not params["programs"]:
-        with contextlib.suppress(SnapshotError):
-            return instance_binaries(params["config_dir"])
-    directory = params["programs"] or os.path.dirname(shutil.which("etcd") or "")
-    if not directory or not os.path.exists(os.path.join(directory, "etcd")):
-        remedy = "Set programs to the directory that contains the etcd binary."
-        raise Refused("This host has no etcd binary with which to read the WAL archive.", remedy=remedy, needs={})
-    return Binaries(directory)
-
-
-def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """Return the IDs that identify the cluster, or an empty tuple if no ID is known.
-
-    If the option ``cluster_id`` is set, it is the only ID. Otherwise, the current ID and the IDs from before restores
-    are read from the data directory that ``etcd.env`` in ``config_dir`` names. The ID that all unconfigured servers
-    share is never returned.
-    """
-    settings = read_variables(os.path.join(params["config_dir"], "etcd.env")) if params["config_dir"] else {}
-    if params["cluster_id"] or not settings.get("ETCD_DATA_DIR"):
-        return known_ids([params["cluster_id"]])
-    return known_ids(observe(settings["ETCD_DATA_DIR"], wal_path=settings.get("ETCD_WAL_DIR")).ids)
-
-
-def open_repository(params: t.Mapping[str, t.Any], ids: tuple[str, ...]) -> OwnBackups | None:
-    """Return access to the cluster's backups in the restic repository, or ``None`` without the option ``restic``.
-
-    :param ids: the cluster's current and previous IDs, by which its backups are recognized.
-    """
-    option = "-e etcd_history_cluster_id=ID"
-    return (
-        OwnBackups(WantedCluster(ids), params["cluster"], params["restic"], option=option) if params["restic"] else None
-    )
-
-
-def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) -> list[str]:
-    """Return a warning if another cluster of the same name has backups in the repository that overlap one of ``gaps``.
-
-    Such a cluster may be a lost predecessor of this cluster. The list is empty if there is no such cluster or no
-    repository, or if the repository cannot be read.
-
-    :param gaps: the uncovered time ranges as ``(since, until)``, in seconds since the epoch.
-    """
-    others: list[Trace] = []
-    with contextlib.suppress(SnapshotError):
-        others = repository.others() if repository is not None else []
-    older = [other for other in others if any(since <= other.last and other.first <= until for since, until in gaps)]
-    if repository is None or not older:
-        return []
-    theirs = clusters_text(older, time.time())
-    return [
-        (
-            "The WAL archive does not cover the whole time range. "
-            f"The repository also has backups of {theirs}. {repository.remedy}"
-        )
-    ]
-
-
-def iter_backup_sets(
-    params: t.Mapping[str, t.Any], ids: tuple[str, ...], repository: OwnBackups | None, directory: str, since: float
-) -> t.Iterator[ClusterBackups]:
-    """Yield sets of snapshots and WAL archives from which the history may be read, starting with the local backups.
-
-    The further sets are downloaded from the repository into ``directory``, only when the caller asks for them. All
-    contain the same snapshot, taken before ``since`` if possible, and each adds the WAL archive of one more member.
-
-    :param ids: the cluster's current and previous IDs.
-    :param since: the start of the requested time range, in seconds since the epoch.
-    :raises SnapshotError: no snapshot can be downloaded from the repository.
-    """
-    yield find_cluster_backups(params["path"], params["cluster"], ids)
-    if repository is not None:
-        try:
-            snapshot = repository.fetch(directory, since)
-        except SnapshotError:
-            snapshot = repository.fetch(directory)
-        chains: tuple[Chain, ...] = ()
-        for backups in repository.fetch_logs(directory, snapshot.trace.cluster_id):
-            chains += find_cluster_backups(backups, params["cluster"], snapshot.ids).chains
-            yield ClusterBackups(chains, (snapshot,))
-
-
-def read_history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
-    """Read the requested changes from the WAL archive, and return the module's result.
-
-    If ``service`` and ``config_dir`` are set, the archiver is first restarted to archive the latest entries.
-
-    With the option ``entries``, read no changes. Return the time at which this host's archive received each entry, and
-    how much of the time range the archive covers.
-
-    Otherwise, if the local backups have gaps, further backups are downloaded from the restic repository into a
-    temporary directory, and the set that misses the least time is read. A failed download is ignored if a part of the
-    range is already covered. The backup directory is created if needed, and is locked during the read. The result has
-    up to ``limit`` changes, whether there are more, the gaps that remain, and a warning if another cluster of the same
-    name has backups for a gap.
-
-    :raises SnapshotError: the archive cannot be read, or fetching backups has failed and no part of the range is
-        covered.
-    """
-    wanted = build_filter(params, time.time())
-    span: Result = {"since": wanted.since, "until": wanted.until}
-    require_responsive([params["path"]])
-    if params["service"] and params["config_dir"]:
-        Schedule(params["service"], params["config_dir"], run).flush_log()
-    backups, ids = params["path"], find_cluster_ids(params)
-    if params["entries"] is not None:
-        kept = find_cluster_backups(backups, params["cluster"], ids)
-        all_ids = list(dict.fromkeys([*ids, *kept.ids]))
-        log = {"cluster": params["cluster"], "ids": all_ids, **measure_coverage(kept, wanted.since, wanted.until)}
-        return {**span, "log": log, "times": [find_entry_time(kept.chains, entry) for entry in params["entries"]]}
-    own, repository = find_binaries(params), open_repository(params, ids)
-    make_directory(backups)
-    parts: list[Part] = []
-    gaps = [(wanted.since, wanted.until)]
-    with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as directory:
-        try:
-            for kept in iter_backup_sets(params, ids, repository, directory, wanted.since):
-                found = choose_parts(kept.chains, kept.snapshots, wanted.since, wanted.until)
-                parts, gaps = min((parts, gaps), found, key=missing_seconds)
-                if not gaps:
-                    break
-        except SnapshotError:
-            if not parts:
-                raise
-        reader = Reader(lambda version: compatible_binaries(own, version), directory, wanted)
-        for part in parts:
-            reader.read(part)
-    changes = list(reader.changes)
-    return {
-        "changes": [dataclasses.asdict(change) for change in (changes if wanted.oldest else reversed(changes))],
-        "more": reader.total > len(changes),
-        "gaps": gaps,
-        "warnings": other_cluster_warnings(repository, gaps) if gaps else [],
-        **span,
-    }
-
-
 def act(module: AnsibleModule) -> Result:
     """Lower the CPU priority of this process, and return the requested changes from the WAL archive."""
     os.nice(_NICE_INCREMENT)
-    return read_history(module.params, module.run_command)
+    return read_history(fill(HistoryRequest, module.params), module.run_command)
 
 
 def main() -> None:

@@ -185,22 +185,15 @@ remedy:
   sample: Log in with a user and its password.
 """
 
-import contextlib
 import dataclasses
-import os
-import tempfile
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.formats.convert import open_backup
 from ..module_utils._backup.module_binaries import module_binaries
-from ..module_utils._backup.point_in_time import snapshot_from_archive
-from ..module_utils._backup.restore.staging import is_staged_snapshot
+from ..module_utils._backup.restore.key_source import existing_snapshot, temporary_snapshot
 from ..module_utils._backup.schedule import Schedule
-from ..module_utils._backup.snapshot.directory import locked
-from ..module_utils._backup.snapshot.files import PARTIAL
-from ..module_utils._backup.snapshot.verification import Cluster
 from ..module_utils._client.keys import connected
 from ..module_utils._cluster.keys.restore import MAX_NAMED_KEYS, Restored, Restorer, distinct_prefixes, format_restored
 from ..module_utils._core.model import RunCommand
@@ -228,38 +221,13 @@ def argument_spec() -> ArgumentSpec:
     return ArgumentSpec(own, backups_spec(), connection_spec(), required_one_of=one, mutually_exclusive=one)
 
 
-@contextlib.contextmanager
-def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> t.Iterator[str]:
-    """Yield the path of the snapshot from which the keys are read.
-
-    If the option ``snapshot`` is set, that file is yielded. With ``discard``, it is removed on exit. In check mode and
-    after an error, only a temporary snapshot of the module ``restore`` is removed.
-
-    Otherwise, a temporary snapshot of the point in time ``moment``, in seconds since the epoch, is built from the WAL
-    archive in ``path``, and that directory stays locked until exit. If ``service`` is set, its archiver is first
-    restarted to archive the latest entries.
-
-    :raises SnapshotError: the point in time cannot be restored.
-    """
+def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> t.ContextManager[str]:
+    """Return a context manager that yields the path of the snapshot that the options select."""
     if params["snapshot"]:
-        is_restored = False
-        try:
-            yield params["snapshot"]
-            is_restored = not check_mode
-        finally:
-            is_used_up = is_restored or is_staged_snapshot(params["snapshot"])
-            if params["discard"] and is_used_up and not os.path.isdir(params["snapshot"]):
-                os.unlink(params["snapshot"])
-        return
-    backups = params["path"]
+        return existing_snapshot(params["snapshot"], discard=params["discard"], check_mode=check_mode)
     if params["service"]:
         Schedule(params["service"], params["config_dir"], run).flush_log()
-    with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as temporary:
-        file = os.path.join(temporary, "moment.db")
-        programs, moment = module_binaries(params), float(params["moment"])
-        ids = Cluster.known_ids(programs)
-        snapshot_from_archive(programs, backups, params["cluster"], file, moment, ids=ids)
-        yield file
+    return temporary_snapshot(module_binaries(params), params["path"], params["cluster"], float(params["moment"]))
 
 
 def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> tuple[Restored, str]:
@@ -271,7 +239,7 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
     snapshot does not have. Check mode writes no keys.
 
     The snapshot is the option ``snapshot``, or is built from the WAL archive for ``moment``. With ``discard``, the file
-    ``snapshot`` is deleted afterwards; see ``source_snapshot`` for the exceptions.
+    ``snapshot`` is deleted afterwards; see ``existing_snapshot`` for the exceptions.
     """
     prefixes = distinct_prefixes(params["prefixes"])
     source = source_snapshot(params, run, check_mode=check_mode)
@@ -306,7 +274,7 @@ def build_diff(restored: Restored) -> dict[str, str]:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Restore the keys from a snapshot or a point in time, and return the changes, a diff and a summary in ``msg``.
 
-    With ``discard``, the snapshot file is deleted afterwards. See ``source_snapshot`` for the exceptions.
+    With ``discard``, the snapshot file is deleted afterwards. See ``existing_snapshot`` for the exceptions.
     """
     restored, note = restore(module.params, module.run_command, check_mode=module.check_mode)
     text = format_restored(restored, check_mode=module.check_mode) + (f"\n  note: {note}" if note else "")

@@ -214,104 +214,33 @@ fetched:
   sample: backups/etcd-20261217T160000Z-infra1.db
 """
 
-import dataclasses
-import os
-import tempfile
-import time
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.fetch import copy_for_fetch
 from ..module_utils._backup.module_binaries import module_binaries
-from ..module_utils._backup.point_in_time import plan_replay, snapshot_from_archive
-from ..module_utils._backup.schedule import report
-from ..module_utils._backup.snapshot.binaries import Binaries
-from ..module_utils._backup.snapshot.directory import locked, require_mounted, service_user_name, verify_directory
-from ..module_utils._backup.snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
-from ..module_utils._backup.snapshot.repository import storing
-from ..module_utils._backup.snapshot.restic import Restic
-from ..module_utils._backup.snapshot.scheduled import take_and_prune
-from ..module_utils._backup.snapshot.stored_note import note_path
-from ..module_utils._backup.snapshot.verification import Cluster
-from ..module_utils._backup.wal_archive.pieces import format_timestamp
+from ..module_utils._backup.on_demand import BackupRequest, take_backup, verify_backup_is_possible
 from ..module_utils._core.duration import parse_duration
 from ..module_utils._core.errors import InvalidInput
+from ..module_utils._core.model import fill
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, run_module
 
 
-def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: str, moment: float) -> Snapshot:
-    """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it.
-
-    :param directory: the backup directory, which also contains the WAL archive. It is locked during the call.
-    :param cluster: the name of the cluster.
-    :param moment: the point in time, in seconds since the epoch.
-    :raises SnapshotError: the point in time cannot be restored.
-    """
-    name = f"{plain_name(cluster)}-{format_timestamp(moment)}-moment.db"
-    service_user = service_user_name(programs.owner)
-    with locked(directory, service_user), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
-        file = os.path.join(temporary, name)
-        ids = Cluster.known_ids(programs)
-        snapshot = snapshot_from_archive(programs, directory, cluster, file, moment, lambda: Cluster(programs), ids)
-        return keep_snapshot(snapshot, directory)
-
-
 def run(module: AnsibleModule) -> dict[str, t.Any]:
-    """Take a snapshot, or build it from the WAL archive if ``moment`` is set, and return the module's result.
-
-    Afterwards, in this order:
-
-    1. With ``keep``, remove the snapshots that are older than this duration.
-    2. With ``restic``, store the snapshot in the repository, and apply ``keep`` there too. A failure marks the result
-       as failed.
-    3. With ``config_dir``, write the snapshot's metrics, unless ``moment`` is set or restic failed. A failure only
-       causes a warning.
-    4. With ``fetch``, copy the snapshot and its metadata for the controller to fetch, even if restic failed.
-
-    Check mode only verifies the directory and that ``moment`` can be restored, and reports a change.
+    """Take the backup, or in check mode verify that it is possible, and return the module's result.
 
     :raises InvalidInput: ``keep`` is not a valid duration.
     """
     params = module.params
     try:
-        keep = parse_duration(params["keep"]) if params["keep"] else 0
+        keep_seconds = parse_duration(params["keep"]) if params["keep"] else 0
     except ValueError as error:
         raise InvalidInput(f"keep: {error}.") from error
-    programs = module_binaries(params)
+    request, programs = fill(BackupRequest, params, keep_seconds=keep_seconds), module_binaries(params)
     if module.check_mode:
-        if not params["moment"]:
-            require_mounted(params["path"])
-        verify_directory(params["path"], service_user_name(programs.owner))
-        if params["moment"]:
-            plan_replay(params["path"], params["cluster"], float(params["moment"]), Cluster.known_ids(programs))
+        verify_backup_is_possible(request, programs)
         return {"changed": True, "removed": []}
-    if params["moment"]:
-        snapshot = build_point_in_time_snapshot(programs, params["path"], params["cluster"], float(params["moment"]))
-        removed = prune(params["path"], snapshot, keep, time.time()) if keep else []
-    else:
-        snapshot, removed = take_and_prune(programs, params["path"], params["cluster"], keep, prove=params["prove"])
-    problem = ""
-    if params["restic"]:
-        repository = Restic(params["cluster"], params["restic"])
-        try:
-            note = note_path(params["path"], params["cluster"], params["config_dir"] or "")
-            with storing(repository, programs, note, new=params["new_repository"]):
-                unpruned = repository.store(snapshot, keep)
-            if unpruned:
-                module.warn(unpruned)
-        except SnapshotError as error:
-            problem = str(error)
-    if params["config_dir"] and not params["moment"] and not problem:
-        try:
-            report(snapshot, params["config_dir"])
-        except OSError as error:
-            module.warn(f"The metrics of the snapshot cannot be written: {error}.")
-    copied = copy_for_fetch([snapshot.path, f"{snapshot.path}.json"], params["fetch"]) if params["fetch"] else []
-    result = {"changed": True, "snapshot": dataclasses.asdict(snapshot), "removed": removed, "copied": copied}
-    if problem:
-        return {**result, "failed": True, "msg": f"The snapshot was not stored in the repository. {problem}"}
-    return result
+    return take_backup(request, programs, module.warn)
 
 
 def main() -> None:

@@ -119,15 +119,14 @@ remedy:
   sample: Set password or no_password.
 """
 
-import dataclasses
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.transport import Connection
-from ..module_utils._cluster.users.accounts import Accounts, open_accounts
-from ..module_utils._cluster.users.changes import User
-from ..module_utils._core.errors import InvalidInput
+from ..module_utils._cluster.users.accounts import open_accounts
+from ..module_utils._cluster.users.single_user import UserRequest, converge_user
+from ..module_utils._core.model import fill
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, login_spec, run_module
 
 
@@ -142,47 +141,10 @@ def login_connection(params: t.Mapping[str, t.Any]) -> Connection:
     return connection_from_params({**params, "user": user, "password": password, "new_password": new_password})
 
 
-def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Create, update or remove the etcd user, and return the module's result with its ``diff``.
-
-    The user keeps its existing roles if ``append`` is set or ``roles`` is omitted. With ``update_password=on_create``,
-    an existing user keeps its password. The diff shows the roles and whether the password changed, but never the
-    password.
-
-    :raises InvalidInput: ``password`` is empty, or is set together with ``no_password``, even with ``state=absent``.
-    :raises QuorumError: a request to etcd failed.
-    """
-    name, password = params["name"], params["password"]
-    if password == "":
-        raise InvalidInput(f"The password of {name} is empty.", remedy="Set a password, or no_password=true.")
-    if params["no_password"] and password is not None:
-        raise InvalidInput(
-            f"{name} has a password, and no_password is set.", remedy="Remove either password or no_password."
-        )
-    observed = accounts.roles_of(name)
-    before = {} if observed is None else {name: {"roles": sorted(observed)}}
-    if params["state"] == "absent":
-        accounts.remove_user(name, observed)
-        return {"changed": accounts.changed, "roles": [], "diff": {"before": before, "after": {}}}
-    user = User(
-        name,
-        password,
-        certificate=params["no_password"],
-        roles=tuple(dict.fromkeys(params["roles"] or ())),
-        append=params["append"] or params["roles"] is None,
-    )
-    if observed is not None and params["update_password"] == "on_create":
-        user = dataclasses.replace(user, password=None)
-    renewed = accounts.change_user(user, observed, set_unseen=True)
-    roles = sorted({*user.roles, *((observed or ()) if user.append else ())})
-    after = {"roles": roles, **({"password": "none" if user.certificate else "changed"} if renewed else {})}
-    return {"changed": accounts.changed, "roles": roles, "diff": {"before": before, "after": {name: after}}}
-
-
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Connect to etcd, create, update or remove the user, and return the module's result."""
     with open_accounts(module.params, login_connection(module.params), dry=module.check_mode) as accounts:
-        return converge(accounts, module.params)
+        return converge_user(accounts, fill(UserRequest, module.params))
 
 
 def main() -> None:

@@ -21,6 +21,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history import read
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import Span, choose_parts
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query import HistoryRequest, read_history
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.read import Effect, Reader, Wanted
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import decode_request
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
@@ -36,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import fill
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import history_info
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import format_history
@@ -378,7 +380,7 @@ def test_the_module(clusters: t.Callable[..., Cluster], archivers: t.Callable[..
 
     def ask(**changed: t.Any) -> tuple[dict[str, t.Any], list[str]]:
         """The result, and what the table says in its third column."""
-        result = history_info.read_history({**options, **changed}, unused)
+        result = read_history(fill(HistoryRequest, {**options, **changed}), unused)
         lines = format_history(
             result, changed.get("keys", ()), "restore", values=changed.get("values", False)
         ).splitlines()

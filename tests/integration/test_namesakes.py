@@ -18,11 +18,15 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query import (
+    HistoryRequest,
+    open_repository,
+    other_cluster_warnings,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch, WantedCluster
-from ansible_collections.quorum.etcd.plugins.modules.history_info import open_repository, other_cluster_warnings
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
@@ -138,7 +142,7 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     with pytest.raises(SnapshotError, match=r"from before that time. It has snapshots of etcd \(10577, etcd1\)"):
         backups(ids=("e3e3e",)).fetch(str(tmp_path / "x"), now - DAY)
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")
-    history = open_repository({"restic": where, "cluster": "etcd"}, ("e3e3e",))
+    history = open_repository(HistoryRequest(restic=where, cluster="etcd"), ("e3e3e",))
     (hint,) = other_cluster_warnings(history, [(now - 3 * DAY, now - DAY)])
     assert re.search(r"also has backups of etcd \(10577, .*=ID$", hint)
     assert "etcd_history_cluster_id" in hint

@@ -18,6 +18,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.accounts import Accounts
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authentication import converge_authentication
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import PermissionDenied, Unauthenticated
 from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
@@ -76,13 +77,15 @@ def test_enabling_is_killed_after_each_call_and_run_again(clusters: Clusters, mo
         with monkeypatch.context() as patch:
             patch.setattr(Client, "change_auth", killed)
             try:
-                auth.converge(Accounts([cluster.client(connection=ROOT)]), params, lambda: None)
+                converge_authentication(
+                    Accounts([cluster.client(connection=ROOT)]), auth.build_request(params), lambda: None
+                )
             except Killed:
                 pass
             else:
                 break
         accounts = Accounts([cluster.client(connection=ROOT)])
-        auth.converge(accounts, params, lambda: None)
+        converge_authentication(accounts, auth.build_request(params), lambda: None)
         assert accounts.enabled(), calls
         with pytest.raises(Unauthenticated, match="user name is empty"):
             plain.get(b"/app/k")
@@ -91,7 +94,7 @@ def test_enabling_is_killed_after_each_call_and_run_again(clusters: Clusters, mo
         with pytest.raises(PermissionDenied):
             app.get(b"/other")
         again = Accounts([cluster.client(connection=ROOT)])
-        auth.converge(again, params, lambda: None)
+        converge_authentication(again, auth.build_request(params), lambda: None)
         assert not again.changed
         accounts.disable()
         for name in ("app", "root"):

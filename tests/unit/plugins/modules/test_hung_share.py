@@ -14,10 +14,10 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query import HistoryRequest, read_history
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.repository_check import find_repository_problem
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import unresponsive
-from ansible_collections.quorum.etcd.plugins.modules import history_info
 
 
 @pytest.fixture
@@ -33,9 +33,8 @@ def run_nothing(*arguments: t.Any, **options: t.Any) -> t.NoReturn:
 
 
 def test_history_names_the_share(share: str) -> None:
-    defaults = {name: option.get("default") for name, option in history_info.argument_spec()["argument_spec"].items()}
     with pytest.raises(unresponsive.Unresponsive, match=share):
-        history_info.read_history({**defaults, "path": share, "entries": []}, run_nothing)
+        read_history(HistoryRequest(path=share, entries=()), run_nothing)
 
 
 def test_the_check_of_a_new_repository_names_the_share(share: str, tmp_path: Path) -> None:

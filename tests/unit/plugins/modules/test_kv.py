@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import types
 import typing as t
@@ -13,6 +14,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import to_bytes
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import write
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
 from ansible_collections.quorum.etcd.plugins.modules import kv, kv_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
@@ -200,7 +202,7 @@ def test_a_prefix(cluster: FakeCluster, call: Call) -> None:
 def test_many_keys_are_deleted_in_steps(
     cluster: FakeCluster, call: Call, monkeypatch: pytest.MonkeyPatch, number: int
 ) -> None:
-    monkeypatch.setattr(kv, "DELETE_BATCH_SIZE", 3)
+    monkeypatch.setattr(write, "DELETE_BATCH_SIZE", 3)
     client = cluster.client("n1")
     for key in (b"a", b"c", *(b"b/%d" % index for index in range(number))):
         client.put(key, b"v")
@@ -228,23 +230,28 @@ def test_every_key_is_deleted_only_by_an_option_of_its_own(cluster: FakeCluster,
 
 def test_what_makes_no_sense(cluster: FakeCluster, call: Call) -> None:
     assert "value" in call(key="k")["msg"]
-    tried("modules/kv.py", "Set key.", lambda: call(key="", value="v"), lambda: call(key="k", value="v"))
     tried(
-        "modules/kv.py",
+        "module_utils/_cluster/keys/write.py",
+        "Set key.",
+        lambda: call(key="", value="v"),
+        lambda: call(key="k", value="v"),
+    )
+    tried(
+        "module_utils/_cluster/keys/write.py",
         "Set state to absent, or remove them.",
         lambda: call(key="k", value="v", prefix=True),
         lambda: call(key="k", value="v", prefix=True, state="absent"),
         lambda: call(key="k", value="v"),
     )
     tried(
-        "modules/kv.py",
+        "module_utils/_cluster/keys/write.py",
         "Remove key or all_keys.",
         lambda: call(key="k", state="absent", all_keys=True),
         lambda: call(state="absent", all_keys=True),
         lambda: call(key="k", state="absent"),
     )
     tried(
-        "modules/kv.py",
+        "module_utils/_cluster/keys/write.py",
         "Set key. To delete every key of the cluster, set all_keys=true.",
         lambda: call(key="", state="absent", prefix=True),
         lambda: call(key="k", state="absent", prefix=True),
@@ -302,22 +309,14 @@ class Meddling(FakeTransport):
         return super().call(rpc, request, timeout=timeout)
 
 
-PARAMS = {
-    "key": "k",
-    "value": "ours",
-    "state": "present",
-    "prefix": False,
-    "all_keys": False,
-    "base64": False,
-    "show_values": True,
-}
+REQUEST = write.KeyRequest(key="k", value="ours", show_values=True)
 
 
 def test_others_that_write_the_same_key(cluster: FakeCluster) -> None:
     transport = Meddling(cluster, "http://n1.example:2379")
-    assert kv.converge([Client(transport)], PARAMS, check_mode=False)["changed"] is True
+    assert write.change_keys([Client(transport)], REQUEST, check_mode=False)["changed"] is True
     assert value_of(cluster, b"k") == b"ours"
     transport.times = 100
     with pytest.raises(Unavailable, match="other clients changed it"):
-        kv.converge([Client(transport)], {**PARAMS, "value": "other"}, check_mode=False)
+        write.change_keys([Client(transport)], dataclasses.replace(REQUEST, value="other"), check_mode=False)
     assert value_of(cluster, b"k") == b"theirs"

@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import cluster as _cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster import leadership
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.modules import leader
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, FakeTransport
@@ -115,8 +116,8 @@ class Clock:
 
 def transfer_leadership(cluster: FakeCluster, clock: Clock, **desired: t.Any) -> tuple[str, str]:
     cluster_client = ClusterClient(["http://n2.example:2379"], cluster.connect)
-    with mock.patch.object(leader, "time", clock):
-        previous, now = leader.transfer_leadership(cluster_client, **{**WANTED, **desired})
+    with mock.patch.object(leadership, "time", clock):
+        previous, now = leadership.transfer_leadership(cluster_client, **{**WANTED, **desired})
     return previous.name, now.name
 
 
@@ -162,5 +163,5 @@ def test_a_leader_that_keeps_leading() -> None:
     cluster = FakeCluster()
     cluster_client = ClusterClient(["http://n1.example:2379"], lambda endpoint: Client(Stubborn(cluster, endpoint)))
     late = pytest.raises(QuorumError, match="n1 is still the leader after a transfer")
-    with late, mock.patch.object(leader, "time", Clock()):
-        leader.transfer_leadership(cluster_client, **{**WANTED, "to": "n2"})
+    with late, mock.patch.object(leadership, "time", Clock()):
+        leadership.transfer_leadership(cluster_client, **{**WANTED, "to": "n2"})

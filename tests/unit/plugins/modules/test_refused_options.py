@@ -13,6 +13,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authentication import validate_users
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.modules import (
@@ -84,7 +85,7 @@ def test_only_a_member_of_the_host_is_defragmented(
 def test_a_user_is_only_described_once() -> None:
     """Otherwise each run would change it twice. The same entry twice is harmless."""
     app = {"name": "app", "password": "secret", "certificate": False, "state": "present", "readwrite": ["/app/*"]}
-    auth._validate([app, app], None)
+    validate_users(auth.build_request({"users": [app, app]}).users, None)
     for other in ({**app, "readwrite": ["/web/*"]}, {**app, "state": "absent"}):
         with pytest.raises(InvalidInput, match="app is in users more than once"):
-            auth._validate([app, other], None)
+            validate_users(auth.build_request({"users": [app, other]}).users, None)

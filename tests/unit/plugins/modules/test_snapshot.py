@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import on_demand
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.modules import snapshot
@@ -23,7 +24,7 @@ def test_the_metrics_of_the_schedule_have_the_snapshot(
     """One that cannot be reported is a backup all the same."""
     taken = Snapshot("/srv/a.db", "a", "c1", "n1", "3.6.16", 7, 500, 3)
     monkeypatch.setattr(snapshot, "module_binaries", lambda _params: Binaries("/nowhere"))
-    monkeypatch.setattr(snapshot, "take_and_prune", lambda *_arguments, **_options: (taken, []))
+    monkeypatch.setattr(on_demand, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     (tmp_path / "backup.json").write_text(
         json.dumps({"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60})
     )
@@ -50,12 +51,12 @@ def test_a_snapshot_that_is_not_in_the_repository_is_copied_all_the_same(
         (tmp_path / name).touch()
     (tmp_path / "fetched").mkdir()
     monkeypatch.setattr(snapshot, "module_binaries", lambda _params: Binaries("/nowhere"))
-    monkeypatch.setattr(snapshot, "take_and_prune", lambda *_arguments, **_options: (taken, []))
+    monkeypatch.setattr(on_demand, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     params = {"path": str(tmp_path), "cluster": "a", "fetch": str(tmp_path / "fetched"), "prove": True}
     restic = {"RESTIC_REPOSITORY_FILE": str(tmp_path / "none")}
     unset = dict.fromkeys(("keep", "moment", "config_dir", "new_repository"))
     module: t.Any = types.SimpleNamespace(
-        check_mode=False, params={**params, **unset, "restic": restic}, no_log_values=set()
+        check_mode=False, params={**params, **unset, "restic": restic}, no_log_values=set(), warn=str
     )
     result = snapshot.run(module)
     assert result["failed"]

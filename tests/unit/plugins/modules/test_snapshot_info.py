@@ -34,7 +34,7 @@ def test_a_damaged_snapshot(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -
         return verify()
 
     assert verify()["damaged"] == [str(damaged)]
-    tried("modules/snapshot_info.py", "Remove them, and take a new snapshot.", verify, removed)
+    tried("module_utils/_backup/listing.py", "Remove them, and take a new snapshot.", verify, removed)
 
 
 @pytest.mark.parametrize(

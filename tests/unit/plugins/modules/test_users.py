@@ -60,14 +60,14 @@ def test_what_a_user_needs(call: Call) -> None:
         lambda: call(user, name="b", **ROOT, no_password=True),
     )
     tried(
-        "modules/user.py",
+        "module_utils/_cluster/users/single_user.py",
         "Set a password, or no_password=true.",
         lambda: call(user, name="c", **ROOT, password=""),
         lambda: call(user, name="c", **ROOT, password="p"),
         lambda: call(user, name="d", **ROOT, no_password=True),
     )
     tried(
-        "modules/user.py",
+        "module_utils/_cluster/users/single_user.py",
         "Remove either password or no_password.",
         lambda: call(user, name="e", **ROOT, password="p", no_password=True),
         lambda: call(user, name="e", **ROOT, password="p"),
@@ -127,27 +127,27 @@ APP = {"name": "app", "password": "p"}
 def test_users_with_authentication(call: Call) -> None:
     root = {"user": "root", "password": "secret"}
     tried(
-        "modules/auth.py",
+        "module_utils/_cluster/users/authentication.py",
         "Keep one entry for each user.",
         lambda: call(auth, **root, users=[APP, {**APP, "state": "absent"}]),
         lambda: call(auth, **root, users=[APP]),
     )
     tried(
-        "modules/auth.py",
+        "module_utils/_cluster/users/authentication.py",
         "Set either password or certificate.",
         lambda: call(auth, **root, users=[{"name": "app"}]),
         lambda: call(auth, **root, users=[{"name": "app", "password": "p"}]),
         lambda: call(auth, **root, users=[{"name": "app", "certificate": True}]),
     )
     tried(
-        "modules/auth.py",
+        "module_utils/_cluster/users/authentication.py",
         "Remove this user from users, or log in as another user.",
         lambda: call(auth, user="admin", password="secret", users=[APP, {"name": "admin", "password": "new"}]),
         lambda: call(auth, user="admin", password="secret", users=[APP]),
         lambda: call(auth, **root, users=[APP, {"name": "admin", "password": "new"}]),
     )
     tried(
-        "modules/auth.py",
+        "module_utils/_cluster/users/authentication.py",
         "Remove root from users. To change its password, set password and new_password.",
         lambda: call(auth, **root, users=[APP, {"name": "root", "password": "new"}]),
         lambda: call(auth, password="secret", new_password="new", users=[APP]),
@@ -166,7 +166,7 @@ def test_authentication_is_enabled(call: Call, cluster: ClusterWithUsers) -> Non
         return call(auth, state="enabled", password="secret")
 
     tried(
-        "modules/auth.py",
+        "module_utils/_cluster/users/authentication.py",
         "Set user to root, and password to the password that root should have.",
         lambda: call(auth, state="enabled", user="admin", password="secret"),
         lambda: call(auth, state="enabled", user="root", password="secret"),

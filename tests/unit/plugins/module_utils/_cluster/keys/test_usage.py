@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage im
     usage_from_api,
     usage_from_revisions,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage_report import usage_of_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.plugins.modules import usage_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
@@ -126,7 +127,7 @@ def test_a_cluster_that_is_down(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = FakeCluster(1)
 
     def read() -> None:
-        usage_info.usage_of_cluster([cluster.client("n1")])
+        usage_of_cluster([cluster.client("n1")])
 
     def mended() -> None:
         cluster.leader = "n1"
@@ -135,7 +136,7 @@ def test_a_cluster_that_is_down(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster.leader = None
     monkeypatch.setattr(usage_info, "open_backup", lambda _path: contextlib.nullcontext((StoredKeys(), "")))
     tried(
-        "modules/usage_info.py",
+        "module_utils/_cluster/keys/usage_report.py",
         "Check the cluster, or read a snapshot.",
         read,
         lambda: usage_info.usage_of_snapshot("/srv/etcd.db"),

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Take a backup on request, as opposed to the scheduled backups."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import tempfile
+import time
+import typing as t
+
+from .fetch import copy_for_fetch
+from .point_in_time import plan_replay, snapshot_from_archive
+from .schedule import report
+from .snapshot.binaries import Binaries
+from .snapshot.directory import locked, require_mounted, service_user_name, verify_directory
+from .snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
+from .snapshot.repository import storing
+from .snapshot.restic import Restic
+from .snapshot.scheduled import take_and_prune
+from .snapshot.stored_note import note_path
+from .snapshot.verification import Cluster
+from .wal_archive.pieces import format_timestamp
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupRequest:
+    """The options of the module ``snapshot``, which documents them. With a ``keep_seconds`` of 0, nothing is pruned."""
+
+    path: str
+    cluster: str
+    config_dir: str = ""
+    moment: str = ""
+    keep_seconds: int = 0
+    prove: bool = True
+    restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)
+    new_repository: bool = False
+    fetch: str = ""
+
+
+def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: str, moment: float) -> Snapshot:
+    """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it.
+
+    :param directory: the backup directory, which also contains the WAL archive. It is locked during the call.
+    :param cluster: the name of the cluster.
+    :param moment: the point in time, in seconds since the epoch.
+    :raises SnapshotError: the point in time cannot be restored.
+    """
+    name = f"{plain_name(cluster)}-{format_timestamp(moment)}-moment.db"
+    service_user = service_user_name(programs.owner)
+    with locked(directory, service_user), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
+        file = os.path.join(temporary, name)
+        ids = Cluster.known_ids(programs)
+        snapshot = snapshot_from_archive(programs, directory, cluster, file, moment, lambda: Cluster(programs), ids)
+        return keep_snapshot(snapshot, directory)
+
+
+def take_backup(request: BackupRequest, programs: Binaries, warn: t.Callable[[str], None]) -> dict[str, t.Any]:
+    """Take a snapshot or build it from the WAL archive, store and prune backups, and return the module's result.
+
+    If restic fails, the result is marked as failed, but the snapshot is still copied for the controller.
+    """
+    path, cluster, keep = request.path, request.cluster, request.keep_seconds
+    if request.moment:
+        snapshot = build_point_in_time_snapshot(programs, path, cluster, float(request.moment))
+        removed = prune(path, snapshot, keep, time.time()) if keep else []
+    else:
+        snapshot, removed = take_and_prune(programs, path, cluster, keep, prove=request.prove)
+    problem = _store_in_repository(request, programs, snapshot, warn) if request.restic else ""
+    if request.config_dir and not request.moment and not problem:
+        try:
+            report(snapshot, request.config_dir)
+        except OSError as error:
+            warn(f"The metrics of the snapshot cannot be written: {error}.")
+    copied = copy_for_fetch([snapshot.path, f"{snapshot.path}.json"], request.fetch) if request.fetch else []
+    result = {"changed": True, "snapshot": dataclasses.asdict(snapshot), "removed": removed, "copied": copied}
+    if problem:
+        return {**result, "failed": True, "msg": f"The snapshot was not stored in the repository. {problem}"}
+    return result
+
+
+def _store_in_repository(
+    request: BackupRequest, programs: Binaries, snapshot: Snapshot, warn: t.Callable[[str], None]
+) -> str:
+    """Store the snapshot in the restic repository, and return why that has failed, or an empty string."""
+    repository = Restic(request.cluster, request.restic)
+    try:
+        note = note_path(request.path, request.cluster, request.config_dir)
+        with storing(repository, programs, note, new=request.new_repository):
+            unpruned = repository.store(snapshot, request.keep_seconds)
+    except SnapshotError as error:
+        return str(error)
+    if unpruned:
+        warn(unpruned)
+    return ""
+
+
+def verify_backup_is_possible(request: BackupRequest, programs: Binaries) -> None:
+    """Check the backup directory, and that the requested point in time can be restored. Change nothing."""
+    if not request.moment:
+        require_mounted(request.path)
+    verify_directory(request.path, service_user_name(programs.owner))
+    if request.moment:
+        plan_replay(request.path, request.cluster, float(request.moment), Cluster.known_ids(programs))

@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Create, update or remove one etcd user, with any roles."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..._core.errors import InvalidInput
+from .accounts import Accounts
+from .changes import User
+
+
+@dataclasses.dataclass(frozen=True)
+class UserRequest:
+    """The options of the module ``user``, which documents them."""
+
+    name: str
+    password: str | None = dataclasses.field(default=None, repr=False)
+    no_password: bool = False
+    roles: tuple[str, ...] | None = None
+    append: bool = False
+    update_password: str = "always"
+    state: str = "present"
+
+
+def converge_user(accounts: Accounts, request: UserRequest) -> dict[str, t.Any]:
+    """Create, update or remove the etcd user, and return the module's result with its ``diff``.
+
+    The user keeps its existing roles if ``append`` is set or ``roles`` is omitted. With ``update_password=on_create``,
+    an existing user keeps its password. The diff shows the roles and whether the password changed, but never the
+    password.
+
+    :raises InvalidInput: ``password`` is empty, or is set together with ``no_password``, even with ``state=absent``.
+    :raises QuorumError: a request to etcd failed.
+    """
+    name, password = request.name, request.password
+    if password == "":
+        raise InvalidInput(f"The password of {name} is empty.", remedy="Set a password, or no_password=true.")
+    if request.no_password and password is not None:
+        raise InvalidInput(
+            f"{name} has a password, and no_password is set.", remedy="Remove either password or no_password."
+        )
+    observed = accounts.roles_of(name)
+    before = {} if observed is None else {name: {"roles": sorted(observed)}}
+    if request.state == "absent":
+        accounts.remove_user(name, observed)
+        return {"changed": accounts.changed, "roles": [], "diff": {"before": before, "after": {}}}
+    user = User(
+        name,
+        password,
+        certificate=request.no_password,
+        roles=tuple(dict.fromkeys(request.roles or ())),
+        append=request.append or request.roles is None,
+    )
+    if observed is not None and request.update_password == "on_create":
+        user = dataclasses.replace(user, password=None)
+    renewed = accounts.change_user(user, observed, set_unseen=True)
+    roles = sorted({*user.roles, *((observed or ()) if user.append else ())})
+    after = {"roles": roles, **({"password": "none" if user.certificate else "changed"} if renewed else {})}
+    return {"changed": accounts.changed, "roles": roles, "diff": {"before": before, "after": {name: after}}}

@@ -1,0 +1,140 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Install the keys and certificates of a member or an application in a directory of a host."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import typing as t
+
+from ..._backup.schedule import report_certificates
+from ..._core.errors import InvalidInput
+from ..._core.model import RunCommand
+from ..._machine.service_user import Owner
+from ..._machine.trust import find_untrusted
+from .key_directory import KeyDirectory
+
+
+@dataclasses.dataclass(frozen=True)
+class FilesRequest:
+    """The options of the module ``certificate_files``, which documents them."""
+
+    path: str
+    keys: tuple[str, ...] = ()
+    files: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
+    read: tuple[str, ...] = ()
+    absent: tuple[str, ...] = ()
+    authorities: tuple[str, ...] | None = None
+    first: bool = False
+    owner: str = ""
+    group: str = ""
+    group_reads: bool = False
+    read_only: bool = False
+    home: str = ""
+
+
+def install_files(request: FilesRequest, run: RunCommand, *, check_mode: bool) -> dict[str, t.Any]:
+    """Create the keys, write and remove certificates, correct the permissions, and return the module's result.
+
+    The result has the content of the certificates in ``read`` before any write. With ``read_only`` and root privileges,
+    root owns the directory and its files, and the owner reads them through its group.
+
+    :raises InvalidInput: an option is invalid, or the owner cannot be set, or is missing outside check mode.
+    :raises Refused: another run has set up the instance since the plan was made.
+    """
+    validate_files(request)
+    certificates = [*request.files, *request.read]
+    current = Owner.current()
+    owner = _choose_owner(request, current)
+    actions = []
+    if owner.missing() and (request.keys or certificates):
+        actions += _create_owner(owner, request.home, run, check_mode=check_mode)
+    read_only = request.read_only and not owner.unprivileged
+    directory = KeyDirectory(
+        request.path,
+        Owner(current.user, owner.group) if read_only else owner,
+        run,
+        group_reads=request.group_reads or (read_only and owner.user != current.user),
+        dry=check_mode,
+    )
+    keys = [f"{name}.key" for name in request.keys]
+    if read_only:
+        actions += [f"make {path} writable by root only" for path in directory.reclaim(owner.user)]
+        certificates += directory.managed_names()
+    with directory.locked(create=bool(keys or request.files)):
+        if request.files and request.authorities is not None:
+            directory.refuse_concurrent_changes(request.authorities, first=request.first)
+        actions += [f"correct the access to {name}" for name in directory.correct_access([*keys, *certificates])]
+        texts = directory.read_certificates(request.read)
+        created = directory.create_keys(request.keys)
+        actions += [f"create {name}.key" for name in created]
+        actions += [f"write {name}" for name in directory.write(request.files)]
+        actions += [f"remove {name}" for name in directory.remove(request.absent)]
+    if request.files and not check_mode:
+        _write_metrics(os.path.dirname(request.path), owner)
+    existing = [name for name in request.keys if name not in created or not check_mode]
+    public_keys = directory.public_keys(existing)
+    return {"changed": bool(actions), "actions": actions, "public_keys": public_keys, "texts": texts}
+
+
+def validate_files(request: FilesRequest) -> None:
+    """Check the file names in the options ``keys``, ``files``, ``read`` and ``absent``, and the content of ``files``.
+
+    :raises InvalidInput: a name is not a normalized relative path, a name starts with a dot, or a certificate is not a
+        string.
+    """
+    for name in (*request.keys, *request.files, *request.read, *request.absent):
+        if os.path.normpath(name) != name or name.startswith(("/", ".")):
+            raise InvalidInput(
+                f"{name!r} is not the name of a file below {request.path}.",
+                remedy="Use a relative path such as etcd/ca.crt.",
+            )
+    for name, text in request.files.items():
+        if not isinstance(text, str):
+            raise InvalidInput(
+                f"files: The content of {name} is not a string.",
+                remedy="Pass each certificate as a string in PEM format.",
+            )
+
+
+def _choose_owner(request: FilesRequest, current: Owner) -> Owner:
+    """Return the requested owner of the files, which defaults to the ``current`` user.
+
+    :raises InvalidInput: this process cannot give files to that owner.
+    """
+    group = request.group
+    owner = Owner.named(request.owner, group) if request.owner else Owner(current.user, group or current.group)
+    if owner.unprivileged and (owner.user != current.user or group not in ("", current.group)):
+        raise InvalidInput(
+            f"{current.user} cannot change the owner of files to {owner.user} and the group {owner.group}.",
+            remedy="Set become: true, or leave owner and group out.",
+        )
+    return owner
+
+
+def _create_owner(owner: Owner, home: str, run: RunCommand, *, check_mode: bool) -> list[str]:
+    """Create a missing owner as a system user, and return the actions.
+
+    :raises InvalidInput: outside check mode, ``home`` is not set.
+    """
+    if home:
+        if not check_mode:
+            owner.create(run, home=home)
+        return [f"create the system user {owner.user}"]
+    if check_mode:  # an earlier task may only have predicted the creation of the user
+        return []
+    raise InvalidInput(
+        f"The user {owner.user} or the group {owner.group} does not exist.", remedy="Create the user and the group."
+    )
+
+
+def _write_metrics(config_dir: str, owner: Owner) -> None:
+    """Write the metrics of the certificates if that is safe and possible."""
+    with contextlib.suppress(OSError):  # the backup timer writes the metrics again
+        # If an application owned this directory, it could otherwise choose where root writes the metrics.
+        if owner.unprivileged or find_untrusted(config_dir) is None:
+            report_certificates(config_dir)

@@ -188,27 +188,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._deployment.stateless import Outcome, ServiceContext
-from ..module_utils._discovery.dns.dedicated import Dedicated
-from ..module_utils._discovery.dns.dnsmasq import Dnsmasq
-from ..module_utils._discovery.dns.host_resolver import host_resolver
-from ..module_utils._discovery.dns.hosts_file import write_block
-from ..module_utils._discovery.dns.resolv_conf import Changed
+from ..module_utils._core.model import fill
+from ..module_utils._discovery.dns.dns_host import DnsRequest, Host, OwnResolver
 from ..module_utils._discovery.dns.resolver import use_dnspython
 from ..module_utils._machine import firewall
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
-
-
-class ContentChange(t.NamedTuple):
-    """The content of a file before and after the module ran.
-
-    ``changed`` marks a change even if the content is the same, for example if a service was only restarted or enabled.
-    """
-
-    path: str
-    before: str
-    after: str
-    changed: bool = False
 
 
 def argument_spec() -> ArgumentSpec:
@@ -239,118 +223,17 @@ def argument_spec() -> ArgumentSpec:
     return ArgumentSpec(own, required_if=[("state", "present", ("records", "config", "unit"))])
 
 
-class Host:
-    """The DNS service of this host, as described by the module's options.
-
-    ``root`` is the root of the file system, which tests replace.
-    """
-
-    def __init__(self, module: AnsibleModule, *, root: str = "/") -> None:
-        """Set up the access to an existing dnsmasq, the dedicated service and ``/etc/resolv.conf``, without changes."""
-        self._module = module
-        self._params = module.params
-        self._dry = module.check_mode
-        service = self._params["service"]
-        self._existing = Dnsmasq(module.run_command, service, self._params["port"], root=root)
-        world = ServiceContext(self._existing.service, dry=self._dry)
-        self._dedicated = Dedicated(world, module.run_command, self._params["config_path"])
-        self._resolver = host_resolver(module, root=root)
-
-    def serve(self) -> tuple[list[ContentChange], tuple[str, ...]]:
-        """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file.
-
-        The dedicated service forwards other queries to the option ``upstream``, or else to the host's current name
-        servers. ``/etc/resolv.conf`` is updated if the option ``resolv_conf`` is set. With an existing dnsmasq, its
-        suboption ``fallback`` is always on.
-
-        Return the changes, and the names of the existing dnsmasq services that received the records. There are no names
-        if the dedicated service is used. Check mode changes nothing.
-        """
-        params = self._params
-        hosts: list[ContentChange] = []
-
-        def write_hosts() -> None:
-            """Write the service's block to the hosts file, and add the change to ``hosts``."""
-            hosts.append(self._write_hosts(params["hosts"]))
-
-        added = self._existing.add(
-            params["records"], params["listen_addresses"], accepted=write_hosts, check_mode=self._dry
-        )
-        changes = [ContentChange(added.path, added.before, added.after, added.changed)]
-        if not added.units:
-            upstream = params["upstream"] or self._resolver.upstream()
-            lines = [params["config"].rstrip("\n"), "no-resolv", *(f"server={address}" for address in upstream)]
-            config = "\n".join(lines) + "\n"
-            before, done = self._dedicated.serve(
-                config, params["unit"], params["hosts"], params["port"], timeout=params["timeout"], accepted=write_hosts
-            )
-            changes.append(ContentChange(params["config_path"], before, config))
-            changes.append(self._service(done))
-        if not hosts:  # nothing had to restart, or this is check mode
-            write_hosts()
-        own = params["resolv_conf"]
-        if own is not None:
-            managed = self._resolver.manage(
-                own["nameservers"],
-                domains=None if added.units else own["domains"],
-                fallback=own["fallback"] or bool(added.units),
-                verify_names=own["verify_names"],
-                check_mode=self._dry,
-            )
-            changes += self._report_resolver(managed)
-        return [*hosts, *changes], added.units
-
-    def remove(self) -> tuple[list[ContentChange], tuple[str, ...]]:
-        """Restore ``/etc/resolv.conf``, and remove the hosts file block, the records and any dedicated service.
-
-        Return the changes, and the names of the existing dnsmasq services that had the records. Check mode changes
-        nothing.
-        """
-        restored = self._resolver.restore(check_mode=self._dry)
-        changes = [*self._report_resolver(restored), self._write_hosts("")]
-        removed = self._existing.remove(check_mode=self._dry)
-        changes.append(ContentChange(removed.path, removed.before, removed.after, removed.changed))
-        if removed.own:
-            before, done = self._dedicated.remove()
-            changes.append(ContentChange(self._params["config_path"], before, ""))
-            changes.append(self._service(done))
-        return changes, removed.units
-
-    def _report_resolver(self, outcomes: t.Mapping[str, Changed]) -> list[ContentChange]:
-        """Print the warnings about the host's name resolution, and return the change of each of its files."""
-        for outcome in outcomes.values():
-            for warning in outcome.warnings:
-                self._module.warn(warning)
-        return [ContentChange(path, done.before, done.after, done.changed) for path, done in outcomes.items()]
-
-    def _write_hosts(self, lines: str) -> ContentChange:
-        """Replace this service's block in the hosts file with ``lines``. An empty string removes the block.
-
-        A changed file also receives its default SELinux context. Return the content before and after. Check mode writes
-        nothing.
-        """
-        path = self._params["hosts_file"]
-        before, after = write_block(path, self._params["service"], lines, check_mode=self._dry)
-        if before != after and not self._dry:
-            self._module.set_default_selinux_context(path, changed=False)
-        return ContentChange(path, before, after)
-
-    def _service(self, done: Outcome) -> ContentChange:
-        """Convert the outcome for the dedicated service to a change of its unit file."""
-        return ContentChange(
-            f"{self._params['service']}.service", done.before or "", done.after or "", bool(done.actions)
-        )
-
-
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Serve or remove the DNS records, and return ``changed``, ``services``, ``firewall`` and ``diff``.
 
     The hosts file and, if requested, ``/etc/resolv.conf`` are updated or restored too. A firewall that closes the DNS
     port is only reported, not changed.
     """
-    if module.params["resolv_conf"] is not None:
+    resolv_conf = module.params["resolv_conf"]
+    if resolv_conf is not None:
         use_dnspython()
-    host = Host(module)
+        resolv_conf = fill(OwnResolver, resolv_conf)
+    host = Host(module, fill(DnsRequest, module.params, resolv_conf=resolv_conf))
     changes, services = host.serve() if module.params["state"] == "present" else host.remove()
     changed = [change for change in changes if change.changed or change.before != change.after]
     active = firewall.observe((module.params["port"],))

@@ -419,23 +419,12 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.schedule import Schedule
-from ..module_utils._core.errors import InvalidInput, Refused
+from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.model import FenceRecord, decode, fill, is_masked
-from ..module_utils._data_directory import datadir as _datadir
 from ..module_utils._deployment.files import PREVIOUS
-from ..module_utils._deployment.relocation import DataDirectories, describe_progress, plan_moves
-from ..module_utils._deployment.startup_files import digests
-from ..module_utils._deployment.unsafe_paths import InstancePaths, correct_unsafe_paths, writable_directories
-from ..module_utils._instance.instance import (
-    decommission,
-    find_data_directories,
-    host_path_mapper,
-    instance_from_params,
-    stop,
-)
+from ..module_utils._deployment.relocation import describe_progress
+from ..module_utils._instance.instance import instance_from_params, stop
 from ..module_utils._machine.config_file_exchange import with_controller_parser
-from ..module_utils._machine.mounts import is_below
-from ..module_utils._machine.service_user import Owner
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     check_waits,
@@ -448,10 +437,16 @@ from ..module_utils._module_support.argspec import (
 from ..module_utils._module_support.background import OPTIONS, in_background
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ..module_utils._rollout.drain import change_drain_state
-from ..module_utils._rollout.fencing_update import update_fencing
 from ..module_utils._rollout.local import build_context, run_locked, stringify
+from ..module_utils._rollout.operations import (
+    copies_data,
+    protect_paths_for_removal,
+    protect_paths_for_update,
+    unadopt_server,
+    update_server,
+)
+from ..module_utils._rollout.removal import RemovalRequest, remove_server
 from ..module_utils._rollout.unadopt import Unadoption
-from ..module_utils._rollout.update import ServerUpdate
 
 
 def server_spec() -> ArgumentSpec:
@@ -595,141 +590,39 @@ def update(module: AnsibleModule) -> UpdateResult:
 
 
 def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
-    """Protect the instance's paths from changes by other users, and return the actions taken.
-
-    This runs before the update uses anything in these paths. With ``state=started``, the paths include the release and
-    the data directories. With ``absent`` and ``unadopted``, only the configuration of an instance that the collection
-    has set up is corrected. The other states correct nothing.
-    """
-    params, files = module.params, context.files
-    paths = InstancePaths(params["config_dir"], params["owner"])
+    """Protect the paths that ``state`` is about to use from changes by other users, and return the actions."""
+    params, check_mode = module.params, module.check_mode
+    instance = instance_from_params(params)
     if params["state"] == "started":
-        request = build_request(params)
-        paths = dataclasses.replace(
-            paths,
-            release_dir=instance_from_params(params).tool.directory,
-            release=request.release,
-            writable=writable_directories(request.data_dir, request.wal_dir),
-        )
-    elif params["state"] not in ("absent", "unadopted") or not (files.is_managed() or files.has_previous()):
-        return []
-    return correct_unsafe_paths(paths, check_mode=module.check_mode)
-
-
-def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: Owner) -> None:
-    """Check that each of ``directories`` that is outside ``data_dir`` belongs to the service user.
-
-    The paths come from the environment of the server's process, which a compromised server can change.
-
-    Missing directories are skipped, and nothing is checked if the module is not root. ``owner`` is the service user.
-
-    :raises Refused: a directory belongs to another user.
-    """
-    for directory in directories:
-        is_configured = is_below(os.path.normpath(directory), os.path.normpath(data_dir))
-        if is_configured or owner.unprivileged or not os.path.exists(directory):
-            continue
-        user = Owner.of(os.stat(directory)).user
-        if user != owner.user:
-            raise Refused(
-                f"The server's settings refer to the directory {directory}, which belongs to {user}, not to "
-                f"{owner.user}. Nothing was changed.",
-                remedy=f"If it is the member's directory, change its owner to {owner.user}. Otherwise, stop the "
-                "server first.",
-            )
+        return protect_paths_for_update(instance, build_request(params), check_mode=check_mode)
+    if params["state"] in ("absent", "unadopted"):
+        return protect_paths_for_removal(context, instance, check_mode=check_mode)
+    return []
 
 
 def _update(module: AnsibleModule, context: Context) -> UpdateResult:
-    """Carry out the operation that ``state`` selects, and return its result.
-
-    * ``started``: update the server, with the digests of its startup files in its environment. Then update its fencing,
-      if ``fence_record`` is set and the update is not still waiting.
-    * ``stopped``: stop the server, but leave the restart policy of an unmanaged container unchanged.
-    * ``unadopted``: return the server to its previous unit. Remove the backup schedule if that changed anything, or if
-      the instance is already unmanaged.
-    * ``away`` and ``back``: drain the server, or return it to service.
-    * ``absent``: remove the backup schedule, and decommission the server. Its data and WAL directories are moved aside,
-      or deleted with ``delete_data``. Without ``keep_certificates``, the certificates and the record of dependent
-      services are removed too.
-
-    :raises Refused: with ``state=absent``, before any change: the WAL has grown beyond ``last_index``, the data has
-        another ID than ``member_id``, the data has been used although ``unused`` is set, or a managed server's
-        directory outside ``data_dir`` belongs to another user.
-    """
-    params = module.params
+    """Carry out the operation that ``state`` selects, and return its result."""
+    params, run, check_mode = module.params, module.run_command, module.check_mode
+    instance = instance_from_params(params)
     if params["state"] == "started":
+        record = None if params["fence_record"] is None else decode(FenceRecord, params["fence_record"])
         request = build_request(params)
-        on_host = host_path_mapper(instance_from_params(params), request.unit)
-        request = dataclasses.replace(
-            request, environment={**request.environment, **digests(request.environment, on_host)}
-        )
-        result = ServerUpdate(context, request, phase=params["phase"], check_mode=module.check_mode).run()
-        if params["fence_record"] is not None and not result.waiting:
-            record = decode(FenceRecord, params["fence_record"])
-            result.actions += update_fencing(context, request, record, module.run_command, check_mode=module.check_mode)
-        return result
+        return update_server(context, instance, request, record, run, phase=params["phase"], check_mode=check_mode)
     if params["state"] == "stopped":
-        return UpdateResult(actions=stop(context.service, check_mode=module.check_mode, for_good=False))
+        return UpdateResult(actions=stop(context.service, check_mode=check_mode, for_good=False))
     if params["state"] == "unadopted":
         limits = {name: params[name] for name in ("gate_timeout", "start_timeout", "allow_downtime")}
-        returned = Unadoption(context, **limits, check_mode=module.check_mode).run()
-        if returned.changed or not context.files.is_managed():  # a killed run may have left the timer behind
-            schedule = Schedule(params["service"], params["config_dir"], module.run_command)
-            returned.actions += schedule.remove(check_mode=module.check_mode)
-        return returned
+        unadoption = Unadoption(context, **limits, check_mode=check_mode)
+        schedule = Schedule(instance.service, instance.config_dir, run)
+        return unadopt_server(context, unadoption, schedule, check_mode=check_mode)
     if params["state"] in ("away", "back"):
-        return change_drain_state(context, params, check_mode=module.check_mode)
-    process, written = context.observe(context.service.observed().main_pid), context.files.observed().environment
-    data_dir, wal_dir = find_data_directories(instance_from_params(params), context.service, written, process)
-    data = context.data(data_dir, wal_dir)
-    grown = params["last_index"] is not None and (data.last_index or 0) > params["last_index"]
-    if not data.initialised and params["member_id"]:  # the data may have been moved to data_dir by hand
-        moved = context.data(params["data_dir"], None)
-        data = moved if moved.member_id == params["member_id"] else data
-    replaced = bool(params["member_id"] and data.member_id) and data.member_id != params["member_id"]
-    if grown or replaced or (params["unused"] and data.initialised and not data.unused):
-        raise Refused(
-            f"{data.path} has been written to since the plan was made. Nothing was changed.", remedy="Run again."
-        )
-    # If the data is in a subdirectory of data_dir, decommission all of data_dir.
-    inside = data.path.startswith(params["data_dir"].rstrip("/") + "/")
-    directories = [params["data_dir"] if inside else data.path] if data.state not in ("absent", "empty") else []
-    if wal_dir and data.initialised:
-        directories.append(data.wal_path)
-    if written is not None:
-        _check_directory_owners(directories, params["data_dir"], context.owner)
-    schedule = Schedule(params["service"], params["config_dir"], module.run_command)
-    actions = schedule.remove(check_mode=module.check_mode)
-    actions += decommission(
-        context.service,
-        context.files,
-        directories,
-        context.move_aside,
-        check_mode=module.check_mode,
-        keep_certificates=params["keep_certificates"],
-        delete=_datadir.delete if params["delete_data"] else None,
-    )
-    # A host that keeps its certificates gets a new server, which starts the dependents again.
-    if context.dependents is not None and not (module.check_mode or params["keep_certificates"]):
-        context.dependents.forget()
-    return UpdateResult(actions=actions, member_id=data.member_id)
+        return change_drain_state(context, params, check_mode=check_mode)
+    return remove_server(context, instance, fill(RemovalRequest, params), run, check_mode=check_mode)
 
 
 def _copies_data(module: AnsibleModule) -> bool:
-    """Return whether moving the current data and WAL directories to the requested paths has to copy any data.
-
-    Only a move to another file system copies data.
-    """
-    context, request = _module_context(module), build_request(module.params)
-    written = context.files.parse(context.files.environment() or "") or None
-    process = None if written else context.observe(context.service.observed().main_pid)
-    present = find_data_directories(instance_from_params(module.params), context.service, written, process)
-    moves = plan_moves(
-        DataDirectories.of(*present),
-        DataDirectories.of(request.data_dir, request.wal_dir),
-        context.files.path(PREVIOUS),
-    )
-    return any(move.size for move in moves)
+    """Return whether the requested update has to copy data to another file system."""
+    return copies_data(_module_context(module), instance_from_params(module.params), build_request(module.params))
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

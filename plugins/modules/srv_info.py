@@ -305,21 +305,14 @@ remedy:
   sample: Correct the records, or wait until the resolvers' caches have expired.
 """
 
-import dataclasses
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.address import parse_ip
-from ..module_utils._core.errors import InvalidInput, QuorumError
 from ..module_utils._core.model import fill
-from ..module_utils._discovery.dns.records import Expected, ObservedDomain
-from ..module_utils._discovery.dns.resolver import Resolver, nameservers, observe, system_addresses, use_dnspython
-from ..module_utils._discovery.dns.srv import AdvertisedHost, DomainCheck, ResolvedRecord, split_url
-from ..module_utils._machine.waiting import poll_until
+from ..module_utils._discovery.dns.records import Expected
+from ..module_utils._discovery.dns.srv_query import SrvRequest, query_records
 from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, check_waits, run_module
-
-POLL_INTERVAL_SECONDS = 0.5
 
 
 def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
@@ -338,77 +331,6 @@ def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
     ]
 
 
-def resolve_own_url(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> AdvertisedHost | None:
-    """Return the peer URL of this host's member with its addresses, or ``None`` if ``own_url`` is not set.
-
-    An IP address in the URL is used as it is. If the URL's host is an SRV target that was resolved to addresses, these
-    addresses are used, because a container may resolve the name differently. Otherwise, the system resolver is asked.
-
-    :raises InvalidInput: ``own_url`` is not a valid peer URL.
-    """
-    url = params["own_url"]
-    if not url:
-        return None
-    host = split_url(url)[1]
-    ip = parse_ip(host)
-    if ip is not None:
-        return AdvertisedHost(url, (str(ip),))
-    resolved = next((resolved_host.used for resolved_host in observed.hosts if resolved_host.name.lower() == host), ())
-    return AdvertisedHost(url, resolved or system_addresses([host], params["timeout"])[host].addresses)
-
-
-def build_result(observed: ObservedDomain, verdict: DomainCheck) -> dict[str, t.Any]:
-    """Return the module's result: the verdict's public attributes, the ``domain`` and the ``resolvers``.
-
-    The SRV records are in ``servers`` and ``clients``.
-    """
-
-    def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
-        """Return one SRV record for the result, with its URL and the addresses and aliases of its target."""
-        host = resolved.host
-        return {
-            "name": f"_{resolved.record.service}._tcp.{observed.domain}",
-            "target": resolved.record.target,
-            **{name: getattr(resolved.record, name) for name in ("port", "priority", "weight", "ttl")},
-            "url": resolved.url,
-            "addresses": list(host.dns),
-            "addresses_ttl": host.ttl,
-            "aliases": list(host.aliases),
-            "system_addresses": None if host.system is None else list(host.system),
-        }
-
-    return {
-        **{name: value for name, value in vars(verdict).items() if not name.startswith("_")},
-        "domain": observed.domain,
-        "servers": [row(resolved) for resolved in verdict.servers],
-        "clients": [row(resolved) for resolved in verdict.clients],
-        "resolvers": [dataclasses.asdict(resolver) for resolver in observed.resolvers],
-    }
-
-
-def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
-    """Poll the records for up to ``wait_timeout`` seconds until there are no problems, and return the last result.
-
-    :param observe_once: queries the records, and returns the module's result. Its ``ok`` ends the polling.
-    :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
-    """
-    result = poll_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)
-    resolvers = result.get("resolvers", ())
-    if not result["ok"] and resolvers and all(resolver["problem"] for resolver in resolvers):
-        raise QuorumError(
-            f"The DNS records of {result['domain']} cannot be looked up. " + " ".join(result["problems"]),
-            remedy="Make the resolvers answer queries for this domain, or use other resolvers.",
-            **result,
-        )
-    if not result["ok"]:
-        raise QuorumError(
-            f"The DNS records of {result['domain']} are not correct. " + " ".join(result["problems"]),
-            remedy="Correct the records, or wait until the resolvers' caches have expired.",
-            **result,
-        )
-    return result
-
-
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Query the SRV records, compare them with the ``expected`` members, and return the module's result.
 
@@ -422,27 +344,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
     check_waits(params, "wait_timeout")
     check_timeout(params["timeout"])
-    for address in params["resolvers"] or ():
-        if parse_ip(address.partition("%")[0]) is None:
-            raise InvalidInput(f"The resolver {address} is not an IP address.", remedy="Use its IP address.")
-    use_dnspython()
-    expected = expected_members(params)
-    system = params["resolvers"] is None if params["system"] is None else params["system"]
-
-    def observe_once() -> dict[str, t.Any]:
-        """Query the given resolvers or the host's nameservers once, verify the records, and build the result."""
-        addresses = nameservers() if params["resolvers"] is None else params["resolvers"]
-        observed = observe(
-            params["domain"],
-            service_name=params["service_name"],
-            resolvers=[Resolver(address, params["resolver_port"]) for address in addresses],
-            timeout=params["timeout"],
-            system=system_addresses if system else None,
-            in_order=params["resolvers"] is None,
-        )
-        return build_result(observed, DomainCheck(observed, expected, resolve_own_url(params, observed)))
-
-    return gather(observe_once, params["wait_timeout"]) if params["wait"] else observe_once()
+    return query_records(fill(SrvRequest, params, expected=tuple(expected_members(params))))
 
 
 def main() -> None:

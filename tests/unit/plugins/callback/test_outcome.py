@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from ansible.executor.stats import AggregateStats
 
-from ansible_collections.quorum.etcd.plugins.callback.outcome import find_mixed_clusters, summary
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.outcome import find_mixed_clusters, summary
 
 CACHE = Path(__file__).resolve().parents[4] / ".cache"
 REFUSAL = {"code": "member-data-lost", "subject": "a", "reason": "a has lost its data", "remedy": "Replace it."}

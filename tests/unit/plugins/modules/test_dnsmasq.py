@@ -15,6 +15,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dedicated as _dedicated
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dns_host import Host
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import firewall
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
@@ -30,7 +31,7 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     left.parent.mkdir(parents=True)
     left.write_text("txt-record=a,b\n")
     (tmp_path / "etc/resolv.conf").write_text(RESOLV_CONF)
-    monkeypatch.setattr(dnsmasq, "Host", functools.partial(dnsmasq.Host, root=str(tmp_path)))
+    monkeypatch.setattr(dnsmasq, "Host", functools.partial(Host, root=str(tmp_path)))
     return tmp_path
 
 

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout import local
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import local, removal
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.modules import server
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -115,7 +115,7 @@ def test_a_member_that_has_formed_since_is_not_removed(
         return ObservedData(path, f"{path}/member/wal", "initialised", "a1", last_index=index)
 
     monkeypatch.setattr(_datadir, "observe", observe)
-    monkeypatch.setattr(server, "decommission", lambda *_arguments, **_options: ["decommission"])
+    monkeypatch.setattr(removal, "decommission", lambda *_arguments, **_options: ["decommission"])
     monkeypatch.setattr(
         local,
         "build_service",
@@ -195,13 +195,13 @@ def test_data_that_a_person_has_moved_is_moved_aside(
 
     retired: list[t.Sequence[str]] = []
     monkeypatch.setattr(_datadir, "observe", observe)
-    monkeypatch.setattr(server, "find_data_directories", lambda *_arguments: ("/former", None))
+    monkeypatch.setattr(removal, "find_data_directories", lambda *_arguments: ("/former", None))
 
     def decommission(*arguments: t.Any, **_options: object) -> list[str]:
         retired.append(arguments[2])
         return []
 
-    monkeypatch.setattr(server, "decommission", decommission)
+    monkeypatch.setattr(removal, "decommission", decommission)
     monkeypatch.setattr(
         local,
         "build_service",
@@ -219,7 +219,7 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
     context = mock.Mock(data=lambda _path, _wal: data)
     context.service.observed.return_value = ObservedService("etcd", exists=True)
     context.files.observed.return_value = ObservedFiles()
-    monkeypatch.setattr(server, "find_data_directories", lambda *_args: ("/var/lib/etcd/default", None))
+    monkeypatch.setattr(removal, "find_data_directories", lambda *_args: ("/var/lib/etcd/default", None))
     retired: list[t.Sequence[str]] = []
 
     def decommission(
@@ -228,7 +228,7 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
         retired.append(places)
         return []
 
-    monkeypatch.setattr(server, "decommission", decommission)
+    monkeypatch.setattr(removal, "decommission", decommission)
     module = mock.Mock(params=params(state="absent", unused=True), check_mode=False)
     if unused:
         server._update(module, context)
@@ -237,7 +237,7 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
             server._update(module, context)
         replanned = mock.Mock(params=params(state="stopped"), check_mode=False)  # its data is that of a member
         tried(
-            "modules/server.py",
+            "module_utils/_rollout/removal.py",
             "Run again.",
             lambda: server._update(module, context),
             lambda: server._update(replanned, context),

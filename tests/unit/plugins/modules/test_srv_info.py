@@ -10,6 +10,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import srv_query
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer, DnsProblem
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import srv_info
@@ -36,7 +37,7 @@ class FakeResolver:
 
 @pytest.fixture(autouse=True)
 def _fakes(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(srv_info, "Resolver", FakeResolver)
+    monkeypatch.setattr(srv_query, "Resolver", FakeResolver)
 
 
 def run_module(capfd: pytest.CaptureFixture[str], **params: t.Any) -> dict[str, t.Any]:
@@ -82,13 +83,13 @@ def test_unless_waited_for(capfd: pytest.CaptureFixture[str]) -> None:
     assert result["msg"].startswith("The DNS records of example.com are not correct. n2 is missing")
     assert result["missing"] == ["n2"]
     tried(
-        "modules/srv_info.py",
+        "module_utils/_discovery/dns/srv_query.py",
         "Correct the records, or wait until the resolvers' caches have expired.",
         lambda: run_module(capfd, expected=[{"name": "n2", "host": "n2.example.com"}], wait=True, wait_timeout=0),
         lambda: run_module(capfd, expected=[{"name": "n1", "host": "n1.example.com"}], wait=True, wait_timeout=0),
     )
     tried(
-        "modules/srv_info.py",
+        "module_utils/_discovery/dns/srv_query.py",
         "Use its IP address.",
         lambda: run_module(capfd, resolvers=["dns.example.com"]),
         lambda: run_module(capfd, resolvers=["192.0.2.53"]),
@@ -119,15 +120,15 @@ def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> 
     clock = FakeTime()
     monkeypatch.setattr(waiting, "time", clock)
     results: list[dict[str, t.Any]] = [{"ok": False, "domain": "d", "problems": ["a"]}, {"ok": True}]
-    assert srv_info.gather(lambda: results.pop(0), 10) == {"ok": True}
-    assert clock.now == srv_info.POLL_INTERVAL_SECONDS
+    assert srv_query.gather(lambda: results.pop(0), 10) == {"ok": True}
+    assert clock.now == srv_query.POLL_INTERVAL_SECONDS
 
 
 def test_gives_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = FakeTime()
     monkeypatch.setattr(waiting, "time", clock)
     with pytest.raises(QuorumError, match=r"The DNS records of d are not correct\. a") as caught:
-        srv_info.gather(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)
+        srv_query.gather(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)
     assert clock.now == 2
     assert caught.value.details["problems"] == ["a"]
 
@@ -136,7 +137,7 @@ def test_a_refused_query_is_not_a_missing_record(capfd: pytest.CaptureFixture[st
     result = run_module(capfd, domain="corp.local", resolvers=["127.0.0.53"])
     assert any("Domains=~corp.local" in problem for problem in result["problems"])
     tried(
-        "modules/srv_info.py",
+        "module_utils/_discovery/dns/srv_query.py",
         "Make the resolvers answer queries for this domain, or use other resolvers.",
         lambda: run_module(capfd, resolvers=["127.0.0.53"], wait=True, wait_timeout=0),
         lambda: run_module(capfd, wait=True, wait_timeout=0),

@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.pinned_paths import pinned_directory, read_pinned
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, make_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import _remove_abandoned_copies
-from ansible_collections.quorum.etcd.plugins.modules.server import _check_directory_owners
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.removal import _check_directory_owners
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
@@ -159,7 +159,7 @@ def test_a_server_cannot_name_a_directory_of_root_for_removal(tmp_path: Path) ->
         verify()
 
     tried(
-        "modules/server.py",
+        "module_utils/_rollout/removal.py",
         "If it is the member's directory, change its owner to nobody. Otherwise, stop the server first.",
         verify,
         give,

@@ -1,0 +1,134 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Query the SRV records of a domain until they are correct, and describe them for the module ``srv_info``."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..._core.address import parse_ip
+from ..._core.errors import InvalidInput, QuorumError
+from ..._machine.waiting import poll_until
+from .records import Expected, ObservedDomain
+from .resolver import Resolver, nameservers, observe, system_addresses, use_dnspython
+from .srv import AdvertisedHost, DomainCheck, ResolvedRecord, split_url
+
+POLL_INTERVAL_SECONDS = 0.5
+
+
+@dataclasses.dataclass(frozen=True)
+class SrvRequest:
+    """The options of the module ``srv_info``, which documents them. Timeouts are in seconds."""
+
+    domain: str
+    resolver_port: int
+    timeout: float
+    wait_timeout: float
+    service_name: str = ""
+    resolvers: tuple[str, ...] | None = None
+    system: bool | None = None
+    expected: tuple[Expected, ...] = ()
+    own_url: str = ""
+    wait: bool = False
+
+
+def query_records(request: SrvRequest) -> dict[str, t.Any]:
+    """Query the SRV records, compare them with the expected members, and return the module's result.
+
+    :raises InvalidInput: a resolver is not an IP address.
+    :raises QuorumError: with ``wait``, the records are still incorrect after the timeout.
+    """
+    for address in request.resolvers or ():
+        if parse_ip(address.partition("%")[0]) is None:
+            raise InvalidInput(f"The resolver {address} is not an IP address.", remedy="Use its IP address.")
+    use_dnspython()
+    system = request.resolvers is None if request.system is None else request.system
+
+    def observe_once() -> dict[str, t.Any]:
+        """Query the given resolvers or the host's nameservers once, verify the records, and build the result."""
+        addresses = nameservers() if request.resolvers is None else request.resolvers
+        observed = observe(
+            request.domain,
+            service_name=request.service_name,
+            resolvers=[Resolver(address, request.resolver_port) for address in addresses],
+            timeout=request.timeout,
+            system=system_addresses if system else None,
+            in_order=request.resolvers is None,
+        )
+        return build_result(observed, DomainCheck(observed, request.expected, resolve_own_url(request, observed)))
+
+    return gather(observe_once, request.wait_timeout) if request.wait else observe_once()
+
+
+def resolve_own_url(request: SrvRequest, observed: ObservedDomain) -> AdvertisedHost | None:
+    """Return the peer URL of this host's member with its addresses, or ``None`` if ``own_url`` is not set.
+
+    An IP address in the URL is used as it is. If the URL's host is an SRV target that was resolved to addresses, these
+    addresses are used, because a container may resolve the name differently. Otherwise, the system resolver is asked.
+
+    :raises InvalidInput: ``own_url`` is not a valid peer URL.
+    """
+    url = request.own_url
+    if not url:
+        return None
+    host = split_url(url)[1]
+    ip = parse_ip(host)
+    if ip is not None:
+        return AdvertisedHost(url, (str(ip),))
+    resolved = next((resolved_host.used for resolved_host in observed.hosts if resolved_host.name.lower() == host), ())
+    return AdvertisedHost(url, resolved or system_addresses([host], request.timeout)[host].addresses)
+
+
+def build_result(observed: ObservedDomain, verdict: DomainCheck) -> dict[str, t.Any]:
+    """Return the module's result: the verdict's public attributes, the ``domain`` and the ``resolvers``.
+
+    The SRV records are in ``servers`` and ``clients``.
+    """
+
+    def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
+        """Return one SRV record for the result, with its URL and the addresses and aliases of its target."""
+        host = resolved.host
+        return {
+            "name": f"_{resolved.record.service}._tcp.{observed.domain}",
+            "target": resolved.record.target,
+            **{name: getattr(resolved.record, name) for name in ("port", "priority", "weight", "ttl")},
+            "url": resolved.url,
+            "addresses": list(host.dns),
+            "addresses_ttl": host.ttl,
+            "aliases": list(host.aliases),
+            "system_addresses": None if host.system is None else list(host.system),
+        }
+
+    return {
+        **{name: value for name, value in vars(verdict).items() if not name.startswith("_")},
+        "domain": observed.domain,
+        "servers": [row(resolved) for resolved in verdict.servers],
+        "clients": [row(resolved) for resolved in verdict.clients],
+        "resolvers": [dataclasses.asdict(resolver) for resolver in observed.resolvers],
+    }
+
+
+def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
+    """Poll the records for up to ``wait_timeout`` seconds until there are no problems, and return the last result.
+
+    :param observe_once: queries the records, and returns the module's result. Its ``ok`` ends the polling.
+    :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
+    """
+    result = poll_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)
+    resolvers = result.get("resolvers", ())
+    if not result["ok"] and resolvers and all(resolver["problem"] for resolver in resolvers):
+        raise QuorumError(
+            f"The DNS records of {result['domain']} cannot be looked up. " + " ".join(result["problems"]),
+            remedy="Make the resolvers answer queries for this domain, or use other resolvers.",
+            **result,
+        )
+    if not result["ok"]:
+        raise QuorumError(
+            f"The DNS records of {result['domain']} are not correct. " + " ".join(result["problems"]),
+            remedy="Correct the records, or wait until the resolvers' caches have expired.",
+            **result,
+        )
+    return result

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Remove a server from its host, unless its data has changed since the plan was made."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import typing as t
+
+from .._backup.schedule import Schedule
+from .._core.errors import Refused
+from .._core.model import ObservedData, RunCommand
+from .._data_directory import datadir
+from .._instance.instance import Instance, decommission, find_data_directories
+from .._machine.mounts import is_below
+from .._machine.service_user import Owner
+from .context import Context, UpdateResult
+
+
+@dataclasses.dataclass(frozen=True)
+class RemovalRequest:
+    """The options of the module ``server`` for ``state=absent``.
+
+    ``member_id``, ``last_index`` and ``unused`` describe the data as the plan has seen it.
+    """
+
+    member_id: str = ""
+    last_index: int | None = None
+    unused: bool = False
+    keep_certificates: bool = False
+    delete_data: bool = False
+
+
+def remove_server(
+    context: Context, instance: Instance, request: RemovalRequest, run: RunCommand, *, check_mode: bool
+) -> UpdateResult:
+    """Remove the backup schedule and the server, and move the server's data aside or delete it.
+
+    :raises Refused: the data has changed since the plan was made, or a directory belongs to another user. Nothing has
+        been changed in that case.
+    """
+    process, written = context.observe(context.service.observed().main_pid), context.files.observed().environment
+    data_dir, wal_dir = find_data_directories(instance, context.service, written, process)
+    data = context.data(data_dir, wal_dir)
+    has_grown = request.last_index is not None and (data.last_index or 0) > request.last_index
+    if not data.initialised and request.member_id:  # the data may have been moved to data_dir by hand
+        moved = context.data(instance.data_dir, None)
+        data = moved if moved.member_id == request.member_id else data
+    if has_grown or _is_other_data(request, data):
+        raise Refused(
+            f"{data.path} has been written to since the plan was made. Nothing was changed.", remedy="Run again."
+        )
+    directories = _directories_to_remove(data, instance.data_dir, has_wal_dir=bool(wal_dir))
+    if written is not None:
+        _check_directory_owners(directories, instance.data_dir, context.owner)
+    actions = Schedule(instance.service, instance.config_dir, run).remove(check_mode=check_mode)
+    actions += decommission(
+        context.service,
+        context.files,
+        directories,
+        context.move_aside,
+        check_mode=check_mode,
+        keep_certificates=request.keep_certificates,
+        delete=datadir.delete if request.delete_data else None,
+    )
+    # A host that keeps its certificates gets a new server, which starts the dependents again.
+    if context.dependents is not None and not (check_mode or request.keep_certificates):
+        context.dependents.forget()
+    return UpdateResult(actions=actions, member_id=data.member_id)
+
+
+def _is_other_data(request: RemovalRequest, data: ObservedData) -> bool:
+    """Return whether the data belongs to another member than planned, or has been used although it was unused."""
+    is_replaced = bool(request.member_id and data.member_id) and data.member_id != request.member_id
+    return is_replaced or (request.unused and data.initialised and not data.unused)
+
+
+def _directories_to_remove(data: ObservedData, data_dir: str, *, has_wal_dir: bool) -> list[str]:
+    """Return the directories with the member's data. Data in a subdirectory of ``data_dir`` selects all of it."""
+    is_inside = data.path.startswith(data_dir.rstrip("/") + "/")
+    directories = [data_dir if is_inside else data.path] if data.state not in ("absent", "empty") else []
+    return [*directories, data.wal_path] if has_wal_dir and data.initialised else directories
+
+
+def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: Owner) -> None:
+    """Check that each of ``directories`` that is outside ``data_dir`` belongs to the service user.
+
+    The paths come from the environment of the server's process, which a compromised server can change.
+
+    Missing directories are skipped, and nothing is checked if the module is not root. ``owner`` is the service user.
+
+    :raises Refused: a directory belongs to another user.
+    """
+    for directory in directories:
+        is_configured = is_below(os.path.normpath(directory), os.path.normpath(data_dir))
+        if is_configured or owner.unprivileged or not os.path.exists(directory):
+            continue
+        user = Owner.of(os.stat(directory)).user
+        if user != owner.user:
+            raise Refused(
+                f"The server's settings refer to the directory {directory}, which belongs to {user}, not to "
+                f"{owner.user}. Nothing was changed.",
+                remedy=f"If it is the member's directory, change its owner to {owner.user}. Otherwise, stop the "
+                "server first.",
+            )

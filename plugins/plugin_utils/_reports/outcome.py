@@ -1,0 +1,67 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Summarize the outcome of a run for other programs."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+def find_mixed_clusters(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
+    """Map each cluster name in a status result whose hosts belong to several etcd clusters to those clusters.
+
+    Each list item has the cluster ``id`` and the inventory ``hosts`` of one etcd cluster. Other names are left out.
+    """
+    return {
+        cluster["name"]: [
+            {"id": part["id"], "hosts": [row["host"] for row in part["rows"] if row["host"]]}
+            for part in cluster["parts"]
+        ]
+        for cluster in result["clusters"]
+        if cluster["parts"]
+    }
+
+
+def summary(
+    stats: t.Any, failures: t.Mapping[str, t.Mapping[str, t.Any]], *, check_mode: bool = False
+) -> dict[str, t.Any]:
+    """Return the outcome of the run with its changed, failed and unreachable hosts, its refusals and its errors.
+
+    A host whose failure was rescued does not count as failed. Refusals are listed once for each code and subject.
+    ``errors`` has the message of each failed host without refusals. The ``outcome`` is the first that applies:
+
+    1. ``failed`` if there is an error, or if the run had no host
+    2. ``refused`` if there is a refusal
+    3. ``failed`` if a host was unreachable
+    4. ``changed``, or ``pending`` in check mode, if a host has changed
+    5. ``unchanged``
+
+    :param stats: Ansible's statistics of the run.
+    :param failures: the result of each host's last failed task.
+    """
+    results = {host: failures.get(host, {}) for host in sorted(stats.failures)}
+    refusals = {
+        (refusal["code"], refusal["subject"]): refusal
+        for result in results.values()
+        for refusal in result.get("refusals") or ()
+    }
+    errors = {host: str(result.get("msg", "")) for host, result in results.items() if not result.get("refusals")}
+    outcome = "unchanged"
+    if errors or not stats.processed:
+        outcome = "failed"
+    elif refusals:
+        outcome = "refused"
+    elif stats.dark:
+        outcome = "failed"
+    elif stats.changed:
+        outcome = "pending" if check_mode else "changed"
+    return {
+        "outcome": outcome,
+        "changed": sorted(stats.changed),
+        "failed": sorted(results),
+        "unreachable": sorted(stats.dark),
+        "refusals": list(refusals.values()),
+        "errors": errors,
+    }

@@ -37,7 +37,7 @@ from .._data_directory.wal_record import (
 from .._data_directory.wal_scan import read_entries
 from .._machine.files import verify_free
 from .._machine.owner_files import copy_files
-from .._machine.waiting import Waiting
+from .._machine.waiting import attempts
 from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError, pack_snapshot
 from .snapshot.server import serving
@@ -192,9 +192,8 @@ def _copy_member_data(data_dir: str, wal_dir: str, copy: str) -> None:
     :raises DataError: the database still changes after ``_COPY_TIMEOUT_SECONDS``, or the data cannot be copied.
     """
     database = os.path.join(data_dir, "member", "snap", "db")
-    waiting = Waiting("the end of all writes", time.monotonic(), _COPY_TIMEOUT_SECONDS)
     try:
-        while True:
+        for _attempt in attempts(_COPY_TIMEOUT_SECONDS, _IDLE_SECONDS):
             modified = _modification_time(database)
             # After a power cut, the clock may be behind the time of the file.
             if abs(time.time() - modified) > _IDLE_SECONDS:
@@ -204,11 +203,9 @@ def _copy_member_data(data_dir: str, wal_dir: str, copy: str) -> None:
                         copy_files(source, os.path.join(copy, "member", name))
                 if _modification_time(database) == modified:
                     return
-            if waiting.is_over(time.monotonic()):
-                raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
-            time.sleep(_IDLE_SECONDS)
     except (OSError, shutil.Error) as error:
         raise DataError(f"The data in {data_dir} cannot be copied: {error}.") from error
+    raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
 
 
 def _modification_time(path: str) -> float:

@@ -7,9 +7,8 @@
 from __future__ import annotations
 
 import typing as t
-import urllib.parse
 
-from ...module_utils._core.address import bracketed, url_host
+from ...module_utils._core.address import bracketed, parse_url, url_host
 from ...module_utils._core.model import Member, ObservedHost
 from .._desired.datacenters import STANDS_BY
 from .._desired.variables import MAX_LEARNERS
@@ -67,7 +66,7 @@ def _client_port(observed: ObservedHost) -> int | None:
 
     :raises ValueError: the port is invalid.
     """
-    return urllib.parse.urlsplit(observed.running.get(_LISTEN_CLIENTS, "").partition(",")[0]).port
+    return parse_url(observed.running.get(_LISTEN_CLIENTS, "").partition(",")[0]).port
 
 
 def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | None, int | None]) -> str:
@@ -76,9 +75,7 @@ def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | 
     The URL must have a port. The result has only the scheme, host and port. A URL with another scheme or without a host
     is returned unchanged.
     """
-    parts = urllib.parse.urlsplit(url)
-    if parts.scheme not in ("http", "https") or not parts.hostname:
+    parts = parse_url(url)
+    if parts.scheme not in ("http", "https") or not parts.host:
         return url
-    return (
-        f"{parts.scheme}://{bracketed(hosts.get(parts.hostname, parts.hostname))}:{ports.get(parts.port) or parts.port}"
-    )
+    return f"{parts.scheme}://{bracketed(hosts.get(parts.host, parts.host))}:{ports.get(parts.port) or parts.port}"

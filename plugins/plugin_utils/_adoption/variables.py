@@ -14,9 +14,8 @@ import contextlib
 import dataclasses
 import posixpath
 import typing as t
-import urllib.parse
 
-from ...module_utils._core.address import bracketed, is_loopback, parse_ip, unreachable_reason
+from ...module_utils._core.address import bracketed, is_loopback, parse_ip, parse_url, unreachable_reason
 from ...module_utils._core.model import Member, ObservedHost, ObservedPath
 from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.version import Version
@@ -272,8 +271,8 @@ def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
     The host is an empty string if the URL is malformed.
     """
     with contextlib.suppress(ValueError):
-        parts = urllib.parse.urlsplit(urls.partition(",")[0].strip())
-        return parts.hostname or "", parts.port or port
+        parts = parse_url(urls.partition(",")[0].strip())
+        return parts.host, parts.port or port
     return "", port
 
 

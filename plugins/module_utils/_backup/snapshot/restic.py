@@ -28,7 +28,7 @@ import time
 import typing as t
 
 from ..._core.address import without_credentials
-from ..._core.duration import parse_time
+from ..._core.duration import DAY_SECONDS, parse_time
 from ..._core.identity import Identity
 from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future, parse_branches
 from ..._core.url_passwords import has_ambiguous_password, mask_password_in
@@ -41,7 +41,6 @@ from .unprivileged import end_with_parent
 
 _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
 _MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
-_DAY_SECONDS = 86400.0
 _NEW_HOSTNAME = 0x04000000  # for unshare(2)
 _MACHINE_ID_FILES = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # cloned machines differ in the product UUID
 _CLUSTER_TAG_PREFIX = (
@@ -289,8 +288,8 @@ class Restic:
             own_ids = History(traces, newest.time).prunable(newest.cluster_id, keep)
         # Entries of early releases have no tags. They may be the cluster's, so they count until they are read.
         own = [each for each in map(self._snapshot_from_tags, entries) if own_ids.issuperset(each.ids[:1])]
-        days = {int(stored.time // _DAY_SECONDS) for stored in own[:2]}
-        if not own or own[-1].time >= until - min(keep, _DAY_SECONDS) or (len(own) > 1 and len(days) == 1):
+        days = {int(stored.time // DAY_SECONDS) for stored in own[:2]}
+        if not own or own[-1].time >= until - min(keep, DAY_SECONDS) or (len(own) > 1 and len(days) == 1):
             return None
         described = (self._snapshot_with_ids(entry, _snapshot_time(entry) < until) for entry in entries)
         own = [each for each in described if not own_ids.isdisjoint(each.ids[:1])]

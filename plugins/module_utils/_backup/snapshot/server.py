@@ -13,6 +13,7 @@ import contextlib
 import http
 import http.client
 import json
+import math
 import os
 import select
 import socket
@@ -30,9 +31,12 @@ from ..._machine.progress import (
     cpu_seconds,
     measure_server_work,
 )
+from ..._machine.waiting import attempts
 from .binaries import Binaries, failure_reason, leave_network
 from .files import SnapshotError
 from .unprivileged import Shared, end_with_parent, executable_file, lent_directory
+
+_POLL_SECONDS = 0.05
 
 # The names of the Unix sockets. etcd 3.4 only accepts names that look like HOST:PORT.
 _CLIENT, _PEER = "client:0", "peer:0"
@@ -242,9 +246,10 @@ def serving(
             try:
                 server = TemporaryServer(directory, process, log, os.geteuid() if owner is None else owner[0])
                 progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
-                while not server.answers():
+                for _attempt in attempts(math.inf, _POLL_SECONDS):
+                    if server.answers():
+                        break
                     server.verify_running(progress)
-                    time.sleep(0.05)
                 yield server
             finally:
                 process.terminate()

@@ -12,6 +12,7 @@ never becomes the leader. A leader would expire leases and add entries.
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import shutil
 import time
@@ -40,6 +41,7 @@ from ..._data_directory.wal_tail import (
 from ..._machine.files import verify_free
 from ..._machine.owner_files import copy_stream, open_file, read_file
 from ..._machine.progress import IDLE_SERVER_WORK_PER_SECOND, STALL_TIMEOUT_SECONDS, Progress
+from ..._machine.waiting import attempts
 from ..snapshot.binaries import Binaries
 from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
 from ..snapshot.server import Hash, TemporaryServer, serving
@@ -179,10 +181,11 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
         **settings,
     ) as server:
         progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
-        while not _has_snapshot(database, index):
+        for _attempt in attempts(math.inf, _POLL_SECONDS):
+            if _has_snapshot(database, index):
+                break
             server.verify_running(progress)
             _verify_space(data_dir)
-            time.sleep(_POLL_SECONDS)
         yield server
 
 

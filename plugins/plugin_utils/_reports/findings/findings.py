@@ -13,7 +13,7 @@ import math
 import typing as t
 
 from ....module_utils._core.address import url_host
-from ....module_utils._core.duration import duration_text
+from ....module_utils._core.duration import DAY_SECONDS, duration_text
 from ....module_utils._core.finding import (
     LEADER_CHANGES_PER_HOUR,
     MAX_CLOCK_DIFFERENCE_SECONDS,
@@ -112,7 +112,6 @@ def _interpolate(at: float, places: t.Iterable[float], values: t.Iterable[float]
 
 # --- Findings ---
 
-_DAY_SECONDS = 86400
 _MIN_RECENT_WRITES = 100  # with fewer writes during the measurement, the writes since the server's start are used
 _MIN_WRITES_SINCE_START = 1000  # the first writes after a start are slow on any disk
 _WRITES = (
@@ -265,7 +264,7 @@ def _check_write_latency(server: Server, writes: str, series: str, limit: float)
     if (
         recent.total < _MIN_RECENT_WRITES
         and ever.total >= _MIN_WRITES_SINCE_START
-        and server.age <= _DAY_SECONDS
+        and server.age <= DAY_SECONDS
         and ever.exceeds(longest)
     ):
         return slow_writes_text(
@@ -378,7 +377,7 @@ def _compacted_long_ago(server: Server) -> bool:
     That is unknown before etcd 3.5, and for a server that started within the last day.
     """
     last = server.performance.after.series.get("etcd_debugging_mvcc_db_compaction_last")
-    return last is not None and min(server.performance.after.time - last, server.age) > _DAY_SECONDS
+    return last is not None and min(server.performance.after.time - last, server.age) > DAY_SECONDS
 
 
 def _check_versions(servers: t.Sequence[Server]) -> _Evidence:

@@ -9,7 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-DAY_SECONDS = 86400.0
+from ....module_utils._core.duration import DAY_SECONDS
+
 MAX_RUNS_PER_DAY = 3
 """The maximum number of automatic runs of one playbook for one cluster within a day."""
 

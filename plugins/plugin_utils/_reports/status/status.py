@@ -12,6 +12,7 @@ import typing as t
 
 from ....module_utils._cluster.health import combine_endpoints
 from ....module_utils._cluster.quorum import listed_members, quorum
+from ....module_utils._core.duration import HOUR_SECONDS
 from ....module_utils._core.finding import Finding, ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
 from ....module_utils._core.model import ObservedHost, Space
@@ -34,7 +35,6 @@ from .clients import summarize_clients
 from .rows import Row, find_member, observed_row, unobserved_row, why_unobservable
 
 _MAX_SHOWN_CHANGES = 3
-_HOUR_SECONDS = 3600
 
 
 @dataclasses.dataclass(frozen=True)
@@ -161,7 +161,7 @@ def _recent_changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChan
     changes: list[ClusterChange] = []
     for time, host, text in entries:
         last = changes[-1] if changes else None
-        if last is not None and last.text == text and host not in last.hosts and last.time - time < _HOUR_SECONDS:
+        if last is not None and last.text == text and host not in last.hosts and last.time - time < HOUR_SECONDS:
             changes[-1] = dataclasses.replace(last, hosts=(host, *last.hosts))
         else:
             changes.append(ClusterChange(time, (host,), text))

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import DAY_SECONDS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import (
     AUTOMATIC,
-    DAY_SECONDS,
     MANUAL,
     MAX_RUNS_PER_DAY,
     Attempt,

@@ -81,29 +81,14 @@ actions:
   sample: ["change the peer URLs of 8e9e05c52164694d to http://198.51.100.11:2380"]
 """
 
-import contextlib
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.module_binaries import release_binaries
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
-from ..module_utils._client.client import Client
-from ..module_utils._client.transport import local_url
-from ..module_utils._core.errors import ClientError
+from ..module_utils._core.model import fill
 from ..module_utils._deployment.files import Files
-from ..module_utils._deployment.service import Service
-from ..module_utils._instance.instance import (
-    DesiredServer,
-    Instance,
-    build_service,
-    connector,
-    host_path_mapper,
-    instance_from_params,
-    owner_from_params,
-    process_observer,
-    stop,
-)
+from ..module_utils._instance.instance import DesiredServer, connector, instance_from_params, owner_from_params
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
@@ -113,7 +98,7 @@ from ..module_utils._module_support.argspec import (
     instance_spec,
     run_module,
 )
-from ..module_utils._rollout.reconnect import reconnect
+from ..module_utils._rollout.reconnect_member import ReconnectRequest, reconnect_members
 
 
 def argument_spec() -> ArgumentSpec:
@@ -129,79 +114,22 @@ def argument_spec() -> ArgumentSpec:
     return ArgumentSpec(own, instance_spec(), connection_spec())
 
 
-def reconnect_members(module: AnsibleModule) -> list[str]:
-    """Stop the server, update the peer URLs in the member list through a temporary server, and return the actions.
-
-    The option ``peer_urls`` maps member IDs to their new URLs. Does nothing and returns an empty list if the member is
-    healthy, because the cluster has then regained its quorum.
-
-    The server is not started again. Check mode only predicts the action.
-    """
-    params = module.params
-    instance = instance_from_params(params)
-    service = build_service(instance, module.run_command)
-    connect = connector(
-        instance,
-        connection_from_params(params),
-        module.run_command,
-        transport=params["transport"],
-        desired=DesiredServer(params["environment"], params["unit"]),
-    )
-    if _is_healthy(service, connect):
-        return []
-    if module.check_mode:
-        return [f"change the peer URLs of {', '.join(params['peer_urls'])}"]
-    actions = stop(service, check_mode=False)
-    with contextlib.ExitStack() as stack:
-        clients = [stack.enter_context(contextlib.closing(connect(url))) for url in params["endpoints"]]
-        return actions + reconnect(
-            release_binaries(params["release"], params["config_dir"], module.run_command),
-            _host_environment(instance, params),
-            _owner_ids(params),
-            {member_id: tuple(urls) for member_id, urls in params["peer_urls"].items()},
-            clients,
-            params["start_timeout"],
-        )
-
-
-def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
-    """Return whether the service's etcd process is running and passes its health check.
-
-    The result is false if the server cannot be reached. ``connect`` returns a client for a URL.
-    """
-    process = process_observer(service)(service.observed().main_pid)
-    url = local_url(process.environment) if process is not None else ""
-    if not url:
-        return False
-    with contextlib.closing(connect(url)) as client:
-        try:
-            return client.healthy()[0]
-        except ClientError:
-            return False
-
-
-def _host_environment(instance: Instance, params: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Return the option ``environment``, with paths in a container translated to paths on the host."""
-    path_on_host = host_path_mapper(instance, params["unit"])
-    values = {name: str(value) for name, value in params["environment"].items()}
-    return {name: path_on_host(value) if value.startswith("/") else value for name, value in values.items()}
-
-
-def _owner_ids(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
-    """Return the UID and GID for the temporary server, or ``None`` for a Procfile or if the module is not root."""
-    owner = owner_from_params(params)
-    return None if params["deployment"] == "procfile" or owner.unprivileged else owner.ids()
-
-
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Stop the server and update the peer URLs in the member list, and return ``changed`` and ``actions``.
 
     The instance is locked meanwhile. Nothing is done if the member is healthy, and check mode only predicts the action.
     The server is not started again.
     """
-    check_waits(module.params, "start_timeout")
-    with Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):
-        actions = reconnect_members(module)
+    params, run = module.params, module.run_command
+    check_waits(params, "start_timeout")
+    instance = instance_from_params(params)
+    request = fill(ReconnectRequest, params, owner=owner_from_params(params))
+    desired = DesiredServer(params["environment"], params["unit"])
+    with Files(instance.config_dir).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):
+        connect = connector(
+            instance, connection_from_params(params), run, transport=params["transport"], desired=desired
+        )
+        actions = reconnect_members(instance, request, connect, run, check_mode=module.check_mode)
     return {"changed": bool(actions), "actions": actions}
 
 

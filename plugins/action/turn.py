@@ -11,7 +11,6 @@ import os
 import typing as t
 
 from ..module_utils._core.errors import QuorumError
-from ..module_utils._core.model import decode
 from ..plugin_utils._ansible.action import Result
 from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.hosts import OBSERVED, rescued_failure
@@ -28,7 +27,8 @@ from ..plugin_utils._pipeline.module_calls import (
     describe_outcome,
     take_turn,
 )
-from ..plugin_utils._planner.plan import CERTIFY, HostPlan, Step
+from ..plugin_utils._pipeline.plan_data import decode_host_plan
+from ..plugin_utils._planner.plan import CERTIFY, HostPlan
 from ..plugin_utils._planner.refusals import Refusals
 
 _WITHOUT_LOGIN = ("certificate_files", "proxy")  # all other modules talk to etcd
@@ -56,12 +56,15 @@ class ActionModule(TransferringAction):
         if failed and arguments["phase"] != "wait":
             host = variables["inventory_hostname"]
             return {"failed": True, "left": True, "msg": f"{', '.join(failed)} failed earlier. {host} was not changed."}
-        host_plan, spec = decode(HostPlan, plan), plan["spec"]
+        host_plan, spec = decode_host_plan(plan), plan["spec"]
+        host_step = host_plan.steps[arguments["number"]]
+        assert host_step is not None
+        step = host_step.step
         creator = raw_variables(variables["hostvars"], planned["first"]) if planned["token"] else {}
         token, secret = creator.get(arguments["token"]) or {}, arguments["discovery_password"]
         calls = take_turn(
             host_plan,
-            decode(Step, planned),
+            step,
             step_timing(planned, active, phase=arguments["phase"], last=arguments["last"]),
             discovery=token.get("environment") or {},
             secrets={"ETCD_DISCOVERY_PASSWORD": secret} if secret and spec["discovery_user"] else {},
@@ -75,7 +78,6 @@ class ActionModule(TransferringAction):
             release = result["needs"]["release"]
             ends = f"The test restore ends here, because this host lacks {release}, which a real restore installs."
             result["warnings"] = [*result.get("warnings", ()), ends]
-        step = decode(Step, planned)
         for text in filter(
             None, (describe_outcome(host_plan.cluster, step, result), describe_failed_upgrade(host_plan, step, result))
         ):

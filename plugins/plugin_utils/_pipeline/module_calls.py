@@ -19,34 +19,30 @@ from ...module_utils._core.duration import time_text
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import size_text
 from .._desired.errors import fatal
-from .._planner.plan import (
-    BACKUP,
-    CERTIFY,
-    DEFRAGMENT,
-    DESTROY,
-    RESTORE,
-    RESTORE_KEYS,
-    SWITCHOVER,
-    USAGE,
-    HostPlan,
-    Step,
-)
+from .._planner.plan import BACKUP, CERTIFY, DESTROY, RESTORE, RESTORE_KEYS, USAGE, HostPlan, Step
 from .._planner.planner import step_text
+from .._planner.step_options import (
+    ArchivedMoment,
+    BackupOptions,
+    DefragmentOptions,
+    DestroyOptions,
+    OperationOptions,
+    PrepareOptions,
+    ProvideOptions,
+    RestoreKeysOptions,
+    RestoreOptions,
+    SnapshotOnController,
+    SnapshotOnHost,
+    StartAfterReconnecting,
+    StartWithoutWaiting,
+    StopOptions,
+    SwitchoverOptions,
+    UsageOptions,
+    VerifyOptions,
+)
+from .option_data import encode_options
 
 Result = t.Mapping[str, t.Any]
-# The module and its state for each action of an operation.
-_OPERATIONS = {
-    BACKUP: ("snapshot", ""),
-    DEFRAGMENT: ("defragment", ""),
-    USAGE: ("usage_info", ""),
-    RESTORE_KEYS: ("restore_keys", ""),
-    SWITCHOVER: ("switchover", ""),
-    "provide": ("restore", "provided"),
-    "prepare": ("restore", "prepared"),
-    RESTORE: ("restore", "placed"),
-    "verify": ("restore", "verified"),
-    "stop": ("server", "stopped"),
-}
 # Takes public keys by name, and returns signed certificates by file name.
 Sign = t.Callable[[t.Mapping[str, str]], t.Dict[str, str]]
 
@@ -72,10 +68,10 @@ _RECONNECT_OPTIONS = {
     *("release_dir", "procfile_dir", "procfile_runner", "owner", "group", "start_timeout"),
 }
 _CONNECTION_OPTIONS = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
+_SERVER_OPTION_TYPES = (RestoreOptions, DestroyOptions, StartWithoutWaiting, StartAfterReconnecting)
 _SERVER_ACTIONS = {"join": "bootstrap", RESTORE: "start"}
-_UNKNOWN_MEMBER_WAIT_SECONDS = (
-    20.0  # how long a join waits for members outside the inventory, which may be permanently down
-)
+# How long a join waits for members outside the inventory, which may be permanently down.
+_UNKNOWN_MEMBER_WAIT_SECONDS = 20.0
 # How often a run reports the progress of a server that copies or reads much data. It is shorter than the silence after
 # which a task prints a less specific line.
 _PROGRESS_INTERVAL_SECONDS = 20.0
@@ -110,17 +106,8 @@ def take_turn(
 ) -> Calls:
     """Yield the module calls that carry out a step, in order. The caller sends back the result of each call.
 
-    1. A ``certify`` step only creates the host's keys, and installs the certificates from ``sign``.
-    2. An operation, such as a backup, a stage of a restore or ``stop``, only runs its module. The exception is the
-       stage ``restore``, which continues in order to start the server.
-    3. A step with the option ``peer_urls`` reconnects the members at their new addresses.
-    4. The membership changes, decommissioning and other calls of ``_before_start`` follow. ``remove`` and ``destroy``
-       steps end here.
-    5. The module ``server`` applies the step's action, and waits for the server.
-    6. With ``step.promote``, the learner is promoted, unless the phase is ``start`` or the server is still awaited.
-
-    The phase ``wait`` skips the calls of 2 to 4. Check mode installs no certificates, and ends after an operation or a
-    reconnection. It also skips membership changes, which the plan has already validated.
+    The phase ``wait`` only waits for a server that an earlier call has started. Check mode skips the membership
+    changes, which the plan has already validated.
 
     :param discovery: the environment variables that the discovery token adds to a bootstrap.
     :param secrets: the confidential environment variables for discovery.
@@ -132,14 +119,30 @@ def take_turn(
         if sign is not None and not check_mode:
             yield Call("certificate_files", {**plan.certificate_files, "files": sign(created["public_keys"])})
         return
-    if step.action in _OPERATIONS and timing.phase != "wait":
-        snapshot = (yield from _run_operation(plan, step)).get("snapshot") or {}
-        if plan.upgrade and step.action == BACKUP and snapshot.get("problem"):
-            raise fatal("upgrade", Refused, version=plan.upgrade[1], problem=snapshot["problem"])
-    if step.action in _OPERATIONS and (step.action != RESTORE or check_mode):
-        return
-    if "peer_urls" in step.options and timing.phase != "wait":
-        yield _make_reconnect_call(plan, step)
+    options = step.options
+    if options is None or isinstance(options, _SERVER_OPTION_TYPES):
+        yield from _change_server(plan, step, timing, discovery or {}, secrets or {}, check_mode=check_mode)
+    elif timing.phase != "wait":
+        yield from _run_operation(plan, options)
+
+
+def _change_server(
+    plan: HostPlan,
+    step: Step,
+    timing: Timing,
+    discovery: t.Mapping[str, str],
+    secrets: t.Mapping[str, str],
+    *,
+    check_mode: bool,
+) -> Calls:
+    """Yield the calls for a step that starts, changes or removes a server or its member."""
+    if isinstance(step.options, RestoreOptions):
+        if timing.phase != "wait":
+            yield _make_restore_call(plan, "placed", step.options)
+        if check_mode:
+            return
+    if isinstance(step.options, StartAfterReconnecting) and timing.phase != "wait":
+        yield _make_reconnect_call(plan, step.options)
         if check_mode:
             return
     joined: Result = {}
@@ -147,7 +150,7 @@ def take_turn(
         joined = yield from _before_start(plan, step, check_mode=check_mode)
     if step.action in ("remove", DESTROY):
         return
-    options = _server_options(plan, step, timing, joined, discovery or {}, secrets or {}, check_mode=check_mode)
+    options = _server_options(plan, step, timing, joined, discovery, secrets, check_mode=check_mode)
     started = yield from _start(options, timing)
     if step.promote and timing.phase != "start" and not started.get("waiting") and not check_mode:
         yield _make_member_call(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
@@ -168,61 +171,90 @@ def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Resul
     return started
 
 
-def _run_operation(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Result]:
-    """Yield the call for a step of an operation, and return its result.
+def _run_operation(plan: HostPlan, options: OperationOptions) -> Calls:
+    """Yield the calls for a step that starts no server, such as a backup or a stage of a restore."""
+    if isinstance(options, BackupOptions):
+        yield from _back_up(plan, options)
+    elif isinstance(options, RestoreKeysOptions):
+        yield from _restore_keys(plan, options)
+    elif isinstance(options, ProvideOptions):
+        yield _make_provide_call(plan, options)
+    elif isinstance(options, PrepareOptions):
+        yield _make_prepare_call(plan, options)
+    elif isinstance(options, VerifyOptions):
+        yield _make_restore_call(plan, "verified", options)
+    elif isinstance(options, DefragmentOptions):
+        yield Call("defragment", {**plan.operation, **encode_options(options)})
+    elif isinstance(options, UsageOptions):
+        yield Call("usage_info", {**_connection_options(plan), **encode_options(options)})
+    elif isinstance(options, SwitchoverOptions):
+        yield Call("switchover", {**_connection_options(plan), **encode_options(options)})
+    else:
+        yield _make_stop_call(plan, options)
 
-    If the step has the option ``provide``, as a restore of keys may, a call of ``restore`` first creates the snapshot
-    on the host. The operation then uses and discards that snapshot. If no snapshot was kept, the first call's result is
-    returned, and the operation does not run.
+
+def _back_up(plan: HostPlan, options: BackupOptions) -> Calls:
+    """Yield the call that takes a snapshot.
+
+    :raises Refused: the snapshot could not be verified, and an upgrade over several minor versions relies on it.
     """
-    options = dict(step.options)
-    if "provide" in options:
-        provide = {**plan.operation, "state": "provided", **options.pop("provide")}
-        provided = yield Call("restore", provide, upload=_backup_to_convert(provide))
-        if "kept" not in provided:  # a dry run ends here if the etcd binaries are missing
-            return provided
-        options.update(snapshot=provided["kept"], discard=True)
-    return (yield _make_operation_call(plan, dataclasses.replace(step, options=options)))
+    fetch = {"fetch": plan.local} if plan.local else {}
+    result = yield Call("snapshot", {**plan.operation, **encode_options(options)}, fetch=fetch)
+    problem = (result.get("snapshot") or {}).get("problem")
+    if plan.upgrade and problem:
+        raise fatal("upgrade", Refused, version=plan.upgrade[1], problem=problem)
 
 
-def _make_operation_call(plan: HostPlan, step: Step) -> Call:
-    """Return the module call for a step of an operation such as a backup or a restore, with its file transfers.
-
-    A usage report, a restore of keys and a switchover receive the plan's connection options and the step's options, and
-    for a point in time also the instance's ``config_dir`` and ``service``. ``stop`` receives only the plan's server
-    options. Other steps receive the plan's operation options and the step's options.
-
-    ``plan.local`` is the path on the controller for these transfers:
-
-    * A backup is downloaded there, if the path is set.
-    * ``provide`` with the option ``copy_to`` downloads to the path's parent directory.
-    * A restore of keys uploads the snapshot, unless the step has the option ``snapshot`` or ``moment``.
-    * ``prepare`` uploads the snapshot, unless the step has the option ``snapshot``, ``keep`` or ``size``. With
-      ``former_ids_file``, the snapshot's ``.ids`` file is uploaded too.
-    """
-    module, state = _OPERATIONS[step.action]
-    if step.action in (USAGE, RESTORE_KEYS, SWITCHOVER):
-        connection = {name: plan.member[name] for name in _CONNECTION_OPTIONS if name in plan.member}
-        if "moment" in step.options:
-            connection.update({name: plan.operation[name] for name in ("config_dir", "service")})
-        uploads = step.action == RESTORE_KEYS and not {"snapshot", "moment"}.intersection(step.options)
-        return Call(module, {**connection, **step.options}, upload={"snapshot": plan.local} if uploads else {})
-    if module == "server":
-        return Call(module, {**plan.server, "state": state})
-    options = {**plan.operation, **({"state": state} if state else {}), **step.options}
-    if step.action == BACKUP:
-        return Call(module, options, fetch={"fetch": plan.local} if plan.local else {})
-    if state == "provided":
-        fetch = {"copy_to": posixpath.dirname(plan.local)} if "copy_to" in options else {}
-        return Call(module, options, upload=_backup_to_convert(options), fetch=fetch)
-    uploads = state == "prepared" and not {"snapshot", "keep", "size"}.intersection(step.options)
-    ids = {"former_ids_file": f"{plan.local}.ids"} if "former_ids_file" in step.options else {}
-    return Call(module, options, upload={"snapshot": plan.local, **ids} if uploads else {})
+def _restore_keys(plan: HostPlan, options: RestoreKeysOptions) -> Calls:
+    """Yield the call that writes keys from a backup, after a call that makes the snapshot if that is needed."""
+    source = options.source
+    common = _connection_options(plan)
+    if isinstance(source, ProvideOptions):
+        provided = yield _make_provide_call(plan, source)
+        if provided.get("kept") is None:  # a dry run ends here if the etcd binaries are missing
+            return
+        options = dataclasses.replace(options, source=SnapshotOnHost(provided["kept"]))
+        common["discard"] = True
+    elif isinstance(source, ArchivedMoment):
+        common.update(config_dir=plan.operation["config_dir"], service=plan.operation["service"])
+    upload = {"snapshot": plan.local} if isinstance(source, SnapshotOnController) else {}
+    yield Call("restore_keys", {**common, **encode_options(options)}, upload=upload)
 
 
-def _backup_to_convert(options: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Return the upload for a call that provides a snapshot: the controller's backup, if the host has to convert it."""
-    return {"snapshot": options["snapshot"]} if options.get("source") == "convert" else {}
+def _make_provide_call(plan: HostPlan, options: ProvideOptions) -> Call:
+    """Return the call that makes a snapshot from the source of a restore."""
+    return dataclasses.replace(
+        _make_restore_call(plan, "provided", options),
+        upload={"snapshot": options.place} if options.kind == "convert" else {},
+        fetch={"copy_to": posixpath.dirname(plan.local)} if options.download else {},
+    )
+
+
+def _make_prepare_call(plan: HostPlan, options: PrepareOptions) -> Call:
+    """Return the call that makes a member's new data from a snapshot."""
+    upload = {}
+    if isinstance(options.snapshot, SnapshotOnController):
+        upload["snapshot"] = plan.local
+        if options.has_history_file:
+            upload["former_ids_file"] = f"{plan.local}.ids"
+    return dataclasses.replace(_make_restore_call(plan, "prepared", options), upload=upload)
+
+
+def _make_restore_call(
+    plan: HostPlan, state: str, options: ProvideOptions | PrepareOptions | RestoreOptions | VerifyOptions
+) -> Call:
+    """Return a call of the module ``restore``, without file transfers."""
+    return Call("restore", {**plan.operation, "state": state, **encode_options(options)})
+
+
+def _make_stop_call(plan: HostPlan, options: StopOptions) -> Call:
+    """Return the call that only stops the server."""
+    return Call("server", {**plan.server, "state": "stopped", **encode_options(options)})
+
+
+def _connection_options(plan: HostPlan) -> dict[str, t.Any]:
+    """Return the options with which a module connects to the cluster."""
+    return {name: value for name, value in plan.member.items() if name in _CONNECTION_OPTIONS}
 
 
 def _make_lost_backup_call(plan: HostPlan) -> Call:
@@ -237,16 +269,12 @@ def _make_lost_backup_call(plan: HostPlan) -> Call:
     return Call("restore", {"state": "listed", "source": "restic", "cluster": plan.cluster, "identity": identity})
 
 
-def _make_reconnect_call(plan: HostPlan, step: Step) -> Call:
-    """Return the call that reconnects the members of a cluster at their new addresses, before this member starts.
-
-    The module ``reconnect`` receives the member and server options that it accepts, the desired release, environment
-    and unit, the other members' client URLs, and the step's options.
-    """
-    options = {name: value for name, value in {**plan.member, **plan.server}.items() if name in _RECONNECT_OPTIONS}
+def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Call:
+    """Return the call that reconnects the members of a cluster at their new addresses, before this member starts."""
+    common = {name: value for name, value in {**plan.member, **plan.server}.items() if name in _RECONNECT_OPTIONS}
     desired = plan.desired
     server = {"release": desired.release, "environment": desired.environment, "unit": desired.unit}
-    return Call("reconnect", {**options, **server, "endpoints": list(plan.peers), **step.options})
+    return Call("reconnect", {**common, **server, "endpoints": list(plan.peers), **encode_options(options)})
 
 
 def describe_outcome(cluster: str, step: Step, result: Result) -> str:
@@ -319,7 +347,8 @@ def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generato
         yield _make_member_call(plan, id=step.remove, state="absent", **options)
     if step.decommission:
         only_if = {"last_index": step.last_index, "member_id": step.data_id, "unused": step.unused}
-        yield Call("server", {**plan.server, "state": "absent", **only_if, **step.options})
+        options = encode_options(step.options) if isinstance(step.options, DestroyOptions) else {}
+        yield Call("server", {**plan.server, "state": "absent", **only_if, **options})
     if step.add and not check_mode:
         options = (
             {"wait_timeout": min(plan.member["wait_timeout"], _UNKNOWN_MEMBER_WAIT_SECONDS)} if step.strangers else {}
@@ -351,19 +380,13 @@ def _server_options(
 ) -> dict[str, t.Any]:
     """Return the options of the module ``server``, from the plan, the desired state, the step and its timing.
 
-    The action ``join`` becomes ``bootstrap``, and ``restore`` becomes ``start``. A phase in the step's options wins
-    over the phase in ``timing``. ``return_after`` defaults to ``_PROGRESS_INTERVAL_SECONDS``.
-
-    If the step adds a member, the member ID and the settings to join the existing cluster come from ``joined``, the
-    result of adding the member. Otherwise, any bootstrap settings of the step are extended with ``discovery``, and
-    ``secrets`` are passed if the step has a discovery token. In check mode, the member ID of an unused server is
-    cleared, because that server has not been decommissioned.
+    :param joined: the result of adding the member, if the step adds a member.
     """
     desired = plan.desired
     options = {
         **plan.server,
         "action": _SERVER_ACTIONS.get(step.action, step.action),
-        "phase": step.options.get("phase", timing.phase),
+        "phase": "start" if isinstance(step.options, StartWithoutWaiting) else timing.phase,
         "simultaneous": timing.simultaneous,
         "release": desired.release,
         "version": desired.version,

@@ -46,6 +46,7 @@ from .._planner.plan import (
 from .._planner.planner import members_text, plan, plan_text
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_complete, raise_if_invalid, read_spec
+from .plan_data import encode_host_plan
 from .prepare_tls import (
     OpenDirectory,
     plan_options,
@@ -59,7 +60,6 @@ from .restore_source import SURVIVORS, find_source, is_snapshot_path
 from .split_by_host import (
     Cluster,
     collect_members,
-    encode_host_plan,
     host_plan,
     is_at_once,
     is_idle,

@@ -35,19 +35,18 @@ from .._planner.plan import (
     SWITCHOVER,
     AbsentHost,
     HostPlan,
+    HostStep,
     Plan,
     Source,
+    Step,
 )
+from .._planner.step_options import StartAfterReconnecting
 
 # A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
 _LAST_ROUND = 7
 _LAST_ROUND_AFTER_COLD_START = 2
 # After a plan of these kinds, the cluster has a quorum and is planned again.
 _KINDS_PLANNED_AGAIN = ("cold-start", "certificates", RESTORE, SWITCHOVER)
-_OPTIONAL_FIELD_GROUPS = (
-    ("certificate_files", "certificates", "certificate_names"),
-    ("operation", "local"),
-)
 # The role's task files in their order, each with the fields of a host's plan that make the file necessary.
 _TASKS = {
     "open_ports": ("closed_ports",),
@@ -62,7 +61,6 @@ _TASKS = {
     "plan_again": ("again",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
-_RESTIC_ACTIONS = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
 # Options of the module ``server`` that are named like fields of ``MemberSpec``. No other module has the first group.
 _SERVER_ONLY_OPTIONS = ("former_data_dir", "allow_downtime", "gate_timeout", "start_timeout")
 _SPEC_OPTIONS = ("release_dir", "procfile_dir", "procfile_runner", "group", *_SERVER_ONLY_OPTIONS)
@@ -140,7 +138,7 @@ def host_plan(
     scheduled = dataclasses.replace(spec, backup_every="") if spec.stands_by else spec
     everyone = [spec.host for spec in cluster.specs if spec.host not in cluster_plan.proxies]
     steps = [
-        encode_host_step(desired.host, cluster_plan, number, everyone, at_once=at_once)
+        make_host_step(desired.host, cluster_plan, number, everyone, at_once=at_once)
         for number in range(len(cluster_plan.turns))
     ]
     login = {**credentials(desired), **connect_options(vars(spec))}
@@ -176,7 +174,7 @@ def host_plan(
             "cluster_id": cluster_plan.cluster_id,
             **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
             "keep_certificates": runs_proxy
-            or any(step.get("action") not in (None, "remove", DESTROY, CERTIFY) for step in steps),
+            or any(own.step.action not in ("remove", DESTROY, CERTIFY) for own in steps if own is not None),
         },
         member={
             **login,
@@ -489,18 +487,6 @@ def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: i
     return "turn_together" if waits else "turn"
 
 
-def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
-    """Return a host's plan as plain data, without the fields for an operation or certificates if they are unused.
-
-    The additional key ``restic`` is true if a restic repository is configured, and the host either writes a backup
-    timer or has a step that bootstraps, takes a backup, provides a restore's source or restores keys.
-    """
-    unused = {name for names in _OPTIONAL_FIELD_GROUPS if not getattr(plan, names[0]) for name in names}
-    uses_restic = plan.schedule.get("every") or any(step.get("action") in _RESTIC_ACTIONS for step in plan.steps)
-    restic = bool(plan.spec["backup_restic"] and uses_restic)
-    return {**{name: value for name, value in encode(plan).items() if name not in unused}, "restic": restic}
-
-
 def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
     """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
 
@@ -531,54 +517,45 @@ def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinis
     return tuple(sorted({step.host for turn in cluster_plan.turns for step in turn.steps})) if again else ()
 
 
-def encode_host_step(
+def make_host_step(
     host: str, cluster_plan: Plan, number: int, everyone: t.Collection[str] = (), *, at_once: bool
-) -> dict[str, t.Any]:
-    """Return the host's step in the turn with index ``number`` as plain data, or an empty dictionary if it has no step.
-
-    The step's ``changes`` are left out. The result also describes the turn: its ``hosts``, its ``first`` host, whether
-    servers start in the same task (``simultaneous``), and how many must then start (``enough``). If tasks do not run on
-    all hosts ``at_once``, a second task waits for these servers (``two_phase``).
-
-    The key ``needs`` lists the other hosts that must not have failed before the step. The first rule that applies
-    decides:
-
-    1. A step that reconnects a member at new peer URLs needs no host, because it waits for a quorum of any members.
-    2. A step of a cold start needs the hosts of earlier turns, except for steps that only install certificates, because
-       the cluster serves no client until the cold start has finished.
-    3. Any other step needs all hosts that act in any turn, because a failed installation must prevent every turn. In an
-       upgrade in steps, it also needs ``everyone``, because each host has installed its later releases.
-
-    The first start of a member additionally needs the hosts of its turn and ``everyone``, because each host has
-    verified that it reaches the new member.
+) -> HostStep | None:
+    """Return the host's step in the turn with index ``number``, or ``None`` if the host has no step there.
 
     :param everyone: the hosts of all members.
+    :param at_once: whether tasks run on all hosts of the play at the same time.
     """
     turn = cluster_plan.turns[number]
-    steps = turn.steps
-    own = next((step for step in steps if step.host == host), None)
+    own = next((step for step in turn.steps if step.host == host), None)
     if own is None:
-        return {}
+        return None
     simultaneous = turn.is_simultaneous(own)
+    return HostStep(
+        own,
+        turn_hosts=tuple(step.host for step in turn.steps),
+        required_hosts=tuple(sorted(_find_required_hosts(own, cluster_plan, number, everyone) - {host})),
+        simultaneous=simultaneous,
+        two_phase=simultaneous and not at_once,
+        enough=turn.enough if simultaneous else 0,
+    )
+
+
+def _find_required_hosts(own: Step, cluster_plan: Plan, number: int, everyone: t.Collection[str]) -> set[str]:
+    """Return the hosts that must not have failed before a step of the turn with index ``number``."""
+    turns = cluster_plan.turns
+    if isinstance(own.options, StartAfterReconnecting):
+        return set()  # a reconnect waits for a quorum of any members
     if cluster_plan.kind == "cold-start":
-        needed = {step.host for turn in cluster_plan.turns[:number] for step in turn.steps if step.action != CERTIFY}
+        # Certificates do not count, because the cluster serves no client until the cold start has finished.
+        required = {step.host for turn in turns[:number] for step in turn.steps if step.action != CERTIFY}
     else:
-        needed = {step.host for turn in cluster_plan.turns for step in turn.steps}
-        needed |= set(everyone if cluster_plan.later else ())
-    if own.action != "prepare" and "peer_urls" in own.options:
-        needed = set()  # a reconnect waits for a quorum of any members
+        # A failed installation must prevent every turn. In an upgrade in steps, all hosts install later releases.
+        required = {step.host for turn in turns for step in turn.steps}
+        required |= set(everyone if cluster_plan.later else ())
     if own.starts_new_member:
-        needed |= {*everyone, *(step.host for step in steps)}
-    return {
-        # The changes are only for the text of the plan.
-        **{name: value for name, value in encode(own).items() if name != "changes"},
-        "simultaneous": simultaneous,
-        "two_phase": simultaneous and not at_once,
-        "first": steps[0].host,
-        "hosts": [step.host for step in steps],
-        "enough": turn.enough if simultaneous else 0,
-        "needs": sorted(needed - {host}),
-    }
+        # Each host has verified that it reaches the new member.
+        required |= {*everyone, *(step.host for step in turns[number].steps)}
+    return required
 
 
 def credentials(desired: Desired) -> dict[str, str]:

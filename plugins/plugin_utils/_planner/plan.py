@@ -28,6 +28,22 @@ from ...module_utils._core.settings.flags import flag_changes
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
 from .datacenters.lost_members import fencing_drift
+from .step_options import (
+    BackupOptions,
+    DefragmentOptions,
+    DestroyOptions,
+    PrepareOptions,
+    ProvideOptions,
+    RestoreKeysOptions,
+    RestoreOptions,
+    StartAfterReconnecting,
+    StartWithoutWaiting,
+    StepOptions,
+    StopOptions,
+    SwitchoverOptions,
+    UsageOptions,
+    VerifyOptions,
+)
 
 _PRIVATE_MODE = "0700"
 
@@ -37,6 +53,22 @@ USAGE = "usage"
 RESTORE_KEYS = "restore-keys"  # a restore of some keys only, for which no server stops
 SWITCHOVER = "switchover"
 FAILOVER = "failover"  # a restore in the surviving data center
+
+# The actions that are not listed have no options.
+_OPTION_TYPES: dict[str, type | tuple[type, ...]] = {
+    BACKUP: BackupOptions,
+    "provide": ProvideOptions,
+    "prepare": PrepareOptions,
+    RESTORE: RestoreOptions,
+    "verify": VerifyOptions,
+    RESTORE_KEYS: RestoreKeysOptions,
+    DEFRAGMENT: DefragmentOptions,
+    USAGE: UsageOptions,
+    SWITCHOVER: SwitchoverOptions,
+    "stop": StopOptions,
+    DESTROY: DestroyOptions,
+    "start": (StartWithoutWaiting, StartAfterReconnecting, type(None)),
+}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -198,9 +230,7 @@ class Step:
     :ivar snapshot: the raft index that a snapshot of the previous release must cover before the desired release starts;
         0 if no snapshot is needed.
     :ivar disarm: whether to disarm the NOSPACE alarm once the server is healthy.
-    :ivar options: the options of the module that carries out a backup, a restore, ``defragment`` or ``destroy``. A
-        ``start`` has the option ``phase: start`` if its server cannot become healthy before the next turn. With the
-        option ``peer_urls`` (the URLs of all members, by ID), a ``start`` first reconnects the members.
+    :ivar options: what only this action needs. ``_OPTION_TYPES`` has the dataclass for each action.
     """
 
     host: str
@@ -225,7 +255,12 @@ class Step:
     downgrade: str = ""
     snapshot: int = 0
     disarm: bool = False
-    options: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    options: StepOptions = None
+
+    def __post_init__(self) -> None:
+        # The type of the options selects the modules, so a mismatch would run something else than the plan shows.
+        if not isinstance(self.options, _OPTION_TYPES.get(self.action, type(None))):
+            raise TypeError(f"A {self.action} step cannot have options of the type {type(self.options).__name__}.")
 
     @property
     def starts(self) -> bool:
@@ -281,6 +316,25 @@ class Plan:
 
 
 @dataclasses.dataclass(frozen=True)
+class HostStep:
+    """A host's step, with what the host has to know about the step's turn.
+
+    :ivar turn_hosts: the hosts of all steps of the turn. The first host creates the discovery token.
+    :ivar required_hosts: the other hosts that must not have failed before the step.
+    :ivar simultaneous: whether the step starts a server in the same task as other steps.
+    :ivar two_phase: whether a second task waits for the server, because tasks do not run on all hosts at once.
+    :ivar enough: see ``Turn.enough``; 0 unless the step is ``simultaneous``.
+    """
+
+    step: Step
+    turn_hosts: tuple[str, ...]
+    required_hosts: tuple[str, ...] = ()
+    simultaneous: bool = False
+    two_phase: bool = False
+    enough: int = 0
+
+
+@dataclasses.dataclass(frozen=True)
 class HostPlan:
     """One host's part of its cluster's plan. The role reads it as ``__etcd_plan``, and each turn decodes it.
 
@@ -290,7 +344,7 @@ class HostPlan:
     :ivar length: the number of turns.
     :ivar round: how many plans this run has made for the cluster before.
     :ivar again: the hosts that must not fail for the cluster to be planned again. Empty if no further plan is needed.
-    :ivar steps: the host's step in each turn, or an empty dictionary for a turn without a step.
+    :ivar steps: the host's step in each turn, or ``None`` for a turn without a step.
     :ivar server: the options of the module ``server`` that are the same in all turns.
     :ivar member: the options of the module ``member`` that are the same in all turns.
     :ivar operation: the options of the module that carries out a backup, a restore or a defragmentation.
@@ -322,7 +376,7 @@ class HostPlan:
     length: int = 0
     round: int = 0
     again: tuple[str, ...] = ()
-    steps: tuple[dict[str, t.Any], ...] = ()
+    steps: tuple[HostStep | None, ...] = ()
     server: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     member: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     operation: dict[str, t.Any] = dataclasses.field(default_factory=dict)

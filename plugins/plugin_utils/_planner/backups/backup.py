@@ -14,6 +14,7 @@ from ..draft import Draft
 from ..messages import PlanWarning, refused
 from ..plan import BACKUP, CONVERGE, Plan, Step, Turn
 from ..refusals import Refusal
+from ..step_options import BackupDestination, BackupOptions
 from ..view import ClusterView
 from .v2_keys import describe_omitted_v2_keys
 
@@ -30,7 +31,7 @@ def draft_backup(view: ClusterView) -> Draft:
     if not writers:
         hosts = ", ".join(desired.host for desired, _status in voters)
         raise refused(view, Refusal.of("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
-    step = Step(view.choose_follower(writers), BACKUP, "is healthy and takes the snapshot")
+    step = Step(view.choose_follower(writers), BACKUP, "is healthy and takes the snapshot", options=BackupOptions())
     warnings = [PlanWarning(text) for text in describe_omitted_v2_keys(view.observed)]
     return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")], warnings)
 
@@ -67,7 +68,7 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     turns = []
     for desired in view.desired:
         if desired.host in hosts:
-            options = {"config_dir": desired.config_dir, "path": directory, "cluster": view.options.cluster}
+            options = BackupOptions(BackupDestination(directory, desired.config_dir, view.options.cluster))
             step = Step(desired.host, BACKUP, "takes a new snapshot", options=options)
             turns.append(Turn((step,), f"the last backup was not taken with etcd {'.'.join(map(str, minor))}"))
     return dataclasses.replace(plan, kind=CONVERGE, turns=(*plan.turns, *turns)) if turns else plan

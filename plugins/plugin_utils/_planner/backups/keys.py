@@ -6,14 +6,20 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ..draft import Draft
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused, refused
 from ..plan import RESTORE_KEYS, USAGE, Step, Turn
 from ..refusals import Refusal
+from ..step_options import (
+    ArchivedMoment,
+    KeySource,
+    RestoreKeysOptions,
+    SnapshotOnController,
+    SnapshotOnHost,
+    UsageOptions,
+)
 from ..view import ClusterView
-from .restore import check_source, make_provide_step
+from .restore import check_source, make_provide_options, make_provide_step
 
 
 def draft_usage(view: ClusterView) -> Draft:
@@ -26,7 +32,7 @@ def draft_usage(view: ClusterView) -> Draft:
         raise refused(view, Refusal.of("no-healthy-member/usage", view.options.cluster))
     host = view.choose_follower(voters)
     local = view.observed[host].local
-    options = {"endpoints": [local.endpoint]} if local is not None else {}
+    options = UsageOptions((local.endpoint,) if local is not None else ())
     return Draft(view, USAGE, [Turn((Step(host, USAGE, "reads its keys", options=options),), "read only")])
 
 
@@ -46,20 +52,23 @@ def draft_key_restore(view: ClusterView) -> Draft:
     if source.kind == "data":
         raise refused(view, Refusal.of("quorum-present", view.options.cluster))
     host = view.choose_follower(voters, source.host)
-    options: dict[str, t.Any] = {
-        "prefixes": list(view.options.keys),
-        "overwrite": view.options.overwrite_keys,
-        "delete": view.options.delete_keys,
-    }
     turns = []
-    if source.kind == "file" and source.host == host:
-        options["snapshot"] = source.place
+    key_source: KeySource
+    if source.kind == "controller":
+        key_source = SnapshotOnController()
+    elif source.kind == "file" and source.host == host:
+        key_source = SnapshotOnHost(source.place)
     elif source.kind == "moment" and source.moment and source.host == host and not source.foreign:
-        options.update(moment=str(source.moment), path=source.place, cluster=view.options.cluster)
-    elif source.kind != "controller" and source.host in ("", host):
-        options["provide"] = make_provide_step(view, keep=True).options
-    elif source.kind != "controller":
-        turns.append(Turn((make_provide_step(view, copy_to=""),), "the snapshot is read"))
+        key_source = ArchivedMoment(source.moment, source.place, view.options.cluster)
+    elif source.host in ("", host):
+        key_source = make_provide_options(view, keep=True, download=False)
+    else:
+        provide = make_provide_step(view, make_provide_options(view, keep=False, download=True))
+        turns.append(Turn((provide,), "the snapshot is read"))
+        key_source = SnapshotOnController()
+    options = RestoreKeysOptions(
+        key_source, view.options.keys, overwrite=view.options.overwrite_keys, delete=view.options.delete_keys
+    )
     turns.append(Turn((Step(host, RESTORE_KEYS, ", ".join(view.options.keys), options=options),), "no server stops"))
     messages: list[Message] = [PlanNote(f"from {source}")]
     if source.foreign:

@@ -11,8 +11,8 @@ import typing as t
 
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
 from ....module_utils._core.errors import InvalidInput
-from ....module_utils._core.lineage import COPY, REPLACEMENT, Restore, choose_token
-from ....module_utils._core.model import ObservedHost, encode
+from ....module_utils._core.lineage import COPY, REPLACEMENT, Restore, WantedCluster, choose_token
+from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import printable, variable_option
 from ....module_utils._core.version import Version
 from ..datacenters.lost_members import find_latest_id
@@ -24,6 +24,17 @@ from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import RESTORE, Step, Turn, decommissioned
 from ..refusals import Refusal
 from ..startup.bootstrap import fresh_token
+from ..step_options import (
+    KeptSnapshot,
+    PreparedSnapshot,
+    PrepareOptions,
+    ProvideOptions,
+    RestoreOptions,
+    SnapshotOnController,
+    SnapshotOnHost,
+    SnapshotSize,
+    VerifyOptions,
+)
 from ..view import ClusterView
 from .v2_keys import check_v2_keys
 
@@ -65,7 +76,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     new = dataclasses.replace(new, cluster_id=cluster_id(ids.values()))
     now = max(observed.clock for observed in view.observed.values())
     restore = dataclasses.replace(view.options.source.restore, cluster_id=new.cluster_id, time=now)
-    verify = Step(new.desired[0].host, "verify", "writes and reads a key")
+    verify = Step(new.desired[0].host, "verify", "writes and reads a key", options=VerifyOptions())
     turns = [
         *_prepare_data(new, restore, token, _compute_revision_bump(view)),
         _restart_with_new_data(view, ids),
@@ -95,31 +106,33 @@ def check_source(view: ClusterView) -> t.Iterator[Refusal]:
     yield Refusal.of(code, view.options.cluster, clusters=source.text)
 
 
-def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
-    """Return the step in which the source's host, or else the first host, makes the snapshot available.
-
-    The options have the source's kind, its path on the host and its point in time, if any. For a WAL archive or restic,
-    they also have the cluster's identity. A WAL archive without a point in time gets ``complete`` if it reaches the
-    present.
-
-    :param destination: further options: ``keep`` if the host keeps the file, and ``copy_to`` if the file is copied to
-        the controller.
-    """
+def make_provide_options(
+    view: ClusterView, *, keep: bool, download: bool, restore: Restore | None = None
+) -> ProvideOptions:
+    """Return the options with which a host makes a snapshot from the source of the restore."""
     source = view.options.source
-    place_options = {"file": "snapshot", "convert": "snapshot", "data": "backups", "moment": "backups"}
-    options: dict[str, t.Any] = {"source": source.kind, **destination}
-    if source.kind == "data" and view.options.allow_data_loss:
-        options["allow_data_loss"] = True
+    wanted = None
     if source.kind == "restic":
-        options["identity"] = encode(source.wanted)
+        wanted = source.wanted
     elif source.kind == "moment":
-        options["identity"] = {"ids": list(filter(None, [source.origin.cluster_id]))}
-    if source.kind in place_options:
-        options[place_options[source.kind]] = source.place
-    if source.moment:
-        options["moment"] = source.moment
-    elif source.kind == "moment" and source.time >= max(observed.clock for observed in view.observed.values()):
-        options["complete"] = True
+        wanted = WantedCluster(ids=(source.origin.cluster_id,) if source.origin.cluster_id else ())
+    now = max(observed.clock for observed in view.observed.values())
+    return ProvideOptions(
+        source.kind,
+        place="" if source.kind == "restic" else source.place,
+        keep=keep,
+        download=download,
+        allow_data_loss=source.kind == "data" and view.options.allow_data_loss,
+        wanted=wanted,
+        moment=source.moment,
+        complete=source.kind == "moment" and not source.moment and source.time >= now,
+        restore=restore,
+    )
+
+
+def make_provide_step(view: ClusterView, options: ProvideOptions) -> Step:
+    """Return the step in which the source's host, or else the first host, makes the snapshot available."""
+    source = view.options.source
     return Step(source.host or view.desired[0].host, "provide", str(source), options=options)
 
 
@@ -140,31 +153,39 @@ def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump
     reader = "" if source.kind == "controller" else source.host or hosts[0]
     tester = reader if reader in hosts else hosts[0]
     receiving = [host for host in hosts if host == tester or not view.options.check_mode]
-    copy = {"copy_to": ""} if set(receiving) - {reader} else {}
+    download = bool(set(receiving) - {reader})
     # Only the host that reads the repository learns which cluster the backup belongs to, so it records the history.
     is_restic = source.kind == "restic"
     former_ids, branches = ((), ()) if is_restic else restore.record(source.cluster, source.origin)
-    if reader and (copy or source.kind != "file"):
-        recording = {"restore": encode(restore)} if is_restic else {}
-        yield Turn((make_provide_step(view, keep=reader in hosts, **copy, **recording),), "the snapshot is read")
-    common = {
-        "initial_cluster": initial_cluster((desired.name, desired.peer_urls) for desired in view.desired),
-        "token": token,
-        "bump": revision_bump,
-        "former_ids": list(former_ids),
-        "branches": list(branches),
-        "former_end": [source.origin.term, source.origin.index] if source.kind == "data" else [0, 0],
-        **({"former_ids_file": ""} if is_restic else {}),
-    }
+    if reader and (download or source.kind != "file"):
+        provide = make_provide_options(
+            view, keep=reader in hosts, download=download, restore=restore if is_restic else None
+        )
+        yield Turn((make_provide_step(view, provide),), "the snapshot is read")
     steps = []
     for desired in view.desired:
-        own = {"name": desired.name, "peer_urls": list(desired.peer_urls), "rehearse": desired.host == tester}
+        snapshot: PreparedSnapshot
         if desired.host == reader:
-            own.update({"snapshot": source.place} if source.kind == "file" else {"keep": True})
-        elif desired.host not in receiving:
-            own["size"] = source.size
-        own["quota"] = make_space(0, desired.environment).quota
-        steps.append(Step(desired.host, "prepare", "next to the current data", options={**common, **own}))
+            snapshot = SnapshotOnHost(source.place) if source.kind == "file" else KeptSnapshot()
+        elif desired.host in receiving:
+            snapshot = SnapshotOnController()
+        else:
+            snapshot = SnapshotSize(source.size)
+        options = PrepareOptions(
+            snapshot,
+            name=desired.name,
+            peer_urls=desired.peer_urls,
+            rehearse=desired.host == tester,
+            quota_bytes=make_space(0, desired.environment).quota,
+            initial_cluster=initial_cluster((member.name, member.peer_urls) for member in view.desired),
+            token=token,
+            revision_bump=revision_bump,
+            former_ids=former_ids,
+            branches=branches,
+            former_end=(source.origin.term, source.origin.index) if source.kind == "data" else (0, 0),
+            has_history_file=is_restic,
+        )
+        steps.append(Step(desired.host, "prepare", "next to the current data", options=options))
     yield Turn(tuple(steps), "the snapshot is tested, and new data is prepared while the cluster serves")
 
 
@@ -179,7 +200,7 @@ def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> T
     leader_id = view.leader_id()
     leaders = [host for host, observed in view.observed.items() if leader_id and observed.data.member_id == leader_id]
     leader = next(iter(leaders), "")
-    follower_urls = [url for desired in view.desired if desired.host != leader for url in desired.peer_urls]
+    follower_urls = tuple(url for desired in view.desired if desired.host != leader for url in desired.peer_urls)
     steps = tuple(
         Step(
             host,
@@ -187,7 +208,7 @@ def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> T
             "starts with the new data",
             bootstrap={},
             member_id=new_id,
-            options={"stop_after": follower_urls} if host == leader else {},
+            options=RestoreOptions(stop_after=follower_urls if host == leader else ()),
         )
         for host, new_id in new_ids.items()
     )

@@ -21,6 +21,7 @@ from ..hosts.matching import match_members
 from ..messages import Message, PlanWarning, raise_if_refused
 from ..plan import Step, Turn
 from ..refusals import Refusal
+from ..step_options import StopOptions
 from ..view import ClusterView
 from .lost_members import (
     changes_peer_tls,
@@ -70,7 +71,7 @@ def draft_failover(view: ClusterView) -> Draft:
     if not were_standbys:
         # Voters may regain a quorum while their data is read.
         stopping += [desired.host for desired in survivors.desired]
-    steps = tuple(Step(host, "stop", "any further writes would be lost") for host in stopping)
+    steps = tuple(Step(host, "stop", "any further writes would be lost", options=StopOptions()) for host in stopping)
     cleanup = [Turn(steps, "the old cluster stops serving clients")] if steps else []
     return dataclasses.replace(draft_restore(survivors, is_first_failover=were_standbys), cleanup=cleanup)
 

@@ -21,6 +21,7 @@ from ..hosts.matching import match_members
 from ..messages import PlanNote, raise_if_refused, refused, select_refusals
 from ..plan import SWITCHOVER, Step
 from ..refusals import Refusal
+from ..step_options import SwitchoverOptions
 from ..upgrades.versions import MIN_VERSION_FOR_REMOVAL, hosts_that_fail_after_removal
 from ..view import ClusterView
 
@@ -57,7 +58,9 @@ def draft_switchover(view: ClusterView) -> Draft:
         SWITCHOVER,
         f"{', '.join(member.label for member in new_voters)} take over from "
         f"{', '.join(member.label for member in old_voters) or 'nobody'}",
-        options={"coming": [member.id for member in new_voters], "leaving": [member.id for member in old_voters]},
+        options=SwitchoverOptions(
+            coming=tuple(member.id for member in new_voters), leaving=tuple(member.id for member in old_voters)
+        ),
     )
     forecast = forecast.with_turn([step], f"{datacenter} serves from then on")
     return Draft(view, SWITCHOVER, forecast.turns, select_refusals(forecast.messages))

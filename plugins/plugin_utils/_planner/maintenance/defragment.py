@@ -15,6 +15,7 @@ from ..hosts.matching import replace_option
 from ..messages import PlanNote, PlanWarning, refused, warn_of_absent_hosts
 from ..plan import DEFRAGMENT, Step, Turn
 from ..refusals import Refusal
+from ..step_options import DefragmentOptions
 from ..view import ClusterView
 
 # A database is defragmented if it has at least this size, and at least this share of it is free.
@@ -51,11 +52,11 @@ def draft_defragmentation(view: ClusterView) -> Draft:
             messages.append(warning)
         elif is_full or (status.db_size >= MIN_SIZE_BYTES and 100 * free >= MIN_FREE_PERCENT * status.db_size):
             reason = f"{size_text(free)} of {size_text(status.db_size)} is free"
-            steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id))
+            options = DefragmentOptions(compact=is_full)
+            steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id, options=options))
     if is_full and steps:
         # The alarm only ends once the history is compacted and the files of all members are smaller.
-        steps = [dataclasses.replace(step, options={"compact": True}) for step in steps]
-        steps[-1] = dataclasses.replace(steps[-1], options={"compact": True, "disarm": True})
+        steps[-1] = dataclasses.replace(steps[-1], options=DefragmentOptions(compact=True, disarm=True))
         messages.append(PlanNote("writes are refused (NOSPACE): the history of all keys is discarded"))
     turns = [Turn((step,), "one member at a time, so that the cluster keeps its quorum") for step in steps]
     return Draft(view, DEFRAGMENT if turns else "nothing", turns, messages)

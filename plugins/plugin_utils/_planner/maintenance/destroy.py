@@ -18,6 +18,7 @@ from ..hosts.matching import match_members
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import DESTROY, Step, Turn, condition
 from ..refusals import Refusal
+from ..step_options import DestroyOptions
 from ..view import ClusterView
 
 
@@ -37,7 +38,7 @@ def draft_destruction(view: ClusterView) -> Draft:
     for desired in view.desired:
         reason = _describe_removal(view.observed[desired.host], delete_data=delete_data)
         if reason:
-            steps.append(Step(desired.host, DESTROY, reason, decommission=True, options={"delete_data": delete_data}))
+            steps.append(Step(desired.host, DESTROY, reason, decommission=True, options=DestroyOptions(delete_data)))
     if not steps:
         return Draft(view, "nothing")
     view = choose_cluster_by_data(view)

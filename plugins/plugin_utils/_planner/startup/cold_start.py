@@ -19,6 +19,7 @@ from ..hosts.matching import check_copies, match_members
 from ..messages import Message, PlanWarning, raise_if_refused, refused, warn_of_absent_hosts
 from ..plan import Step, Turn
 from ..refusals import Refusal
+from ..step_options import StartAfterReconnecting, StartWithoutWaiting
 from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
@@ -169,13 +170,13 @@ def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
     """
     newest = max(voters, key=lambda desired: log_end(view.observed[desired.host].data))
     others = tuple(
-        dataclasses.replace(_make_start_step(view, desired), options={"phase": "start"})
+        dataclasses.replace(_make_start_step(view, desired), options=StartWithoutWaiting())
         for desired in voters
         if desired is not newest
     )
-    urls = {view.observed[desired.host].data.member_id: list(desired.peer_urls) for desired in voters}
+    urls = {view.observed[desired.host].data.member_id: desired.peer_urls for desired in voters}
     reason = "has the newest WAL, and reconnects the members"
-    last = dataclasses.replace(_make_start_step(view, newest), reason=reason, options={"peer_urls": urls})
+    last = dataclasses.replace(_make_start_step(view, newest), reason=reason, options=StartAfterReconnecting(urls))
     return [
         Turn(others, "no quorum, and too few members are at their listed addresses: they start at their new addresses"),
         Turn((last,), "the member list is updated with the new addresses"),

@@ -30,6 +30,7 @@ from ..._desired.settings.settings_table import RELEASES
 from ..plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
 from ..planner import plan
 from ..refusals import PlanRefused, Refusal, refusal_headline
+from ..step_options import BackupDestination, BackupOptions
 from .versions import VERSION_FLOORS
 
 _NUMBER_WORDS = {2: "two", 3: "three", 4: "four", 5: "five"}
@@ -168,8 +169,8 @@ def _prepend_backup(
         return step_plan
     taken = plan(desired_hosts, observed, (), dataclasses.replace(options, operation=BACKUP)).turns[0].steps[0]
     config_dir = next(desired.config_dir for desired in desired_hosts if desired.host == taken.host)
-    where = {"config_dir": config_dir, "path": options.backup_dir, "cluster": options.cluster}
-    turn = Turn((dataclasses.replace(taken, options=where),), "a verified snapshot comes before the upgrade")
+    backup = BackupOptions(BackupDestination(options.backup_dir, config_dir, options.cluster))
+    turn = Turn((dataclasses.replace(taken, options=backup),), "a verified snapshot comes before the upgrade")
     return dataclasses.replace(step_plan, turns=(turn, *step_plan.turns))
 
 

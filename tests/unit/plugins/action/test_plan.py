@@ -35,7 +35,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFirewall,
     ObservedHost,
     ObservedZone,
-    decode,
     encode,
 )
 from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec as member_spec
@@ -47,19 +46,19 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters, plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
     Members,
     collect_members,
     credentials,
-    encode_host_plan,
-    encode_host_step,
     etcdctl_environment,
     host_plan,
     is_at_once,
     is_idle,
     is_install_only,
     list_task_files,
+    make_host_step,
     peers,
     without_turns,
     without_users_and_schedule,
@@ -664,7 +663,7 @@ def test_a_run_with_the_tag_install_takes_no_turn() -> None:
     assert [is_install_only(one) for one in tags] == [False, False, True]
     mine = planned(observe(world()), etcd1={"version": "3.6.15", "release": "/opt/etcd/3.6.15"})[1]["etcd1"]
     assert (bool(mine["releases"]), mine["length"]) == (True, 1)
-    left = encode(without_turns(decode(HostPlan, mine)))
+    left = encode(without_turns(decode_host_plan(mine)))
     assert (left["releases"], left["length"], left["steps"], left["again"], left["proxy"]) == (
         mine["releases"],
         0,
@@ -677,7 +676,7 @@ def test_a_run_with_the_tag_install_takes_no_turn() -> None:
 
 
 def idle_plan() -> HostPlan:
-    idle = without_turns(decode(HostPlan, planned(observe(world(formed=True)))[1]["etcd1"]))
+    idle = without_turns(decode_host_plan(planned(observe(world(formed=True)))[1]["etcd1"]))
     assert not idle.releases
     return idle
 
@@ -849,7 +848,9 @@ def test_what_records_should_name() -> None:
 @pytest.mark.parametrize(("action", "simultaneous"), [("start", True), ("sync_files", False), ("remove", False)])
 def test_only_starting_servers_are_simultaneous(action: str, simultaneous: bool) -> None:
     turn = Turn((Step("etcd1", action, "x"), Step("etcd2", "start", "x")), "x")
-    assert encode_host_step("etcd1", Plan("etcd", "converge", (turn,)), 0, at_once=True)["simultaneous"] is simultaneous
+    own = make_host_step("etcd1", Plan("etcd", "converge", (turn,)), 0, at_once=True)
+    assert own is not None
+    assert own.simultaneous is simultaneous
 
 
 @pytest.mark.parametrize(

@@ -22,7 +22,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Update,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
+    BackupOptions,
+    RestoreKeysOptions,
+    SnapshotOnHost,
+)
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
 
@@ -53,14 +59,7 @@ def no_base(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def variables(step: Step, *needs: str, **failed: dict[str, t.Any]) -> dict[str, t.Any]:
-    planned = {
-        **encode(step),
-        "simultaneous": False,
-        "needs": list(needs),
-        "hosts": ["etcd1"],
-        "enough": 0,
-        "first": "etcd1",
-    }
+    planned = encode_host_step(HostStep(step, ("etcd1",), required_hosts=needs))
     everyone: dict[str, dict[str, t.Any]] = {"etcd1": {}, "etcd2": {}, "etcd3": {}}
     return {
         "planned": {
@@ -130,7 +129,7 @@ def test_a_failed_step_of_an_upgrade_says_where_the_cluster_is(
 ) -> None:
     shown: list[str] = []
     monkeypatch.setattr("ansible_collections.quorum.etcd.plugins.action.turn.show", shown.append)
-    known = variables(Step("etcd1", action, "x"))
+    known = variables(Step("etcd1", action, "x", options=BackupOptions() if action == "backup" else None))
     known["planned"]["upgrade"] = ["3.5", "3.6.16"]
     result = Turn([answer]).run(task_vars=known)
     expected = f"cluster etcd: the step to 3.6.16 has failed{end}. Run again to continue from there"
@@ -175,7 +174,7 @@ def test_a_first_start_gets_the_token_of_the_host_that_has_created_it() -> None:
     created = {"__etcd_token": {"environment": {"ETCD_DISCOVERY_TOKEN": "etcd-1"}}}
     known = variables(step)
     known["hostvars"]["etcd2"] = created
-    known["planned"]["steps"][0]["first"] = "etcd2"
+    known["planned"]["steps"][0].update(first="etcd2", hosts=["etcd2", "etcd1"])
     known["planned"]["spec"]["discovery_user"] = "member"
     turn = Turn([{}], discovery_password="secret")
     turn.run(task_vars=known)
@@ -233,6 +232,7 @@ def test_a_rehearsal_says_that_a_restore_installs_the_release_of_a_moment() -> N
     needs = {"release": "/opt/etcd/3.7.3", "version": "3.7.3"}
     turn = Turn([{"failed": True, "msg": "The moment is of etcd 3.7.3.", "needs": needs}])
     turn._task.check_mode = True
-    result = turn.run(task_vars=variables(Step("etcd1", "restore_keys", "x", options={"snapshot": "/a"})))
+    options = RestoreKeysOptions(SnapshotOnHost("/a"), ("/app/",), overwrite=True, delete=False)
+    result = turn.run(task_vars=variables(Step("etcd1", "restore-keys", "x", options=options)))
     assert result["needs"] == needs
     assert "lacks /opt/etcd/3.7.3" in result["warnings"][0]

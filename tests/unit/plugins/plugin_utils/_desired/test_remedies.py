@@ -54,6 +54,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import parse_alerts, parse_timestamp
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, simultaneous, spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_plan as plans
@@ -306,7 +307,7 @@ def rebooting(selected: str) -> list[object]:
 
 def upgrading(*, problem: str = "", upgrade: t.Sequence[str] = ("3.5", "3.6.16")) -> list[object]:
     """The snapshot before a step of an upgrade."""
-    known = turns.variables(Step("etcd1", "backup", "x"))
+    known = turns.variables(Step("etcd1", "backup", "x", options=BackupOptions()))
     known["planned"]["upgrade"] = upgrade
     turn = turns.Turn([{"snapshot": {**turns.SNAPSHOT, "problem": problem}}])
     with mock.patch("ansible.plugins.action.ActionBase.run", return_value={}):

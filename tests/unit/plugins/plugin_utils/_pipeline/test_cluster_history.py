@@ -27,8 +27,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedBackup, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import PrepareOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, options_of
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
 OLD_ID = "7000000000000000"
@@ -74,13 +75,11 @@ def test_the_old_primary_does_not_fill_a_gap_after_the_failover() -> None:
     assert status.moments == ((1000.0, 5000), (8000.0, 9990.0))
 
 
-def plan_restore(scene: Scene, path: str, identity: Identity, **options: t.Any) -> tuple[str, dict[str, t.Any]]:
+def plan_restore(scene: Scene, path: str, identity: Identity, **options: t.Any) -> tuple[str, PrepareOptions]:
     """Return the new cluster ID and the options with which the first host prepares its data."""
     source = find_source(path, "etcd", scene.observed, "", identity, **options)
     plan = scene.plan(operation=RESTORE, source=source, allow_data_loss=True, datacenter="fra")
-    return plan.cluster_id, next(
-        dict(step.options) for turn in plan.turns for step in turn.steps if "token" in step.options
-    )
+    return plan.cluster_id, options_of((step for turn in plan.turns for step in turn.steps), PrepareOptions)[0]
 
 
 @pytest.mark.parametrize(("declared", "kind"), [("", UNKNOWN), (COPY, COPY), (REPLACEMENT, REPLACEMENT)])
@@ -90,9 +89,9 @@ def test_only_a_declared_replacement_fences_from_empty_hosts(tmp_path: Path, dec
     identity = Identity((), ("10.0.0.1:2380",), ("etcd1",))
     new_id, options = plan_restore(Scene(1).down(1).wipe(1), snapshot.path, identity, declared=declared)
     assert is_related(OLD_ID, new_id) == (declared == REPLACEMENT)
-    (branch,) = parse_branches(options["branches"])
+    (branch,) = parse_branches(options.branches)
     assert (branch.cluster_id, branch.parent_id, branch.kind, branch.origin.revision) == (new_id, OLD_ID, kind, 7)
-    assert options["former_ids"] == ([] if declared == COPY else [OLD_ID])
+    assert list(options.former_ids) == ([] if declared == COPY else [OLD_ID])
 
 
 def test_a_restore_follows_the_restores_that_its_hosts_have_missed(tmp_path: Path) -> None:
@@ -102,7 +101,7 @@ def test_a_restore_follows_the_restores_that_its_hosts_have_missed(tmp_path: Pat
     identity = Identity((OLD_ID,), ("10.0.0.1:2380",), ("etcd1",))
     new_id, options = plan_restore(scene, snapshot.path, identity, recorded_ids=(missed_id, "abcdef", OLD_ID))
     assert is_successor(missed_id, new_id)
-    assert options["former_ids"] == [OLD_ID, missed_id]
+    assert list(options.former_ids) == [OLD_ID, missed_id]
 
 
 def test_a_member_that_joined_after_a_restore_passes_on_the_previous_ids(tmp_path: Path) -> None:
@@ -111,4 +110,4 @@ def test_a_member_that_joined_after_a_restore_passes_on_the_previous_ids(tmp_pat
     scene = scene.change(1, fence=ObservedFence(FenceRecord(former_ids=(OLD_ID,))))
     snapshot = write(tmp_path, 1000.0, cluster_id=NEW_ID)
     _new_id, options = plan_restore(scene, snapshot.path, Identity((NEW_ID,), ("10.0.0.1:2380",), ("etcd1",)))
-    assert options["former_ids"] == [NEW_ID, OLD_ID]
+    assert list(options.former_ids) == [NEW_ID, OLD_ID]

@@ -15,6 +15,12 @@ from ansible_collections.quorum.etcd.plugins.modules.restore import argument_spe
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Call, Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE_KEYS, HostPlan, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
+    ProvideOptions,
+    RestoreKeysOptions,
+    StartAfterReconnecting,
+    StartWithoutWaiting,
+)
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
 
 URL = peer_url(1)
@@ -55,8 +61,8 @@ def summary(calls: t.Sequence[Call]) -> list[str]:
             Step("etcd1", "join", "x", remove="f", decommission=True, add="learner", promote=True),
             ["member absent", "server absent", "member learner", "server turn", "member voter"],
         ),
-        (Step("etcd1", "start", "x", options={"phase": "start"}), ["server start"]),
-        (Step("etcd1", "start", "x", options={"peer_urls": {"f": [URL]}}), ["reconnect None", "server turn"]),
+        (Step("etcd1", "start", "x", options=StartWithoutWaiting()), ["server start"]),
+        (Step("etcd1", "start", "x", options=StartAfterReconnecting({"f": (URL,)})), ["reconnect None", "server turn"]),
     ],
 )
 def test_order_of_calls(step: Step, expected: list[str]) -> None:
@@ -193,10 +199,12 @@ def test_a_packages_server_is_only_removed_while_unused() -> None:
 
 
 def test_a_backup_in_another_format_is_uploaded_to_the_host_that_converts_it() -> None:
-    provide = {"source": "convert", "snapshot": "/srv/etcd.tgz", "keep": True}
-    whole = Step("etcd1", "provide", "x", options={**provide, "copy_to": ""})
-    keys = Step("etcd1", RESTORE_KEYS, "x", options={"provide": provide})
+    provide = ProvideOptions("convert", "/srv/etcd.tgz", keep=True)
+    whole = Step("etcd1", "provide", "x", options=dataclasses.replace(provide, download=True))
+    keys = Step(
+        "etcd1", RESTORE_KEYS, "x", options=RestoreKeysOptions(provide, ("/app/",), overwrite=True, delete=False)
+    )
     for step in (whole, keys):
         assert calls_of(step)[0].upload == {"snapshot": "/srv/etcd.tgz"}
-    on_host = Step("etcd1", "provide", "x", options={**provide, "source": "file"})
+    on_host = Step("etcd1", "provide", "x", options=dataclasses.replace(provide, kind="file"))
     assert not calls_of(on_host)[0].upload

@@ -18,8 +18,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source as find
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import ProvideOptions
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import database, with_checksum
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, options_of
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
 
@@ -47,7 +48,8 @@ def test_a_backup_in_another_format_is_converted_by_a_host(tmp_path: Path) -> No
     source = find_source(str(path), "etcd", scene.observed, "")
     assert source.path != str(path), "the snapshot that the host returns must not replace the user's file"
     provide, *_prepare = scene.plan(operation="restore", source=source, allow_data_loss=True).turns
-    assert [(step.options["source"], step.options["snapshot"]) for step in provide.steps] == [("convert", str(path))]
+    (options,) = options_of(provide.steps, ProvideOptions)
+    assert (options.kind, options.place) == ("convert", str(path))
 
 
 def test_the_latest_snapshot_is_not_guessed(tmp_path: Path) -> None:

@@ -11,10 +11,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
     collect_members,
-    encode_host_plan,
     etcdctl_environment,
     host_plan,
     is_idle,
@@ -26,9 +26,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     SWITCHOVER,
     USAGE,
     HostPlan,
+    HostStep,
+    Step,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.test_plan_data import OPTIONS
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
 
 
@@ -50,6 +53,11 @@ def test_the_version_does_not_matter_to_operations_on_what_runs(operation: str, 
     assert planned.kind == operation
 
 
+def step_with(action: str) -> Step:
+    """Return any step of etcd1 with this action."""
+    return Step("etcd1", action, "x", options=dict(OPTIONS).get(action))
+
+
 @pytest.mark.parametrize(
     ("actions", "every", "installs"),
     [
@@ -69,7 +77,7 @@ def test_all_that_reads_or_writes_backups_installs_restic(actions: t.Sequence[st
     for names in (("RESTIC_REPOSITORY",), ()):
         member = spec(1, backup_restic=names)
         planned = only_host_plan(Plan("etcd", "x"), Cluster("etcd", (member,), observed, (), ()))
-        steps = ({}, *({"action": action} for action in actions))
+        steps = (None, *(HostStep(step_with(action), ("etcd1",)) for action in actions))
         planned = dataclasses.replace(planned, steps=steps, schedule={"every": every} if every else {})
         assert encode_host_plan(planned)["restic"] == (installs and bool(names))
 

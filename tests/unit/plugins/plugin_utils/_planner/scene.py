@@ -237,3 +237,11 @@ def discovering(size: int, *, formed: bool = False, discovery: str = "v3") -> Sc
     """A cluster with discovery and this number of hosts."""
     scene = Scene(size, formed=formed)
     return scene.set_desired(0, bootstrap="discovery", discovery=discovery)
+
+
+Options = t.TypeVar("Options")
+
+
+def options_of(steps: t.Iterable[Step], kind: type[Options]) -> list[Options]:
+    """Return the options of the steps whose options have this type."""
+    return [step.options for step in steps if isinstance(step.options, kind)]

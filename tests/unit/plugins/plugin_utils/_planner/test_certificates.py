@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import encode_host_step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import make_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn, with_certificates
 
 HOSTS = ("etcd1", "etcd2", "etcd3")
@@ -28,9 +28,16 @@ def test_only_hosts_that_leave_get_none(last: Step, leaves: bool) -> None:
     assert [step.host for step in made.turns[0].steps] == [host for host in HOSTS if host != "etcd1" or not leaves]
 
 
+def required_hosts(made: Plan) -> tuple[str, ...]:
+    """Return the hosts that the step of etcd1 in the second turn depends on."""
+    own = make_host_step("etcd1", made, 1, at_once=True)
+    assert own is not None
+    return own.required_hosts
+
+
 def test_a_cold_start_does_not_depend_on_the_certificates_of_other_hosts() -> None:
     start = Turn(tuple(Step(host, "start", "is down") for host in HOSTS), "all start together")
     made = with_certificates(Plan("etcd", "cold-start", (start,)), REASONS)
-    assert encode_host_step("etcd1", made, 1, at_once=True)["needs"] == []
+    assert required_hosts(made) == ()
     made = with_certificates(Plan("etcd", "converge", (start,)), REASONS)
-    assert encode_host_step("etcd1", made, 1, at_once=True)["needs"] == ["etcd2", "etcd3"]
+    assert required_hosts(made) == ("etcd2", "etcd3")

@@ -12,10 +12,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Position
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Position, WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import encode_host_step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import make_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     DEFRAGMENT,
@@ -26,7 +26,16 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Source,
     decommissioned,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
+    DefragmentOptions,
+    DestroyOptions,
+    PrepareOptions,
+    ProvideOptions,
+    RestoreOptions,
+    SnapshotOnController,
+    SnapshotOnHost,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, options_of
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
 HOSTS = ["etcd1", "etcd2", "etcd3"]
@@ -77,13 +86,13 @@ def test_only_databases_with_much_free_space_are_defragmented() -> None:
     made = scene.plan(operation=DEFRAGMENT)
     expected = sorted([1, 3], key=lambda number: number == scene.leader)
     assert order(made) == [(DEFRAGMENT, [f"etcd{number}"]) for number in expected]
-    assert not any(step.options for turn in made.turns for step in turn.steps)
+    assert {step.options for turn in made.turns for step in turn.steps} == {DefragmentOptions()}
 
 
 def test_a_full_cluster_is_compacted_defragmented_and_disarmed() -> None:
     made = alarmed(Scene(), "NOSPACE").plan(operation=DEFRAGMENT)
     options = [turn.steps[0].options for turn in made.turns]
-    assert options == [{"compact": True}, {"compact": True}, {"compact": True, "disarm": True}]
+    assert options == [DefragmentOptions(compact=True, disarm=disarm) for disarm in (False, False, True)]
 
 
 def test_a_corrupt_member_is_replaced_not_defragmented() -> None:
@@ -110,7 +119,9 @@ def test_a_cluster_is_destroyed_only_if_it_is_named() -> None:
     assert Scene().plan(operation=DESTROY, destroy=("other",)).kind == "nothing"
     made = Scene().plan(operation=DESTROY, destroy=("other", "etcd"))
     assert order(made) == [(DESTROY, HOSTS)]
-    assert {(step.decommission, step.options["delete_data"]) for step in made.turns[0].steps} == {(True, False)}
+    assert {(step.decommission, step.options) for step in made.turns[0].steps} == {
+        (True, DestroyOptions(delete_data=False))
+    }
 
 
 def test_no_member_of_a_destroyed_cluster_is_left_behind() -> None:
@@ -136,7 +147,7 @@ def test_a_killed_run_is_run_again_for_the_hosts_that_are_left() -> None:
         scene.observed[host] = decommissioned(scene.observed[host])
     made = scene.plan(operation=DESTROY, destroy=("etcd",), delete_data=True)
     assert (order(made), made.warnings) == ([(DESTROY, ["etcd3"])], ())
-    assert made.turns[0].steps[0].options == {"delete_data": True}
+    assert made.turns[0].steps[0].options == DestroyOptions(delete_data=True)
     scene.observed["etcd3"] = decommissioned(scene.observed["etcd3"])
     assert scene.plan(operation=DESTROY).kind == "nothing"
 
@@ -158,10 +169,13 @@ def test_a_serving_cluster_is_only_overwritten_if_that_is_allowed() -> None:
     latest = scene.plan(operation=RESTORE, source=dataclasses.replace(SNAPSHOT, kind="moment"), allow_data_loss=True)
     assert "and at most" in latest.warnings[0]
     assert order(made) == [("provide", ["etcd2"]), ("prepare", HOSTS), (RESTORE, HOSTS), ("verify", ["etcd1"])]
-    assert [step.options["rehearse"] for step in made.turns[1].steps] == [False, True, False]
-    assert [step.options.get("snapshot") for step in made.turns[1].steps] == [None, SNAPSHOT.place, None]
-    needs = encode_host_step("etcd1", made, 1, at_once=True)["needs"]
-    assert needs == ["etcd2", "etcd3"], "without the snapshot, nothing is prepared"
+    prepared = options_of(made.turns[1].steps, PrepareOptions)
+    assert [options.rehearse for options in prepared] == [False, True, False]
+    snapshots = [SnapshotOnController(), SnapshotOnHost(SNAPSHOT.place), SnapshotOnController()]
+    assert [options.snapshot for options in prepared] == snapshots
+    own = make_host_step("etcd1", made, 1, at_once=True)
+    assert own is not None
+    assert own.required_hosts == ("etcd2", "etcd3"), "without the snapshot, nothing is prepared"
 
 
 @pytest.mark.parametrize(("kind", "made_there"), [("file", []), ("moment", [("provide", ["etcd2"])])])
@@ -211,9 +225,9 @@ def test_restored_members_share_nothing_with_the_former_cluster() -> None:
     assert {step.member_id for step in steps}.isdisjoint(scene.ids.values())
     assert made.cluster_id == cluster_id(step.member_id for step in steps)
     assert [step.bootstrap for step in steps] == [{}, {}, {}]
-    prepared = made.turns[1].steps
-    assert {step.options["bump"] for step in prepared} == {10**9 + 4000 * 100_000}
-    assert len({step.options["token"] for step in prepared}) == 1
+    prepared = options_of(made.turns[1].steps, PrepareOptions)
+    assert {options.revision_bump for options in prepared} == {10**9 + 4000 * 100_000}
+    assert len({options.token for options in prepared}) == 1
 
 
 def test_revisions_never_go_back() -> None:
@@ -225,14 +239,15 @@ def test_revisions_never_go_back() -> None:
         assert local.status is not None
         scene.change(number, "local", status=dataclasses.replace(local.status, revision=3 * 10**9))
     made = scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True)
-    assert {step.options["bump"] + SNAPSHOT.revision for step in made.turns[1].steps} == {4 * 10**9}
+    prepared = options_of(made.turns[1].steps, PrepareOptions)
+    assert {options.revision_bump + SNAPSHOT.revision for options in prepared} == {4 * 10**9}
 
 
 def test_the_leader_stops_last() -> None:
     scene = Scene()
     made = scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True)
-    waiting = {step.host: len(step.options.get("stop_after", ())) for step in made.turns[2].steps}
-    assert waiting == {host: 2 if host == f"etcd{scene.leader}" else 0 for host in HOSTS}
+    waiting = [len(options.stop_after) for options in options_of(made.turns[2].steps, RestoreOptions)]
+    assert waiting == [2 if host == f"etcd{scene.leader}" else 0 for host in HOSTS]
 
 
 def test_data_that_is_left_may_be_newer_than_a_snapshot() -> None:
@@ -260,7 +275,7 @@ def test_survivors_are_for_a_cluster_without_quorum() -> None:
     left = dataclasses.replace(SNAPSHOT, kind="data")
     assert Scene().refusal(operation=RESTORE, source=left) == {"quorum-present": ["etcd"]}
     made = Scene().down(1, 2, 3).wipe(1, 3).plan(operation=RESTORE, source=left)
-    assert made.turns[0].steps[0].options == {"source": "data", "backups": "/srv/x.db", "keep": True, "copy_to": ""}
+    assert made.turns[0].steps[0].options == ProvideOptions("data", "/srv/x.db", keep=True, download=True)
 
 
 def test_a_moment_is_made_on_the_host_with_its_log() -> None:
@@ -271,11 +286,10 @@ def test_a_moment_is_made_on_the_host_with_its_log() -> None:
     assert "everything written since then would be lost" in str(Scene().refused(operation=RESTORE, source=moment))
     made = Scene().plan(operation=RESTORE, source=moment, allow_data_loss=True)
     (step,) = made.turns[0].steps
-    identity = {"ids": ["c1"]}
-    common = {"source": "moment", "backups": "/srv", "identity": identity, "keep": True, "copy_to": ""}
-    assert (step.host, step.options) == ("etcd2", {**common, "moment": 1000.0})
+    common = ProvideOptions("moment", "/srv", keep=True, download=True, wanted=WantedCluster(ids=("c1",)))
+    assert (step.host, step.options) == ("etcd2", dataclasses.replace(common, moment=1000.0))
     latest = Scene().plan(operation=RESTORE, source=dataclasses.replace(moment, moment=0.0), allow_data_loss=True)
-    assert latest.turns[0].steps[0].options == {**common, "complete": True}
+    assert latest.turns[0].steps[0].options == dataclasses.replace(common, complete=True)
 
 
 def test_absent_hosts_may_still_serve() -> None:

@@ -28,6 +28,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Source,
     Step,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
+    ProvideOptions,
+    RestoreKeysOptions,
+    SnapshotOnController,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
@@ -159,7 +164,11 @@ def test_a_follower_shows_what_fills_it() -> None:
 def test_the_time_of_what_is_restored_is_shown() -> None:
     """The newest snapshot in a repository may be an hour old, if the log after it cannot be read."""
     snapshot = {"revision": 7000, "time": 5.0, "problem": "without the log since then: it is damaged."}
-    for action in ("provide", RESTORE_KEYS):
-        text = describe_outcome("etcd", Step("etcd1", action, ""), {"snapshot": snapshot, "msg": "1 created"})
+    keys = RestoreKeysOptions(SnapshotOnController(), ("/app/",), overwrite=True, delete=False)
+    for step in (
+        Step("etcd1", "provide", "", options=ProvideOptions("restic")),
+        Step("etcd1", RESTORE_KEYS, "", options=keys),
+    ):
+        text = describe_outcome("etcd", step, {"snapshot": snapshot, "msg": "1 created"})
         assert re.search(r"revision 7,000 of .*1970-01-01 00:00:05 UTC.*, without the log since then", text)
     assert text.endswith("\ncluster etcd: 1 created")

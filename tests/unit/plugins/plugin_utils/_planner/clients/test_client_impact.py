@@ -25,6 +25,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Step,
     Turn,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
+    DestroyOptions,
+    RestoreOptions,
+    StepOptions,
+    SwitchoverOptions,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.clients import summarize_clients
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 
@@ -93,9 +99,12 @@ def test_a_change_of_users_affects_only_jwts() -> None:
     assert warn_of_users(PLAIN) == ""
 
 
-@pytest.mark.parametrize("kind", [DESTROY, RESTORE, SWITCHOVER])
-def test_an_operation_on_the_cluster_affects_the_clients_of_every_member(kind: str) -> None:
-    (warning,) = warn(make_scene(PLAIN, LOCAL, REMOTE), Step("etcd2", kind, ""), kind)
+@pytest.mark.parametrize(
+    ("kind", "options"),
+    [(DESTROY, DestroyOptions()), (RESTORE, RestoreOptions()), (SWITCHOVER, SwitchoverOptions(("b",), ("a",)))],
+)
+def test_an_operation_on_the_cluster_affects_the_clients_of_every_member(kind: str, options: StepOptions) -> None:
+    (warning,) = warn(make_scene(PLAIN, LOCAL, REMOTE), Step("etcd2", kind, "", options=options), kind)
     assert BOTH in warning
 
 

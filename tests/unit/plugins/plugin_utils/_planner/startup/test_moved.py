@@ -11,6 +11,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
+    StartAfterReconnecting,
+    StartWithoutWaiting,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, step_of
 from ansible_collections.quorum.etcd.tests.unit.simulation import other_url, run
 
@@ -26,10 +30,10 @@ def moved(*numbers: int, size: int = 3) -> Scene:
 def reconnecting(plan: Plan) -> dict[str, t.Any]:
     """The host that reconnects the others, with the peer URLs that it gets."""
     return {
-        step.host: step.options["peer_urls"]
+        step.host: step.options.peer_urls
         for turn in plan.turns
         for step in turn.steps
-        if "peer_urls" in step.options
+        if isinstance(step.options, StartAfterReconnecting)
     }
 
 
@@ -39,8 +43,8 @@ def test_the_newest_log_reconnects_the_others(numbers: tuple[int, ...]) -> None:
     scene.change(2, "data", last_term=4, last_index=12)
     plan = scene.plan()
     assert [[step.host for step in turn.steps] for turn in plan.turns] == [["etcd1", "etcd3"], ["etcd2"]]
-    assert [step.options for step in plan.turns[0].steps] == [{"phase": "start"}] * 2
-    urls = {scene.ids[number]: list(scene.desired[number - 1].peer_urls) for number in (1, 2, 3)}
+    assert [step.options for step in plan.turns[0].steps] == [StartWithoutWaiting()] * 2
+    urls = {scene.ids[number]: scene.desired[number - 1].peer_urls for number in (1, 2, 3)}
     assert reconnecting(plan) == {"etcd2": urls}
 
 

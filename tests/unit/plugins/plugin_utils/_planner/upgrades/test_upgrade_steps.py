@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.version import V
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupDestination, BackupOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import (
     list_intermediate_versions,
     plan_steps,
@@ -80,7 +81,7 @@ def test_every_step_is_planned_and_begins_with_a_snapshot() -> None:
         assert list(first.values()) == ["backup"]
         assert sorted(host for turn in others for host in turn) == ["etcd1", "etcd2", "etcd3"]
         assert {action for turn in others for action in turn.values()} == {"restart"}
-    assert made.turns[0].steps[0].options == {"config_dir": "/etc/etcd", "path": "/srv/backups", "cluster": "etcd"}
+    assert made.turns[0].steps[0].options == BackupOptions(BackupDestination("/srv/backups", "/etc/etcd", "etcd"))
     lines = plan_text(made).splitlines()
     assert lines[0] == "cluster etcd: converge, in three steps: 3.5.35, 3.6.16, 3.7.3"
     assert sum(line.startswith("  step 3, turn ") for line in lines) == 4

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Convert a host's plan to plain data and back, because the plan passes through Ansible's variables.
+
+The role's tasks read the plain form as ``__etcd_plan`` and ``__etcd_step``.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._core.model import decode, encode, fill
+from .._planner.plan import BACKUP, RESTORE_KEYS, HostPlan, HostStep, Step
+from .option_data import decode_options, encode_options
+
+# A group is left out of the plain form if its first field is empty.
+_OPTIONAL_FIELD_GROUPS = (
+    ("certificate_files", "certificates", "certificate_names"),
+    ("operation", "local"),
+)
+_RESTIC_ACTIONS = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
+
+
+def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
+    """Return a host's plan as plain data. The additional key ``restic`` says whether the host needs restic."""
+    unused = {name for names in _OPTIONAL_FIELD_GROUPS if not getattr(plan, names[0]) for name in names}
+    fields = encode(dataclasses.replace(plan, steps=()))
+    actions = {host_step.step.action for host_step in plan.steps if host_step is not None}
+    uses_restic = plan.schedule.get("every") or actions.intersection(_RESTIC_ACTIONS)
+    return {
+        **{name: value for name, value in fields.items() if name not in unused},
+        "steps": [encode_host_step(host_step) for host_step in plan.steps],
+        "restic": bool(plan.spec["backup_restic"] and uses_restic),
+    }
+
+
+def decode_host_plan(data: t.Mapping[str, t.Any]) -> HostPlan:
+    """Return a host's plan from the result of ``encode_host_plan``. Unknown keys are ignored."""
+    plan = decode(HostPlan, {**data, "steps": ()})
+    return dataclasses.replace(plan, steps=tuple(map(decode_host_step, data["steps"])))
+
+
+def encode_host_step(host_step: HostStep | None) -> dict[str, t.Any]:
+    """Return a step and its turn as one dictionary, which is empty if the host has no step.
+
+    The step's ``changes`` are left out, because only the text of the plan needs them.
+    """
+    if host_step is None:
+        return {}
+    return {
+        **{name: value for name, value in encode(host_step.step).items() if name != "changes"},
+        "options": encode_options(host_step.step.options),
+        "simultaneous": host_step.simultaneous,
+        "two_phase": host_step.two_phase,
+        "first": host_step.turn_hosts[0],
+        "hosts": list(host_step.turn_hosts),
+        "enough": host_step.enough,
+        "needs": list(host_step.required_hosts),
+    }
+
+
+def decode_host_step(data: t.Mapping[str, t.Any]) -> HostStep | None:
+    """Return a host's step from the result of ``encode_host_step``."""
+    if not data:
+        return None
+    return HostStep(
+        fill(Step, data, options=decode_options(data["action"], data["options"])),
+        turn_hosts=tuple(data["hosts"]),
+        required_hosts=tuple(data["needs"]),
+        simultaneous=data["simultaneous"],
+        two_phase=data["two_phase"],
+        enough=data["enough"],
+    )

@@ -1,0 +1,239 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Define what a step needs to know in addition to its common fields, with a dataclass for each action."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._core.lineage import Restore, WantedCluster
+
+# --- Where a step finds a snapshot ---
+
+
+@dataclasses.dataclass(frozen=True)
+class SnapshotOnController:
+    """The file ``HostPlan.local``, which is uploaded to the host."""
+
+
+@dataclasses.dataclass(frozen=True)
+class SnapshotOnHost:
+    """A file that the host already has."""
+
+    path: str
+
+
+@dataclasses.dataclass(frozen=True)
+class KeptSnapshot:
+    """The snapshot that the host's ``provide`` step has kept."""
+
+
+@dataclasses.dataclass(frozen=True)
+class SnapshotSize:
+    """A substitute for the snapshot in check mode, where most hosts only check their free space."""
+
+    size_bytes: int
+
+
+@dataclasses.dataclass(frozen=True)
+class ArchivedMoment:
+    """A point in time that the module restores from the host's snapshots and WAL archive.
+
+    :ivar moment: the point in time, in seconds since the epoch.
+    """
+
+    moment: float
+    directory: str
+    cluster: str
+
+
+# --- Backups and restores ---
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupDestination:
+    """The directory for a snapshot, and the instance and cluster that the snapshot belongs to."""
+
+    directory: str
+    config_dir: str
+    cluster: str
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupOptions:
+    """Take a snapshot.
+
+    :ivar destination: only needed in a plan of another kind than ``backup``, whose ``HostPlan.operation`` is empty.
+    """
+
+    destination: BackupDestination | None = None
+
+
+@dataclasses.dataclass(frozen=True)
+class ProvideOptions:
+    """Make the source of a restore available as a snapshot.
+
+    :ivar kind: see ``Source.kind``.
+    :ivar place: see ``Source.place``. A restic repository has no place.
+    :ivar keep: whether the host keeps the snapshot for a later step.
+    :ivar download: whether the snapshot is copied to the controller, for other hosts.
+    :ivar wanted: the cluster whose backups are searched in a WAL archive or a restic repository.
+    :ivar moment: the point in time, in seconds since the epoch; 0 for the latest state.
+    :ivar complete: whether the WAL archive reaches the present.
+    :ivar restore: the restore, if this step has to record the cluster's history. Only the host that reads a restic
+        repository learns which cluster the backup belongs to.
+    """
+
+    kind: str
+    place: str = ""
+    keep: bool = False
+    download: bool = False
+    allow_data_loss: bool = False
+    wanted: WantedCluster | None = None
+    moment: float = 0.0
+    complete: bool = False
+    restore: Restore | None = None
+
+
+PreparedSnapshot = t.Union[SnapshotOnController, SnapshotOnHost, KeptSnapshot, SnapshotSize]
+
+
+@dataclasses.dataclass(frozen=True)
+class PrepareOptions:
+    """Make a member's new data from a snapshot, next to its current data.
+
+    :ivar rehearse: whether this host also tests the snapshot.
+    :ivar token: the cluster token, which determines the new IDs.
+    :ivar former_end: the term and index at which the source's WAL ends, if the source is a member's data.
+    :ivar has_history_file: whether the ``provide`` step records the cluster's history in a file next to the snapshot.
+        ``former_ids`` and ``branches`` are then empty.
+    """
+
+    snapshot: PreparedSnapshot
+    name: str
+    peer_urls: tuple[str, ...]
+    rehearse: bool
+    quota_bytes: int
+    initial_cluster: str
+    token: str
+    revision_bump: int
+    former_ids: tuple[str, ...]
+    branches: tuple[str, ...]
+    former_end: tuple[int, int]
+    has_history_file: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreOptions:
+    """Replace a member's data with the prepared data, and start its server.
+
+    :ivar stop_after: the peer URLs of the members that stop before this member.
+    """
+
+    stop_after: tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class VerifyOptions:
+    """Verify a restored cluster."""
+
+
+KeySource = t.Union[SnapshotOnController, SnapshotOnHost, ArchivedMoment, ProvideOptions]
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreKeysOptions:
+    """Write the keys with certain prefixes from a backup to the running cluster.
+
+    :ivar source: with ``ProvideOptions``, the host first makes a snapshot, which it discards afterwards.
+    :ivar overwrite: whether keys that now have another value are overwritten.
+    :ivar delete: whether keys that are not in the source are deleted.
+    """
+
+    source: KeySource
+    prefixes: tuple[str, ...]
+    overwrite: bool
+    delete: bool
+
+
+# --- Other operations ---
+
+
+@dataclasses.dataclass(frozen=True)
+class DefragmentOptions:
+    """Release the free space in a member's database.
+
+    :ivar compact: whether the history of all keys is discarded first.
+    :ivar disarm: whether the NOSPACE alarm is disarmed afterwards.
+    """
+
+    compact: bool = False
+    disarm: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class UsageOptions:
+    """Report which keys fill the database.
+
+    :ivar endpoints: the client URLs to read from, in place of the URLs of all members.
+    """
+
+    endpoints: tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class SwitchoverOptions:
+    """Move all votes from the members with the IDs in ``leaving`` to the members with the IDs in ``coming``."""
+
+    coming: tuple[str, ...]
+    leaving: tuple[str, ...]
+
+
+@dataclasses.dataclass(frozen=True)
+class StopOptions:
+    """Stop the server, and change nothing else."""
+
+
+@dataclasses.dataclass(frozen=True)
+class DestroyOptions:
+    """Remove the server and the proxy. The data is moved aside, unless ``delete_data`` is set."""
+
+    delete_data: bool = False
+
+
+# --- The start of a cluster whose members have new addresses ---
+
+
+@dataclasses.dataclass(frozen=True)
+class StartWithoutWaiting:
+    """Start a server that cannot become healthy before the next turn."""
+
+
+@dataclasses.dataclass(frozen=True)
+class StartAfterReconnecting:
+    """Update the member list, and then start the server.
+
+    :ivar peer_urls: the new peer URLs of all members, by member ID.
+    """
+
+    peer_urls: dict[str, tuple[str, ...]]
+
+
+# The steps that run one operation, and neither change the membership nor start a server afterwards.
+OperationOptions = t.Union[
+    BackupOptions,
+    ProvideOptions,
+    PrepareOptions,
+    VerifyOptions,
+    RestoreKeysOptions,
+    DefragmentOptions,
+    UsageOptions,
+    SwitchoverOptions,
+    StopOptions,
+]
+# The steps that start, change or remove a server. The common fields of ``Step`` describe most of these steps fully.
+ServerOptions = t.Union[RestoreOptions, DestroyOptions, StartWithoutWaiting, StartAfterReconnecting, None]
+StepOptions = t.Union[OperationOptions, ServerOptions]

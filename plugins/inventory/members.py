@@ -68,7 +68,6 @@ client_key: .etcd/pki/etcd/operator.key
 
 import os
 import typing as t
-import urllib.parse
 
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
@@ -76,6 +75,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
 from ..module_utils._client.cluster import request_from_any
 from ..module_utils._client.keys import connected
 from ..module_utils._client.transport import Connection
+from ..module_utils._core.address import parse_url
 from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.compat import as_data
 from ..plugin_utils._ansible.inventory_dir import existing_path
@@ -168,7 +168,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         groups = {"leader": "etcd_leader", "follower": "etcd_followers", "learner": "etcd_learners"}
         for group_name in (group, groups[member["role"]]):
             inventory.add_host(name, group=inventory.add_group(group_name))
-        address = urllib.parse.urlsplit(member["peer_urls"][0]).hostname
+        address = parse_url(member["peer_urls"][0]).host or None
         inventory.set_variable(name, "ansible_host", as_data(address))
         for key in ("id", "client_urls", "peer_urls"):
             inventory.set_variable(name, f"etcd_member_{key}", member[key])

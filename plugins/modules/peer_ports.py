@@ -89,11 +89,10 @@ remedy:
 
 import os
 import typing as t
-from urllib.parse import urlsplit
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.address import http_parts
+from ..module_utils._core.address import http_parts, parse_url
 from ..module_utils._core.errors import InvalidInput, Refused
 from ..module_utils._core.finding import (
     MAX_WAL_WRITE_SECONDS,
@@ -130,7 +129,7 @@ def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> Non
     closed = {name: problems[url] for name, url in sorted(peers.items()) if url in problems}
     if closed:
         closed_ports = [
-            f"port {urlsplit(peers[name]).port or PEER_PORT} of {name} is closed for {host} ({problem})"
+            f"port {parse_url(peers[name]).port or PEER_PORT} of {name} is closed for {host} ({problem})"
             for name, problem in closed.items()
         ]
         raise Refused(

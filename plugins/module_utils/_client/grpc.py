@@ -19,9 +19,8 @@ import ssl
 import sys
 import threading
 import typing as t
-from urllib.parse import urlsplit
 
-from .._core.address import bracketed
+from .._core.address import bracketed, parse_url
 from .._core.errors import ClientError, InvalidInput, NotFound, Unreachable
 from .._machine.files import read_bytes, read_text
 from .gateway import DEFAULT_PORT, Deadline, GatewayTransport, response_error, tls_error
@@ -112,8 +111,8 @@ class GrpcTransport(GatewayTransport):
 
         :raises InvalidInput: a certificate or key cannot be read.
         """
-        url = urlsplit(self.endpoint)
-        target = f"dns:///{bracketed(url.hostname or '')}:{url.port or DEFAULT_PORT}"
+        url = parse_url(self.endpoint)
+        target = f"dns:///{bracketed(url.host)}:{url.port or DEFAULT_PORT}"
         if url.scheme == "http":
             return self._grpc.insecure_channel(target, options=_OPTIONS)
         connection = self._connection

@@ -9,9 +9,8 @@ from __future__ import annotations
 import dataclasses
 import ssl
 import typing as t
-from urllib.parse import urlsplit
 
-from .._core.address import http_parts, is_loopback
+from .._core.address import http_parts, is_loopback, parse_url
 from .._core.errors import InvalidInput
 
 
@@ -86,7 +85,7 @@ def local_url(environment: t.Mapping[str, str]) -> str:
 def _url_preference(url: str) -> int:
     """Return the sort key for ``local_url``: 0 for loopback without TLS, 2 for loopback with TLS, and otherwise 1."""
     secure = url.startswith("https:")
-    if is_loopback(urlsplit(url).hostname or ""):
+    if is_loopback(parse_url(url).host):
         return 2 if secure else 0
     return 1
 

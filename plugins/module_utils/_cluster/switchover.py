@@ -21,8 +21,8 @@ from .._client.client import Client
 from .._client.cluster import ClusterClient, request_from_any
 from .._core.errors import ClientError, NotFound, Refused, Rejected, Unavailable, Unreachable
 from .._core.model import Member
-from .._machine.waiting import Waiting
-from .health import assess_health, switchover_obstacles
+from .._machine.waiting import Waiting, attempts
+from .health import ClusterHealth, assess_health, switchover_obstacles
 from .lock import LOCK_HELD_REMEDY, Lock
 from .member import CALL_TIMEOUT_SECONDS, REQUESTS
 
@@ -127,38 +127,19 @@ class Switchover:
     def _begin(self, timeout: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
         """Wait until the switchover can start, and acquire the cluster lock.
 
-        Return the member list, the leader's ID, and a client for each member with a known endpoint, by ID. The
-        conditions are:
+        Return the member list, the leader's ID, and a client for each member with a known endpoint, by ID. With
+        ``dry``, check only once, and take no lock.
 
-        * At least one coming member is named, the cluster has a leader, and the member list is linearizable.
-        * There is no alarm, and all coming members are listed, healthy and caught up. This is not required if at most
-          half of the voters are leaving and a coming member already votes, so that an interrupted switchover can
-          finish.
-        * No other run holds the cluster lock.
-
-        If more than half of the voters are leaving, pause once for ``MIN_CONNECTED_SECONDS`` and check again before
-        taking the lock. With ``dry``, check only once, without the pause and the lock.
-
-        :raises Refused: a condition is still not met after ``timeout`` seconds, or at once with ``dry``.
+        :raises Refused: the switchover still cannot start after ``timeout`` seconds, or at once with ``dry``.
         """
-        waiting = Waiting("a cluster that can switch over", time.monotonic(), timeout)
-        is_settled = False
-        while True:
-            observed = self.cluster.observe(timeout=CALL_TIMEOUT_SECONDS)
-            now = assess_health(*observed)
-            members = observed.members or ()
-            clients = {row.id: self.cluster.client(row.endpoint) for row in now.rows if row.endpoint}
-            # Once the leaving members have lost their majority, finish the switchover despite any obstacle.
-            voters = {member.id for member in members if not member.is_learner}
-            begun = 0 < len(voters) >= 2 * len(voters.intersection(self.leaving))
-            has_successor = not voters.isdisjoint(self.coming)
-            reasons = [] if begun and has_successor else switchover_obstacles(now, self.coming)
-            reasons += [] if self.coming else ["no member is named to take over"]
-            reasons = reasons or ([] if observed.linearizable and now.leader else ["no leader can be reached"])
-            if not (reasons or begun or dry or is_settled):
+        is_settled = dry
+        for _attempt in attempts(0 if dry else timeout, PAUSE_SECONDS):
+            members, now, reasons = self._find_obstacles()
+            if not (reasons or is_settled or self._has_begun(members)):
                 time.sleep(MIN_CONNECTED_SECONDS)
                 is_settled = True
-                continue
+                members, now, reasons = self._find_obstacles()
+            clients = {row.id: self.cluster.client(row.endpoint) for row in now.rows if row.endpoint}
             if not reasons and not dry:
                 try:
                     holder = self.lock.take([clients[row.id] for row in now.rows if row.id in clients])
@@ -167,12 +148,27 @@ class Switchover:
                     reasons = [error.message.rstrip(".")]
             if not reasons and now.leader is not None:
                 return members, now.leader.id, clients
-            if dry or waiting.is_over(time.monotonic()):
-                raise Refused(
-                    f"The other data center cannot take over: {'; '.join(reasons)}. Nothing was changed.",
-                    remedy=LOCK_HELD_REMEDY if "another run" in reasons[0] else "Repair this, then run again.",
-                )
-            time.sleep(PAUSE_SECONDS)
+        raise Refused(
+            f"The other data center cannot take over: {'; '.join(reasons)}. Nothing was changed.",
+            remedy=LOCK_HELD_REMEDY if "another run" in reasons[0] else "Repair this, then run again.",
+        )
+
+    def _find_obstacles(self) -> tuple[tuple[Member, ...], ClusterHealth, list[str]]:
+        """Return the member list, the cluster's health, and the reasons why the switchover cannot start now."""
+        observed = self.cluster.observe(timeout=CALL_TIMEOUT_SECONDS)
+        now = assess_health(*observed)
+        members = observed.members or ()
+        # Once the leaving members have lost their majority, finish the switchover despite any obstacle.
+        has_successor = any(member.id in self.coming and not member.is_learner for member in members)
+        reasons = [] if self._has_begun(members) and has_successor else switchover_obstacles(now, self.coming)
+        reasons += [] if self.coming else ["no member is named to take over"]
+        reasons = reasons or ([] if observed.linearizable and now.leader else ["no leader can be reached"])
+        return members, now, reasons
+
+    def _has_begun(self, members: t.Iterable[Member]) -> bool:
+        """Return whether the leaving members have lost their majority among the voters."""
+        voters = {member.id for member in members if not member.is_learner}
+        return 0 < len(voters) >= 2 * len(voters.intersection(self.leaving))
 
     def _apply(self, change: VoteChange, servers: t.Sequence[Client]) -> None:
         """Acquire the cluster lock, and request one change from the first of the ``servers`` that answers.

@@ -18,7 +18,7 @@ from .._client.cluster import request_from_any
 from .._core.errors import ClientError, Refused, Rejected, Unavailable, Unreachable
 from .._core.model import Clock, ObservedEndpoint
 from .._core.version import Version
-from .._machine.waiting import Waiting
+from .._machine.waiting import attempts
 from .health import cluster_version, downgrade_target
 
 CHECK_TIMEOUT_SECONDS = 1.5
@@ -48,22 +48,20 @@ class VersionChange:
 
         :raises Refused: the cluster version is still too low after ``limit`` seconds.
         """
-        waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
-        while True:
+        for _attempt in attempts(self.limit, PAUSE_SECONDS, clock=self.clock):
             observed = [
                 endpoint for endpoint in self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS) if endpoint.healthy
             ]
             cluster = cluster_version(observed)
             if cluster is None or cluster[:2] >= (desired.major, desired.minor - 1):
                 return
-            if waiting.is_over(self.clock.monotonic()):
-                below = f"{desired.major}.{desired.minor - 1}"
-                raise Refused(
-                    f"{desired} needs cluster version {below}, but the cluster is still at {cluster.line} "
-                    f"(waited {self.limit:g} s).",
-                    remedy=f"Upgrade every member to {below} first. All must be running, including learners.",
-                )
-            self.clock.sleep(PAUSE_SECONDS)
+            current_line = cluster.line
+        below = f"{desired.major}.{desired.minor - 1}"
+        raise Refused(
+            f"{desired} needs cluster version {below}, but the cluster is still at {current_line} "
+            f"(waited {self.limit:g} s).",
+            remedy=f"Upgrade every member to {below} first. All must be running, including learners.",
+        )
 
     def prepare_downgrade(self, line: str) -> list[str]:
         """Enable the downgrade to the minor version ``line``, such as ``3.6``, and wait until the data is converted.
@@ -77,9 +75,8 @@ class VersionChange:
             timeout, try to cancel a downgrade that this call has enabled.
         """
         target = Version.parse(f"{line}.0")
-        waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
         done: list[str] = []
-        while True:
+        for _attempt in attempts(self.limit, PAUSE_SECONDS, clock=self.clock):
             observed = self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS)
             healthy = [client for client, endpoint in zip(self.clients, observed) if endpoint.healthy]
             current = downgrade_target(observed)
@@ -97,17 +94,15 @@ class VersionChange:
                 reason = f"its version is still {cluster}, and etcd only lowers it while every member answers"
             elif lowered:
                 reason = f"data is still stored in a newer format at {', '.join(behind)}"
-            if waiting.is_over(self.clock.monotonic()):
-                message = f"The cluster is not ready for the downgrade to {line}: {reason} (waited {self.limit:g} s)."
-                if done and _cancel_downgrade(healthy):
-                    message += " The downgrade was cancelled."
-                elif done:
-                    message += " The downgrade could not be cancelled, and may still be enabled."
-                raise Refused(
-                    message,
-                    remedy="Bring all members back, including learners, and run again.",
-                )
-            self.clock.sleep(PAUSE_SECONDS)
+        message = f"The cluster is not ready for the downgrade to {line}: {reason} (waited {self.limit:g} s)."
+        if done and _cancel_downgrade(healthy):
+            message += " The downgrade was cancelled."
+        elif done:
+            message += " The downgrade could not be cancelled, and may still be enabled."
+        raise Refused(
+            message,
+            remedy="Bring all members back, including learners, and run again.",
+        )
 
     def validate(self, line: str) -> None:
         """Check that etcd would accept a downgrade to the minor version ``line``, without changing anything.

@@ -11,12 +11,13 @@ a URL, because its scheme changes when the cluster gets TLS.
 from __future__ import annotations
 
 import typing as t
-from urllib.parse import urlsplit
+
+from .address import parse_url
 
 
 def address_of(url: str) -> str:
     """Return the ``HOST:PORT`` of a peer URL in lower case."""
-    return urlsplit(url).netloc.lower()
+    return parse_url(url).netloc.lower()
 
 
 def combine_members(members: t.Iterable[tuple[str, str]]) -> dict[str, str]:

@@ -11,9 +11,8 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
-from urllib.parse import urlsplit
 
-from .address import is_loopback
+from .address import is_loopback, parse_url
 
 # The cluster ID of every etcd server that was started with the default settings.
 _DEFAULT_CLUSTER_ID = "cdf818194e3a8c32"
@@ -65,5 +64,5 @@ def known_ids(ids: t.Iterable[str]) -> t.Tuple[str, ...]:
 
 def peer_addresses(urls: t.Iterable[str]) -> t.Tuple[str, ...]:
     """Return the distinct ``HOST:PORT`` of the peer URLs in lower case, except URLs with a loopback host or no host."""
-    parts = [urlsplit(url) for url in urls]
-    return tuple(dict.fromkeys(part.netloc.lower() for part in parts if not is_loopback(part.hostname or "localhost")))
+    parts = [parse_url(url) for url in urls]
+    return tuple(dict.fromkeys(part.netloc.lower() for part in parts if not is_loopback(part.host or "localhost")))

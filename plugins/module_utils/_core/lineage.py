@@ -23,6 +23,7 @@ import math
 import re
 import typing as t
 
+from .duration import DAY_SECONDS
 from .identity import Identity
 
 CLUSTER_ID = re.compile(r"[0-9a-f]{1,16}")
@@ -38,9 +39,8 @@ _BRANCH = re.compile(
     re.ASCII,
 )
 _MAX_RECORDED_BRANCHES = 32  # each branch is a tag of every backup in a restic repository
-_DAY_SECONDS = 86400.0
-_DECISIVE_LEAD_SECONDS = _DAY_SECONDS / 2  # a shorter lead in backups does not show which cluster is in use
-_ABANDONED_SECONDS = 30 * _DAY_SECONDS  # a cluster without a backup for this long counts as gone
+_DECISIVE_LEAD_SECONDS = DAY_SECONDS / 2  # a shorter lead in backups does not show which cluster is in use
+_ABANDONED_SECONDS = 30 * DAY_SECONDS  # a cluster without a backup for this long counts as gone
 
 _ID_COUNT = 1 << 64
 STEP = 1 << 46
@@ -274,7 +274,7 @@ class History:
         def is_gone(branch: Branch) -> bool:
             is_abandoned = self._now - self._last_backup(branch.parent_id) > max(keep_seconds, _ABANDONED_SECONDS)
             if branch.kind == REPLACEMENT and not self._is_outlived(branch):
-                return self._now - branch.time > min(keep_seconds, _DAY_SECONDS)
+                return self._now - branch.time > min(keep_seconds, DAY_SECONDS)
             if branch.kind == REPLACEMENT:
                 return is_abandoned
             rivals = self._heads(branch.parent_id) - self._heads(branch.cluster_id)

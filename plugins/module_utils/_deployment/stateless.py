@@ -25,7 +25,7 @@ from .._core.settings.unit import DIGEST, is_stateless_unit
 from .._machine import process as _process
 from .._machine.files import read_text, remove_file, reporting_os_errors, write_atomically
 from .._machine.systemd.jobs import queued_text
-from .._machine.waiting import Waiting
+from .._machine.waiting import attempts
 from .service import Service
 
 _POLL_SECONDS = 0.1
@@ -246,10 +246,9 @@ def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, i
     ``forking``. Return its PID. Return 0 after ``timeout`` seconds, or once ``_MAX_STARTS`` (3) processes with this
     digest were seen, because the service then keeps crashing.
     """
-    waiting = Waiting("a service that accepts connections", world.clock.monotonic(), timeout)
     since: dict[int, float] = {}
     ready = any(word in (world.service.unit() or "") for word in _TYPES_WITH_READINESS)
-    while True:
+    for _attempt in attempts(timeout, _POLL_SECONDS, clock=world.clock):
         observed = world.service.observed()
         process = world.observe(observed.main_pid)
         now = world.clock.monotonic()
@@ -258,9 +257,9 @@ def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, i
             steady = ready or now - first >= _MIN_UPTIME_SECONDS
             if observed.state == "active" and steady and world.accepts(*listen):
                 return process.pid
-        if waiting.is_over(now) or len(since) >= _MAX_STARTS:
-            return 0
-        world.clock.sleep(_POLL_SECONDS)
+        if len(since) >= _MAX_STARTS:
+            break
+    return 0
 
 
 def _roll_back(world: ServiceContext, previous: str | None, listen: tuple[str, int], timeout: float) -> str:

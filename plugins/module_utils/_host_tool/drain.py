@@ -12,13 +12,14 @@ from __future__ import annotations
 import argparse
 import glob
 import json
+import math
 import os
 import subprocess
 import sys
-import time
 import typing as t
 
 from .._deployment.host_tool import launcher
+from .._machine.waiting import poll_until
 from .member import change_state
 
 _EXIT_LATER = 75  # EX_TEMPFAIL of sysexits.h
@@ -118,8 +119,13 @@ def _wait_for_earlier_units(config_dir: str) -> None:
             break
         earlier.append(service)
     command = ["systemctl", "is-active", *earlier]
-    while earlier and "deactivating" in subprocess.run(command, capture_output=True, text=True, check=False).stdout:
-        time.sleep(_POLL_SECONDS)
+    if earlier:
+        poll_until(
+            lambda: subprocess.run(command, capture_output=True, text=True, check=False).stdout,
+            lambda states: "deactivating" not in states,
+            math.inf,
+            _POLL_SECONDS,
+        )
 
 
 def _change_member(config_dir: str, state: str, wait_seconds: float) -> int:

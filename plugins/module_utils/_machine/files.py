@@ -163,15 +163,16 @@ def replacing(path: str, temporary: str, stream: t.BinaryIO, *, dir_fd: int | No
             yield stream
             stream.flush()
             _sync_descriptor(stream.fileno())
-        os.replace(temporary, path, src_dir_fd=dir_fd, dst_dir_fd=dir_fd)
+        if dir_fd is None:
+            os.replace(temporary, path)
+            sync(os.path.dirname(path))
+        else:
+            os.replace(temporary, path, src_dir_fd=dir_fd, dst_dir_fd=dir_fd)
+            _sync_descriptor(dir_fd)
     except BaseException:
         with contextlib.suppress(OSError):
             os.unlink(temporary, dir_fd=dir_fd)
         raise
-    if dir_fd is None:
-        sync(os.path.dirname(path))
-    else:
-        _sync_descriptor(dir_fd)
 
 
 def open_nofollow(path: str, flags: int) -> int:

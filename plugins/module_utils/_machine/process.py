@@ -18,9 +18,8 @@ import re
 import sys
 import time
 import typing as t
-from urllib.parse import urlsplit
 
-from .._core.address import is_loopback, parse_ip, without_credentials
+from .._core.address import is_loopback, parse_ip, parse_url, without_credentials
 from .._core.model import Listener, ObservedProcess
 from .._core.settings.environment import redact
 from .._core.settings.flags import is_proxy, parse_flags
@@ -103,7 +102,7 @@ def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
     proxy = next((variables[name] for name in _PROXY_VARIABLES if variables.get(name)), "")
     host = ""
     with contextlib.suppress(ValueError):
-        host = urlsplit(own_urls.split(",", maxsplit=1)[0]).hostname or ""
+        host = parse_url(own_urls.split(",", maxsplit=1)[0]).host
     direct = is_loopback(host) or _no_proxy_covers_peers(
         variables.get("NO_PROXY") or variables.get("no_proxy", ""), host
     )

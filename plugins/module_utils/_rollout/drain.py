@@ -16,7 +16,7 @@ from .._core.errors import Refused, ServerFailed
 from .._core.model import ObservedData, fill
 from .._deployment.files import BOOTSTRAP
 from .._machine.reboot import boot_id, set_drained
-from .._machine.waiting import Waiting
+from .._machine.waiting import attempts
 from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
@@ -157,16 +157,15 @@ class Drain:
         If a member's data is missing while the machine still boots, wait up to ``start_timeout`` seconds for its mount.
         """
         context, request = self._context, self._request
-        waiting = Waiting("the mount of the data", context.clock.monotonic(), request.start_timeout)
-        while True:
+        for _attempt in attempts(request.start_timeout, _PAUSE_SECONDS, clock=context.clock):
             data = context.data(request.data_dir, request.wal_dir)
-            if data.initialised or not self._has_formed() or waiting.is_over(context.clock.monotonic()):
-                return data
+            if data.initialised or not self._has_formed():
+                break
             # Without systemd, the shell returns an exit code, whereas running systemctl directly would raise an
             # exception.
             if context.run(["/bin/sh", "-c", "systemctl is-system-running"])[1].strip() not in _BOOTING_STATES:
-                return data
-            context.clock.sleep(_PAUSE_SECONDS)
+                break
+        return data
 
     def _loss(self, data: ObservedData, since: str) -> ServerFailed:
         """Build the error for a member whose data is missing. ``since`` is empty or like ``" since the reboot"``."""

@@ -18,10 +18,11 @@ from .._cluster.lock import LOCK_HELD_REMEDY
 from .._cluster.quorum import gate, tolerates_restart
 from .._core.errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
 from .._core.model import Member, ObservedEndpoint
-from .._machine.waiting import Waiting
+from .._machine.waiting import Waiting, poll_until
 from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 
 PAUSE_SECONDS = 0.2
+_TRANSFER_PAUSE_SECONDS = 0.02
 TRANSFER_TIMEOUT_SECONDS = 3.0  # etcd gives up a transfer after an election timeout
 # A member counts as down after this many seconds, or this many election timeouts if that is longer, so that an election
 # is not mistaken for an outage.
@@ -286,18 +287,20 @@ class Gate:
             return
         target, clock = targets[0], self.context.clock
         client = self.servers.client(local_url(environment))
-        waiting = Waiting("another leader", clock.monotonic(), TRANSFER_TIMEOUT_SECONDS)
+        deadline = clock.monotonic() + TRANSFER_TIMEOUT_SECONDS
+
+        def has_moved() -> bool:
+            """Return whether the server reports another leader."""
+            return client.status(timeout=CHECK_TIMEOUT_SECONDS).leader_id not in {"", view.member_id}
+
         try:
             client.move_leader(target.id, timeout=TRANSFER_TIMEOUT_SECONDS)
-            while client.status(timeout=CHECK_TIMEOUT_SECONDS).leader_id in {"", view.member_id}:
-                if waiting.is_over(clock.monotonic()):
-                    self.result.notes.append(
-                        f"leadership did not move to {target.label} within {TRANSFER_TIMEOUT_SECONDS:g} s"
-                    )
-                    return
-                clock.sleep(0.02)
+            moved = poll_until(has_moved, bool, deadline - clock.monotonic(), _TRANSFER_PAUSE_SECONDS, clock=clock)
         except ClientError as error:
             self.result.notes.append(f"leadership did not move to {target.label}: {error.message}")
+            return
+        if not moved:
+            self.result.notes.append(f"leadership did not move to {target.label} within {TRANSFER_TIMEOUT_SECONDS:g} s")
             return
         self.result.actions.append(f"transfer leadership to {target.label}")
 

@@ -14,7 +14,7 @@ from .._core.errors import ClientError, InvalidInput, Refused
 from .._core.model import ObservedData, ObservedFiles, ObservedProcess
 from .._core.settings import environment as _environment
 from .._deployment.files import release_name
-from .._machine.waiting import Waiting
+from .._machine.waiting import attempts
 from .context import LOGIN_TIMEOUT_SECONDS
 from .wait import FIRST_PAUSE_SECONDS, ExpectedProcess, NotHealthy, Wait
 
@@ -72,19 +72,15 @@ class RaftSnapshot:
         :raises NotHealthy: there is no such snapshot after ``start_timeout``.
         """
         context, request, clock = self.wait.context, self.wait.request, self.wait.context.clock
-        waiting = Waiting("a raft snapshot", clock.monotonic(), request.start_timeout)
-        while True:
+        for _attempt in attempts(request.start_timeout, FIRST_PAUSE_SECONDS, clock=clock):
             data = context.data(before.path, before.wal_path)
             if (data.snapshot_index or 0) >= request.snapshot_index:
                 return data
-            if waiting.is_over(clock.monotonic()):
-                raise NotHealthy(
-                    f"{release} took no raft snapshot up to index {request.snapshot_index} within "
-                    f"{request.start_timeout:g} s",
-                    alive=True,
-                )
             context.lock.renew()
-            clock.sleep(FIRST_PAUSE_SECONDS)
+        raise NotHealthy(
+            f"{release} took no raft snapshot up to index {request.snapshot_index} within {request.start_timeout:g} s",
+            alive=True,
+        )
 
     def is_being_taken(self, files: ObservedFiles) -> bool:
         """Return whether the files are the temporary configuration for a raft snapshot, left by a killed run.

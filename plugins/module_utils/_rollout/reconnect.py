@@ -16,16 +16,15 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
-import urllib.parse
 
 from .._backup.snapshot.binaries import Binaries
 from .._backup.snapshot.server import TemporaryServer, serving
 from .._client.client import Client
 from .._client.cluster import request_from_any
-from .._core.address import bracketed, parse_ip
+from .._core.address import bracketed, parse_ip, parse_url
 from .._core.errors import ClientError, Refused, Unavailable
 from .._data_directory import datadir
-from .._machine.waiting import Waiting
+from .._machine.waiting import Waiting, attempts
 from .relay import Relay, host_and_port
 
 Urls = t.Tuple[str, ...]
@@ -99,16 +98,15 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: 
     :raises Refused: no leader was elected in time.
     :raises SnapshotError: the temporary server has exited.
     """
-    while not server.healthy():
+    for _attempt in attempts(waiting.seconds_left(time.monotonic()), _PAUSE_SECONDS):
+        if server.healthy():
+            return
         server.verify_running()
-        if waiting.is_over(time.monotonic()):
-            raise Refused(
-                "The members did not elect a leader, although this member tried to reach all of them at their new "
-                "addresses.",
-                remedy="Check that the other members are running, and that their peer ports are open. Your own "
-                f"certificates must also be valid for the previous addresses ({', '.join(former)}). Then run again.",
-            )
-        time.sleep(_PAUSE_SECONDS)
+    raise Refused(
+        "The members did not elect a leader, although this member tried to reach all of them at their new addresses.",
+        remedy="Check that the other members are running, and that their peer ports are open. Your own "
+        f"certificates must also be valid for the previous addresses ({', '.join(former)}). Then run again.",
+    )
 
 
 def _update_peer_urls(
@@ -121,19 +119,19 @@ def _update_peer_urls(
     :raises Unavailable: the change was not applied in time.
     """
     problem = "the member list does not show it"
-    while set(server.peer_urls().get(identifier, ())) != set(urls):
+    for _attempt in attempts(waiting.seconds_left(time.monotonic()), _PAUSE_SECONDS):
+        if set(server.peer_urls().get(identifier, ())) == set(urls):
+            return
         try:
             request_from_any(
                 clients, lambda client: client.member_update(identifier, urls, timeout=_CALL_TIMEOUT_SECONDS)
             )
         except ClientError as error:
             problem = error.message
-        if waiting.is_over(time.monotonic()):
-            raise Unavailable(
-                f"The peer URLs of member {identifier} could not be changed to {','.join(urls)}: {problem}",
-                remedy="Run again.",
-            )
-        time.sleep(_PAUSE_SECONDS)
+    raise Unavailable(
+        f"The peer URLs of member {identifier} could not be changed to {','.join(urls)}: {problem}",
+        remedy="Run again.",
+    )
 
 
 def address_redirects(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, str]:
@@ -166,8 +164,8 @@ def interim_peer_urls(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls])
 
 def _respelled(url: str) -> str:
     """Return an equivalent URL with its host in upper case, as an IPv4-mapped address, or as expanded IPv6."""
-    parts = urllib.parse.urlsplit(url)
-    host = parts.hostname or ""
+    parts = parse_url(url)
+    host = parts.host
     ip = parse_ip(host)
     other = host.upper() if ip is None else f"::ffff:{ip}" if ip.version == 4 else ip.exploded.upper()
     return f"{parts.scheme}://{bracketed(other)}:{parts.port}"

@@ -15,7 +15,7 @@ import threading
 import typing as t
 from urllib.parse import urlsplit, urlunsplit
 
-from .._core.address import is_loopback
+from .._core.address import is_loopback, parse_url
 from .._machine.waiting import in_parallel
 
 # --- Check which peer URLs accept connections ---
@@ -60,8 +60,8 @@ def _attempt(url: str, timeout: float) -> OSError | None:
     Return ``None`` on success, or for an unresolvable or invalid URL.
     """
     try:
-        parts = urlsplit(url)
-        with contextlib.closing(socket.create_connection((parts.hostname or "", parts.port or PEER_PORT), timeout)):
+        parts = parse_url(url)
+        with contextlib.closing(socket.create_connection((parts.host, parts.port or PEER_PORT), timeout)):
             return None
     except (socket.gaierror, ValueError):
         return None
@@ -271,4 +271,4 @@ def _copy_both_ways(first: socket.socket, second: socket.socket) -> None:
 
 def host_and_port(url: str) -> str:
     """Return the ``HOST:PORT`` of a URL, exactly as written, as etcd sends it to a proxy. No default port is added."""
-    return urlsplit(url).netloc
+    return parse_url(url).netloc

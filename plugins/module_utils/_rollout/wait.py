@@ -33,7 +33,7 @@ from .._data_directory.catching_up import (
 from .._deployment.server_log import relevant_lines, summary
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
 from .._machine.systemd.jobs import queued_text
-from .._machine.waiting import Waiting
+from .._machine.waiting import Waiting, attempts
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
 
 # The timeout of the first health check. Later checks have longer timeouts, because distant members answer more slowly.
@@ -172,7 +172,7 @@ class Wait:
         """
         clock = self.context.clock
         began = last_noop = clock.monotonic()
-        waiting = self._waiting_for(_HEALTH)
+        waiting = self._start_timer()
         watch, rejection = _Watch(self.context, old=old), _Rejection(self)
         handshakes = _FailedHandshakes(self.context)
         pause, pid, reason = FIRST_PAUSE_SECONDS, 0, "it did not start"
@@ -205,7 +205,7 @@ class Wait:
             if watch.failed:
                 raise NotHealthy(watch.failed, alive=False, since=watch.since)
             if process is not None and process.pid != pid:
-                waiting = self._waiting_for(_HEALTH)  # the time before the process started does not count against it
+                waiting = self._start_timer()  # the time before the process started does not count against it
             waiting = waiting.with_work(clock.monotonic(), work)
             if self.request.failed_peers or waiting.is_over(clock.monotonic()):
                 raise self._failure(waiting, watch, process, reason, rejection.term)
@@ -228,19 +228,15 @@ class Wait:
         :raises Refused: systemd is still waiting after ``start_timeout``. Its jobs were not touched.
         """
         context, name = self.context, self.context.service.name
-        waiting = self._waiting_for("systemd")
-        while True:
+        for _attempt in attempts(self.request.start_timeout, QUEUE_PAUSE_SECONDS, clock=context.clock):
             service = context.service.observed()
             units = context.blocking_units(self.request.unit) if restarts else service.queued_behind
             if not units and (service.fenced or not service.queued):
                 return
-            if waiting.is_over(context.clock.monotonic()):
-                break
-            context.clock.sleep(QUEUE_PAUSE_SECONDS)
         if restarts:
             text = f"{name} was not restarted: systemd would not start it again before {queued_text(units)}."
         else:
-            text = StartQueued(queued_text(units), waiting.limit_seconds).described(name, ())
+            text = StartQueued(queued_text(units), self.request.start_timeout).described(name, ())
         raise Refused(
             f"{text} Nothing was changed.",
             remedy="Run again once that has finished. `systemctl list-jobs` shows the queue.",
@@ -252,9 +248,9 @@ class Wait:
         if self.context.dependents is not None:
             self.context.dependents.finish()
 
-    def _waiting_for(self, awaited: str) -> Waiting:
-        """Return a new timer for ``awaited``, which expires after ``start_timeout`` seconds without progress."""
-        return Waiting(awaited, self.context.clock.monotonic(), self.request.start_timeout, IDLE_SERVER_WORK_PER_SECOND)
+    def _start_timer(self) -> Waiting:
+        """Return a new timer, which expires after ``start_timeout`` seconds without progress."""
+        return Waiting(_HEALTH, self.context.clock.monotonic(), self.request.start_timeout, IDLE_SERVER_WORK_PER_SECOND)
 
     def _failure(
         self, waiting: Waiting, watch: _Watch, process: ObservedProcess | None, reason: str, rejected_term: int

@@ -20,7 +20,7 @@ from .._core.model import RunCommand, Supervisor
 from .._deployment.containers import Engine
 from .._deployment.service import Service
 from .._machine import process as _process
-from .._machine.waiting import Waiting
+from .._machine.waiting import attempts
 from . import static_pods as _static_pods
 
 # The kubelet may take 20 s to notice a change, and then gives a server 30 s to stop.
@@ -122,17 +122,15 @@ class SupervisorControl:
         """
         earliest_end = time.monotonic() + (0.0 if pid else self._driver(keeper).reaction_seconds())
         notes = self.retire(keeper)
-        waiting = Waiting("the exit of the server", time.monotonic(), STOP_TIMEOUT_SECONDS)
-        while _process.is_etcd(pid) or time.monotonic() < earliest_end:
-            if waiting.is_over(time.monotonic()):
-                self.restore(keeper)
-                raise ServiceError(
-                    f"{keeper} did not stop its server within {STOP_TIMEOUT_SECONDS:g} s.",
-                    remedy=f"Check the log of {keeper.kind}.",
-                )
+        for _attempt in attempts(STOP_TIMEOUT_SECONDS, _POLL_SECONDS):
+            if not _process.is_etcd(pid) and time.monotonic() >= earliest_end:
+                return notes
             keep()
-            time.sleep(_POLL_SECONDS)
-        return notes
+        self.restore(keeper)
+        raise ServiceError(
+            f"{keeper} did not stop its server within {STOP_TIMEOUT_SECONDS:g} s.",
+            remedy=f"Check the log of {keeper.kind}.",
+        )
 
     def pause(self, keeper: Supervisor, pid: int) -> None:
         """Stop a container, but keep its restart policy.

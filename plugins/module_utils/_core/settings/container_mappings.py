@@ -11,9 +11,8 @@ from __future__ import annotations
 
 import re
 import typing as t
-import urllib.parse
 
-from ..address import bracketed, is_loopback
+from ..address import Url, bracketed, is_loopback, parse_url
 
 # Maps a port in the container to the host addresses at which it is published, such as ``127.0.0.1:2379``.
 Published = t.Mapping[str, t.Sequence[str]]
@@ -92,7 +91,7 @@ def is_reachable_by_clients(environment: t.Mapping[str, str], published: Publish
     etcd's default URL applies if ``environment`` has no client listen URLs.
     """
     urls = (environment.get(CLIENTS) or _DEFAULTS[CLIENTS]).split(",")
-    return any(_published_addresses(urllib.parse.urlsplit(url.strip()), published) for url in urls)
+    return any(_published_addresses(parse_url(url.strip()), published) for url in urls)
 
 
 def translate_to_host(environment: t.Mapping[str, str], published: Published) -> dict[str, str]:
@@ -118,7 +117,7 @@ def _translate_urls(urls: str, published: Published) -> str:
     """
     found: dict[tuple[str, str], str] = {}
     for url in urls.split(","):
-        parts = urllib.parse.urlsplit(url.strip())
+        parts = parse_url(url.strip())
         if parts.scheme not in ("http", "https"):
             found[url, ""] = url.strip()
             continue
@@ -132,9 +131,9 @@ def _translate_urls(urls: str, published: Published) -> str:
     return ",".join(url for (host, port), url in found.items() if everywhere.get(port, host) == host)
 
 
-def _published_addresses(url: urllib.parse.SplitResult, published: Published) -> t.Sequence[str]:
+def _published_addresses(url: Url, published: Published) -> t.Sequence[str]:
     """Return the ``HOST:PORT`` addresses at which the host publishes a listen URL of the container.
 
     The result is empty for a URL on the container's loopback interface, which no published port reaches.
     """
-    return () if is_loopback(url.hostname or "") else published.get(str(url.port or ""), ())
+    return () if is_loopback(url.host) else published.get(str(url.port or ""), ())

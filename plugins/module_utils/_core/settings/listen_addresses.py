@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import re
 import typing as t
-import urllib.parse
 
-from ..address import addresses_overlap, is_loopback, parse_ip
+from ..address import addresses_overlap, is_loopback, parse_ip, parse_url
 from ..model import Listener
 
 _PUBLISHED = re.compile(r"--publish=(\S+):(\d+):\d+")
@@ -32,9 +31,9 @@ def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Addre
     addresses = []
     for name, urls in environment.items():
         for url in urls.split(",") if name.startswith("ETCD_LISTEN_") else ():
-            parts = urllib.parse.urlsplit(url.strip())
-            if parts.hostname and parts.port:
-                addresses.append((parts.hostname, parts.port))
+            parts = parse_url(url.strip())
+            if parts.host and parts.port:
+                addresses.append((parts.host, parts.port))
     return tuple(addresses)
 
 

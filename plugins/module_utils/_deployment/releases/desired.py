@@ -14,7 +14,7 @@ import re
 import typing as t
 import urllib.parse
 
-from ..._core.address import http_parts, url_password, without_credentials
+from ..._core.address import http_parts, parse_url, url_password, without_credentials
 from ..._core.errors import InvalidInput, QuorumError
 from ..._core.version import Version
 from .archive import SHA256
@@ -163,7 +163,7 @@ def desired_release(
 def _is_url(source: str) -> bool:
     """Return whether a source is an HTTP or HTTPS URL, or a ``file`` or ``controller`` URL with an absolute path."""
     with contextlib.suppress(ValueError):
-        parts = urllib.parse.urlsplit(source)
+        parts = parse_url(source)
         if parts.scheme in ("file", SCHEME):
             return not parts.netloc and os.path.isabs(parts.path)
     return http_parts(source) is not None

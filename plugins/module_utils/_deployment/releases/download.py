@@ -21,6 +21,7 @@ import urllib.parse
 from ansible.module_utils.urls import ConnectionError as UrlsError
 from ansible.module_utils.urls import open_url
 
+from ..._core.address import parse_url
 from ..._core.errors import ReleaseError
 from ..._machine.waiting import call_with_timeout
 from ..._module_support.argspec import check_timeout
@@ -104,9 +105,9 @@ class UrlFetcher:
         A ``file`` URL opens the local file. Any other URL is requested with ``headers``, following safe redirects, with
         one timeout for the whole call.
         """
-        parts = urllib.parse.urlsplit(url)
+        parts = parse_url(url)
         if parts.scheme == "file":
-            return _open_file(urllib.parse.unquote(parts.path))
+            return _open_file(parts.path)
         # Name resolution has no timeout, and a name may have many addresses, so the whole call is limited.
         answer = call_with_timeout(self._timeout, lambda: self._follow_redirects(url, headers))
         length = answer.headers.get("Content-Length")

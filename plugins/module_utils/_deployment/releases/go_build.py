@@ -20,10 +20,9 @@ import os
 import re
 import shutil
 import typing as t
-import urllib.parse
 import zipfile
 
-from ..._core.address import without_credentials
+from ..._core.address import parse_url, without_credentials
 from ..._core.errors import ReleaseError
 from ..._core.model import RunCommand
 from ..._core.version import Version
@@ -335,7 +334,7 @@ def _parse_go_version(match: t.Match[str]) -> Version:
 def _last_lines(text: str, proxies: t.Iterable[str]) -> str:
     """Return the last three lines of Go's output as ``a / b / c`` without proxy credentials, or ``no output``."""
     for proxy in proxies:
-        secret = urllib.parse.urlsplit(proxy).netloc.rpartition("@")[0]
+        secret = parse_url(proxy).netloc.rpartition("@")[0]
         if secret:
             text = text.replace(f"{secret}@", "")
     return " / ".join(line.strip() for line in text.strip().splitlines()[-3:]) or "no output"

@@ -17,6 +17,7 @@ import re
 import typing as t
 import urllib.parse
 
+from ..._core.address import parse_url
 from ..._core.errors import InvalidInput, ReleaseError, ServiceError
 from ..._core.image_name import ImageName
 from ..._machine.files import read_text, reporting_os_errors, write_atomically
@@ -159,11 +160,11 @@ def desired_image(
         errors.append(f"name: {error}.")
     for source in sources or [name]:
         try:
-            parts = urllib.parse.urlsplit(source)
+            parts = parse_url(source)
             if is_on_controller(source):
                 parsed_sources.append(source)
             elif parts.scheme == "file" and not parts.netloc and parts.path.startswith("/"):
-                parsed_sources.append(urllib.parse.unquote(parts.path))
+                parsed_sources.append(parts.path)
             else:
                 parsed_sources.append(ImageName.parse(source, tag=parsed.tag if parsed else "latest"))
         except ValueError:

@@ -25,7 +25,7 @@ from ..._deployment.systemd import SystemdService
 from ..._machine import process as _process
 from ..._machine.files import read_text, reporting_os_errors, write_atomically
 from ..._machine.locks import directory_lock
-from ..._machine.waiting import Waiting
+from ..._machine.waiting import attempts, poll_until
 
 # --- Restart a DNS server without refusing queries ---
 #
@@ -60,9 +60,8 @@ class DnsService(SystemdService):
         addresses, previous_pid = list(self._addresses()), self._show().get("MainPID", "0")
         with hold_queries(addresses, self._port):
             super().restart()  # only queues the restart
-            waiting = Waiting(f"the restart of {self.name}", time.monotonic(), _START_TIMEOUT_SECONDS)
-            while addresses and not self._is_restart_over(previous_pid) and not waiting.is_over(time.monotonic()):
-                time.sleep(_POLL_SECONDS)
+            if addresses:
+                poll_until(lambda: self._is_restart_over(previous_pid), bool, _START_TIMEOUT_SECONDS, _POLL_SECONDS)
 
     def _is_restart_over(self, previous_pid: str) -> bool:
         """Return whether a new process of the service listens, or the start has failed."""
@@ -498,20 +497,19 @@ class Dnsmasq:
         :param since: the Unix time from which journal lines are quoted in the error.
         :raises ServiceError: the service has failed, or ``_START_TIMEOUT_SECONDS`` have passed.
         """
-        waiting = Waiting(f"the start of {service.name}", time.monotonic(), _START_TIMEOUT_SECONDS)
-        while True:
+        for _attempt in attempts(_START_TIMEOUT_SECONDS, _POLL_SECONDS):
             observed = service.observed()
             runs = observed.state == "active" and observed.main_pid not in (0, previous)
             if runs and (not serves or any(holder.pid == observed.main_pid for holder in self._holders())):
                 return
-            if observed.state == "failed" or waiting.is_over(time.monotonic()):
-                log = service.log(since=since)
-                raise ServiceError(
-                    f"{service.name}.service does not {'serve' if runs else 'start'}{': ' if log else ''}"
-                    f"{'; '.join(log[-2:])}.",
-                    remedy=f"Check `systemctl status {service.name}`.",
-                )
-            time.sleep(_POLL_SECONDS)
+            if observed.state == "failed":
+                break
+        log = service.log(since=since)
+        raise ServiceError(
+            f"{service.name}.service does not {'serve' if runs else 'start'}{': ' if log else ''}"
+            f"{'; '.join(log[-2:])}.",
+            remedy=f"Check `systemctl status {service.name}`.",
+        )
 
 
 def verify_configuration(run: RunCommand, command: t.Sequence[str], service: str, text: str = "") -> None:

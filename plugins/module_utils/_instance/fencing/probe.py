@@ -15,11 +15,11 @@ import json
 import socket
 import ssl
 import typing as t
-import urllib.parse
 
 from ..._client.gateway import tls_context
 from ..._client.transport import Connection
 from ..._cluster.fencing_rules import Answer, LocalMember, Peer, is_suspicious
+from ..._core.address import parse_url
 from ..._core.lineage import CLUSTER_ID
 from ..._machine.waiting import call_with_timeout, start_in_thread
 
@@ -116,7 +116,7 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
     :raises OSError: the connection fails.
     :raises http.client.HTTPException: the response is not valid HTTP.
     """
-    parts = urllib.parse.urlsplit(url)
+    parts = parse_url(url)
     connection = http.client.HTTPConnection(parts.netloc, timeout=seconds)
     if parts.scheme == "https":
         connection = http.client.HTTPSConnection(parts.netloc, timeout=seconds, context=context)
@@ -138,12 +138,12 @@ def _diagnose(url: str, seconds: float) -> str:
     A server that is shutting down also closes connections, and so does a container engine's proxy without its
     container. Unlike a server that rejects the member, neither takes part in a TLS handshake.
     """
-    parts = urllib.parse.urlsplit(url)
+    parts = parse_url(url)
     uses_tls = parts.scheme == "https"
     unverified = tls_context(Connection(validate_certs=False))
     try:
-        with socket.create_connection((parts.hostname, parts.port or 0), seconds) as plain:
-            unverified.wrap_socket(plain, server_hostname=parts.hostname).close()
+        with socket.create_connection((parts.host, parts.port or 0), seconds) as plain:
+            unverified.wrap_socket(plain, server_hostname=parts.host).close()
     except ssl.SSLError as error:
         reason = getattr(error, "reason", None) or ""
         if isinstance(error, (ssl.SSLEOFError, ssl.SSLZeroReturnError)) or "EOF" in reason:

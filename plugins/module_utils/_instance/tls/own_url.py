@@ -10,10 +10,9 @@ import os
 import re
 import ssl
 import typing as t
-import urllib.parse
 
 from ..._client.transport import local_url
-from ..._core.address import bracketed, parse_ip, url_host
+from ..._core.address import bracketed, parse_ip, parse_url, url_host
 
 _CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _IP_ADDRESS_TAG = 0x87  # the DER tag of an IP address among the subject alternative names, RFC 5280
@@ -47,7 +46,7 @@ def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Call
     if own_url and not settings.get("ETCD_LISTEN_CLIENT_HTTP_URLS"):
         return own_url
     host = url_host(own_url) if own_url else peer_host
-    return f"https://{bracketed(host)}:{urllib.parse.urlsplit(endpoint).port}" if host else endpoint
+    return f"https://{bracketed(host)}:{parse_url(endpoint).port}" if host else endpoint
 
 
 def _lacks_address(path: str, address: str) -> bool:

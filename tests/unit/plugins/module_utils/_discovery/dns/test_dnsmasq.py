@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq
     conflicting_address,
     refuse_lost_members,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 RECORDS = "srv-host=_etcd-client._tcp.example.com,etcd1.example.com,2379\n"
@@ -161,6 +162,7 @@ class Host:
 def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     host = Host(tmp_path)
     monkeypatch.setattr(_dnsmasq, "time", host)
+    monkeypatch.setattr(waiting, "time", host)
     return host
 
 

@@ -21,9 +21,9 @@ from ..plugin_utils._desired.backup import digest, render_schedule_files, timer_
 from ..plugin_utils._desired.deployed_paths import deployed_spellings
 from ..plugin_utils._desired.member import current_member_version, default_member_address
 from ..plugin_utils._desired.parse import variables_of_fields
+from ..plugin_utils._desired.restore_setting import asks_for_survivors, moment_to_observe
 from ..plugin_utils._desired.settings.settings_table import NEWEST
 from ..plugin_utils._desired.variables import CONTAINERS, MemberSpec, connect_options
-from ..plugin_utils._pipeline.restore_source import point_in_time_to_restore
 
 # The options of this action. All other options are passed to the module.
 _ACTION_OPTIONS = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
@@ -251,8 +251,8 @@ def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -
         "tls_files": {name: settings.get(name) or "" for name in _TLS_FILES},
         "release_path": None if contained else spec.get("release"),
         "package": "etcd-server" if spec.get("install") == "package" and not contained else None,
-        "last_entry": bool(spec.get("failover_to")) or str(spec.get("restore")).startswith("survivors"),
-        "moment": point_in_time_to_restore(str(spec.get("restore", ""))),
+        "last_entry": bool(spec.get("failover_to")) or asks_for_survivors(str(spec.get("restore"))),
+        "moment": moment_to_observe(str(spec.get("restore", ""))),
         "ports": [spec["client_port"], spec["peer_port"]] if spec.get("firewall") else [],
         # The distribution's package has no pinned versions to compare.
         "python_requirements": (spec["python_requirements"] if client == "venv" else [])

@@ -26,6 +26,7 @@ from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import with_connections
 from .._desired.datacenters import check_failover, check_switchover
 from .._desired.member import desired_member
+from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
 from .._desired.tls import next_change
 from .._desired.validation.validate_cluster import check_proxies, warnings
 from .._desired.variables import MemberSpec
@@ -56,7 +57,7 @@ from .prepare_tls import (
     with_own_ca_directory,
 )
 from .recorded_ids import list_recorded_ids, remember_ids
-from .restore_source import SURVIVORS, find_source, is_snapshot_path
+from .restore_source import find_source
 from .split_by_host import (
     Cluster,
     collect_members,
@@ -144,7 +145,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)
         observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
         named = str(cluster.specs[0].restore)  # chooses a cluster if the hosts have data of several
-        setting = named if named.startswith(SURVIVORS) else SURVIVORS
+        setting = named if asks_for_survivors(named) else SURVIVORS
         source = find_source(
             setting, cluster.name, observed, "", cluster.owner, recorded_ids=list_recorded_ids(cluster)
         )
@@ -367,7 +368,7 @@ def refuse_restore_of_several(cluster: Cluster, run: Run) -> None:
     selected = [host.known for host in run.hosts if host.known.host in everyone]
     names = sorted({known.cluster for known in selected})
     spec = cluster.specs[0]
-    if len(names) == 1 or not (spec.allow_data_loss or is_snapshot_path(spec.restore)):
+    if len(names) == 1 or not (spec.allow_data_loss or parse_restore_setting(spec.restore).is_snapshot_path):
         return
     hosts = ",".join(known.host for known in selected if known.cluster == cluster.name)
     subject = "etcd_allow_data_loss" if spec.allow_data_loss else "etcd_restore"

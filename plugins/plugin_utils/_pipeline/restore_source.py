@@ -20,8 +20,7 @@ from ...module_utils._backup.snapshot.files import Snapshot, snapshots
 from ...module_utils._backup.wal_archive.candidates import clusters_text
 from ...module_utils._backup.wal_archive.pieces import restorable_text
 from ...module_utils._backup.wal_archive.stored import list_cluster_backups
-from ...module_utils._core.duration import duration_text, parse_duration, parse_time_or_none, time_text
-from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.duration import duration_text, parse_duration, time_text
 from ...module_utils._core.identity import Identity
 from ...module_utils._core.lineage import (
     CLOCK_SKEW_SECONDS,
@@ -40,6 +39,7 @@ from .._ansible.compat import ansible_setting
 from .._ansible.inventory_dir import existing_path
 from .._ansible.leftovers import process_mark
 from .._desired.errors import fatal
+from .._desired.restore_setting import LATEST, MOMENT, RESTIC, SURVIVORS, parse_restore_setting
 from .._desired.variables import ObservedHosts
 from .._planner.plan import Source
 from .cluster_history import (
@@ -54,10 +54,7 @@ from .cluster_history import (
 )
 from .surviving_data import compare_with_backup, find_survivor_source, with_recoverable_data
 
-LATEST, SURVIVORS, RESTIC = "latest", "survivors", "restic"
-_WITH_CLUSTER_ID = re.compile(r"(latest|survivors|restic(?:@.+)?|\d{4}-.+)@([0-9a-f]{6,16})")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d\Z")
-_FAR_FUTURE_SECONDS = 1e11  # seconds since the epoch
 # A host may have read more of its WAL than it has archived. It archives the rest before a restore.
 _MAX_ARCHIVE_LAG_SECONDS = 3600.0
 
@@ -77,54 +74,6 @@ class _Search:
     passing: str
     now: float
     log_every: str
-
-
-def is_snapshot_path(setting: str) -> bool:
-    """Return whether a value of ``etcd_restore`` is the path of a snapshot on the controller.
-
-    Any value is a path unless it is empty, ``latest``, ``survivors``, ``restic`` or a point in time, with or without an
-    ``@`` suffix. The file need not exist.
-
-    :raises InvalidInput: the value looks like a time, but that time does not exist or is ambiguous.
-    """
-    setting = _split_cluster_id(setting)[0]
-    word = setting.partition("@")[0]
-    return word not in ("", LATEST, SURVIVORS, RESTIC) and _parse_point_in_time(setting) is None
-
-
-def point_in_time_to_restore(setting: str) -> float | None:
-    """Return the point in time that a value of ``etcd_restore`` selects, in seconds since the epoch.
-
-    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future, and so does ``survivors``,
-    whose data is compared with the backups. The suffix ``@ID`` is ignored. Any other value that is not a valid time,
-    including ``restic@TIME``, gives ``None``.
-    """
-    setting = _split_cluster_id(setting)[0]
-    with contextlib.suppress(ValueError):  # the plan reports an invalid time
-        return _FAR_FUTURE_SECONDS if setting in (LATEST, SURVIVORS) else parse_time_or_none(setting)
-    return None
-
-
-def _split_cluster_id(setting: str) -> tuple[str, str]:
-    """Split a value of ``etcd_restore`` into what to restore and the cluster ID after ``@``, which may be empty.
-
-    Only 6 to 16 hexadecimal digits count as an ID, and a path is never split.
-    """
-    match = _WITH_CLUSTER_ID.fullmatch(setting)
-    return (match[1], match[2]) if match else (setting, "")
-
-
-def _parse_point_in_time(setting: str) -> float | None:
-    """Parse a date and time into seconds since the epoch. Return ``None`` if the string has another format.
-
-    A time without a time zone is the controller's local time. A date alone gives ``None``.
-
-    :raises InvalidInput: the time does not exist or is ambiguous.
-    """
-    try:
-        return parse_time_or_none(setting)
-    except ValueError as error:
-        raise InvalidInput(f"etcd_restore: {error}.") from error
 
 
 def find_source(
@@ -156,35 +105,37 @@ def find_source(
     passing = os.path.join(
         temporary, f"restore-{cluster.replace(os.sep, '_')}{process_mark(os.getppid())}", "restore.db"
     )
-    setting, named = _split_cluster_id(setting)
-    observed = with_recoverable_data(observed) if setting == SURVIVORS else observed
+    selected = parse_restore_setting(setting)
+    named = selected.cluster_id
+    observed = with_recoverable_data(observed) if selected.kind == SURVIVORS else observed
     search = _Search(cluster, observed, passing, max(host.clock for host in observed.values()), log_every)
     history = build_history(observed, name=cluster)
     current_id = find_current_id(observed, history, identity.ids[0]) if identity.ids else ""
     wanted = describe_wanted(identity, history, current_id, seeks_original=declared == COPY)
-    word, at, when = setting.partition("@")
-    if setting == SURVIVORS:
+    if selected.kind == SURVIVORS:
         source = find_survivor_source(observed, history, named, passing, search.now)
         current_id = source.origin.cluster_id
         if source.loss:
-            backup = _find_backup_source(search, LATEST, existing_path(directory), wanted, named)
+            backup = _find_backup_source(search, None, existing_path(directory), wanted, named)
             source = compare_with_backup(source, backup, observed)
-    elif word == RESTIC:
-        source = _make_restic_source(when if at else None, passing, search.now)
+    elif selected.kind == RESTIC:
+        source = _make_restic_source(selected.moment, passing, search.now)
         foreign = f"{cluster} ({named})" if named and named not in wanted.ids else ""
         wanted = WantedCluster((named,)) if named else wanted
         source = dataclasses.replace(source, wanted=wanted, cluster=Trace(wanted), foreign=foreign)
-    elif setting == LATEST or _parse_point_in_time(setting) is not None:
-        source = _find_backup_source(search, setting, existing_path(directory), wanted, named)
+    elif selected.kind in (LATEST, MOMENT):
+        source = _find_backup_source(search, selected.moment, existing_path(directory), wanted, named)
     else:
-        source = _find_file_source(search, setting, wanted)
+        source = _find_file_source(search, selected.path, wanted)
     restore = describe_restore(observed, history, identity, current_id, declared=declared, recorded_ids=recorded_ids)
     return dataclasses.replace(source, restore=restore)
 
 
-def _find_backup_source(search: _Search, setting: str, directory: str, wanted: WantedCluster, named: str) -> Source:
-    """Return the source for ``latest`` or a point in time, from the backups on the hosts and in ``directory``."""
-    if setting == LATEST:
+def _find_backup_source(
+    search: _Search, moment: float | None, directory: str, wanted: WantedCluster, named: str
+) -> Source:
+    """Return the source for ``moment``, or else the latest state, from backups on the hosts and in ``directory``."""
+    if moment is None:
         _verify_readable(directory)
     copied = [group for family in list_cluster_backups(directory, search.name) for group in family.split_by_id()]
     newest_copies = [("", _describe_copy(group.snapshots[0])) for group in copied if group.snapshots]
@@ -199,7 +150,6 @@ def _find_backup_source(search: _Search, setting: str, directory: str, wanted: W
             return Source(text=clusters_text(map(history.summarize, listed), search.now))
         own, chosen = OwnBackups(history, {}, ()), [""]
     others = [history.summarize(each) for each in history.current_clusters() if each not in own.periods]
-    moment = _parse_point_in_time(setting)
     source = _find_latest_source(search, own) if moment is None else _find_moment_source(search, own, moment, others)
     if not source.kind:
         return source
@@ -276,19 +226,13 @@ def _with_cluster(source: Source, cluster: Trace, wanted: WantedCluster, history
     )
 
 
-def _make_restic_source(when: str | None, passing: str, now: float) -> Source:
-    """Return a source in the restic repository: the point in time ``when``, or the newest state if that is ``None``.
+def _make_restic_source(moment: float | None, passing: str, now: float) -> Source:
+    """Return a source in the restic repository: a point in time, or the newest state if ``moment`` is ``None``.
 
-    :param when: a time as the user writes it in ``etcd_restore``.
     :param passing: the temporary file on the controller through which the snapshot is copied.
-    :param now: the current time, in seconds since the epoch, which is the ``time`` of the newest state.
-    :raises InvalidInput: ``when`` is not a valid time.
     """
-    if when is None:
-        return Source("restic", "the newest snapshot and WAL archive in the restic repository", passing, time=now)
-    moment = _parse_point_in_time(when)
     if moment is None:
-        raise fatal("etcd_restore/time", when=when)
+        return Source("restic", "the newest snapshot and WAL archive in the restic repository", passing, time=now)
     return Source("restic", f"{time_text(moment)}, from the restic repository", passing, time=moment, moment=moment)
 
 

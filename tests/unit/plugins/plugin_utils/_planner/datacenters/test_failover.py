@@ -20,7 +20,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY, with_standby_roles
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import SURVIVORS, find_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import SURVIVORS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.desired import spec

@@ -55,8 +55,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, collect_members, peers
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,

@@ -54,7 +54,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Status,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Result, Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Result, Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.changes.membership_checks import max_learners
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (

@@ -52,7 +52,7 @@ PURE_PATHS = (
     "plugin_utils/_desired/",
     "plugin_utils/_planner/",
     "plugin_utils/_adoption/",
-    "plugin_utils/_pipeline/module_calls.py",
+    "plugin_utils/_pipeline/turn/module_calls.py",
     "filter/",
 )
 PURE = {

@@ -480,7 +480,7 @@ def test_a_plan_has_what_the_role_reads() -> None:
     """Everything else in it is for the module ``turn``."""
     files = [path for folder in ("roles", "playbooks") for path in (ROLE.parents[1] / folder).rglob("*.yml")]
     read_by_role = set(re.findall(r"\b__etcd_plan\.(\w+)", "\n".join(path.read_text() for path in files)))
-    turn = [ROLE.parents[1] / "plugins" / path for path in ("plugin_utils/_pipeline/module_calls.py", "action/turn.py")]
+    turn = (ROLE.parents[1] / "plugins/plugin_utils/_pipeline/turn").glob("*.py")
     read_by_turn = set(re.findall(r"\bplan\.(\w+)", "\n".join(path.read_text() for path in turn)))
     fields = {field.name for field in dataclasses.fields(HostPlan)}
     assert read_by_role - {"restic"} <= fields

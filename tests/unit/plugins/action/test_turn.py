@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule, step_timing
+from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
@@ -21,8 +21,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Directory,
     Update,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.run_step import step_timing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     BackupOptions,
@@ -223,7 +224,7 @@ def test_a_started_server_is_waited_for_despite_other_failures() -> None:
 def test_servers_only_wait_while_enough_can_start(
     enough: int, active: str, last: bool, return_after: float, failed_peers: str
 ) -> None:
-    planned = {"hosts": list("abc"), "enough": enough, "simultaneous": True}
+    planned = HostStep(Step("a", "start", "x"), tuple("abc"), simultaneous=True, enough=enough)
     expected = Timing(True, "wait", return_after, tuple(failed_peers))
     assert step_timing(planned, active, phase="wait", last=last) == expected
 

@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, WantedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     ArchivedMoment,

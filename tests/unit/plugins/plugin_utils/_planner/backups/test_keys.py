@@ -13,12 +13,8 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import restore, restore_keys, usage_info
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import (
-    Call,
-    Timing,
-    describe_outcome,
-    take_turn,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Call, Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.outcome import describe_outcome
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     RESTORE,
     RESTORE_KEYS,

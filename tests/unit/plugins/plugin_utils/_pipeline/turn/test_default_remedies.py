@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.default_remedies import with_remedy
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.default_remedies import with_remedy
 
 
 @pytest.mark.parametrize("action", ["backup", "provide", "prepare", "restore", "verify"])

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._planner.plan import BACKUP, RESTORE
+from ..._planner.plan import BACKUP, RESTORE
 
 _NOTHING_REPLACED = "No data was replaced. Fix this cause and run again, or set etcd_restore to another source."
 _BY_ACTION = {

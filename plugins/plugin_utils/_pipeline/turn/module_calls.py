@@ -14,14 +14,12 @@ import dataclasses
 import posixpath
 import typing as t
 
-from ...module_utils._core.address import bracketed
-from ...module_utils._core.duration import time_text
-from ...module_utils._core.errors import Refused
-from ...module_utils._core.model import size_text
-from .._desired.errors import fatal
-from .._planner.plan import BACKUP, CERTIFY, DESTROY, RESTORE, RESTORE_KEYS, USAGE, HostPlan, Step
-from .._planner.planner import step_text
-from .._planner.step_options import (
+from ....module_utils._core.address import bracketed
+from ....module_utils._core.errors import Refused
+from ..._desired.errors import fatal
+from ..._planner.plan import CERTIFY, DESTROY, RESTORE, HostPlan, Step
+from ..._planner.planner import step_text
+from ..._planner.step_options import (
     ArchivedMoment,
     BackupOptions,
     DefragmentOptions,
@@ -40,7 +38,7 @@ from .._planner.step_options import (
     UsageOptions,
     VerifyOptions,
 )
-from .option_data import encode_options
+from ..option_data import encode_options
 
 Result = t.Mapping[str, t.Any]
 # Takes public keys by name, and returns signed certificates by file name.
@@ -275,49 +273,6 @@ def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Cal
     desired = plan.desired
     server = {"release": desired.release, "environment": desired.environment, "unit": desired.unit}
     return Call("reconnect", {**common, **server, "endpoints": list(plan.peers), **encode_options(options)})
-
-
-def describe_outcome(cluster: str, step: Step, result: Result) -> str:
-    """Return the lines to show the user after a step, or an empty string if there is nothing to show.
-
-    * A backup shows the snapshot's revision, member, size, verification result and path, and its first downloaded file.
-    * ``provide`` and a restore of keys show the revision, time and verification result of the snapshot, if the result
-      has a snapshot.
-    * A usage report and a restore of keys show the module's message, unless the module failed.
-    * ``prepare`` shows the revision with which etcd starts.
-    """
-    snapshot = result.get("snapshot") or {}
-    if step.action == BACKUP and snapshot:
-        proof = snapshot["problem"] or "the same content as the members"
-        what = f"revision {snapshot['revision']:,} of {snapshot['member']}, {size_text(snapshot['size'])}, {proof}"
-        lines = [f"cluster {cluster}: {what}", f"  {snapshot['path']} on {step.host}"]
-        return "\n".join([*lines, *(f"  copied to {path}" for path in result.get("fetched", ())[:1])])
-    lines = []
-    if step.action in ("provide", RESTORE_KEYS) and snapshot:
-        proof = snapshot["problem"] or "the same content as the members at that time"
-        lines.append(f"revision {snapshot['revision']:,} of {time_text(snapshot['time'])}, {proof}")
-    if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
-        lines.append(result["msg"])
-    if step.action == "prepare" and "revision" in result:
-        lines.append(f"etcd starts with the snapshot, which has revision {result['revision']:,}")
-    return "\n".join(f"cluster {cluster}: {line}" for line in lines)
-
-
-def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:
-    """Return a message that says where an upgrade over several minor versions has failed, and how to continue.
-
-    If the backup failed or the server was rolled back, the message adds that the cluster stays at its previous version.
-    The result is an empty string if the step succeeded or is not part of such an upgrade.
-    """
-    if not plan.upgrade or not result.get("failed"):
-        return ""
-    before, after = plan.upgrade
-    end = f"on {step.host}"
-    if step.action == BACKUP:
-        end = f"before any server was changed: the cluster stays at {before}"
-    elif result.get("rolled_back"):
-        end = f"on {step.host}, which runs as before: the cluster stays at {before}"
-    return f"cluster {plan.cluster}: the step to {after} has failed {end}. Run again to continue from there"
 
 
 def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec
 from ansible_collections.quorum.etcd.plugins.modules.reconnect import argument_spec as reconnect_spec
 from ansible_collections.quorum.etcd.plugins.modules.restore import argument_spec as restore_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Call, Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Call, Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE_KEYS, HostPlan, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     ProvideOptions,

@@ -1,0 +1,165 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan all clusters of a run, and collect the result of the action ``plan``."""
+
+from __future__ import annotations
+
+import traceback
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ...module_utils._core.errors import QuorumError, Refused
+from .._ansible.compat import as_data, raw_variables
+from .._ansible.hosts import OBSERVED, PlayHost
+from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, move_out_of_inventory
+from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
+from .._desired.errors import fatal
+from .._desired.settings.settings_table import NEWEST
+from .._planner.refusals import refusal_headline
+from .plan_cluster import Run, plan_cluster
+from .split_by_host import list_task_files
+
+_TAKE_PART = {"tasks": "take_part"}
+
+Parts = t.Dict[str, t.Dict[str, t.Any]]  # for each host its plan as plain data, or the refusal of its cluster
+
+
+def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_installed: bool) -> dict[str, t.Any]:
+    """Plan each cluster, and return the result that ``modules/plan.yml`` documents, except for ``number``.
+
+    An error in one cluster only fails the hosts of that cluster.
+
+    :param previous: the last result, if the run plans again. Only the clusters that were observed again are planned.
+    :param client_installed: whether the role has installed the gRPC client library. Until then, nothing is planned if
+        a host lacks the library.
+    :raises QuorumError: an error prevents planning for all clusters.
+    """
+    clusters = _group_by_cluster(run)
+    previous_parts = previous["hosts"] if previous is not None else {}
+    client_urls = dict(previous["client_urls"]) if previous is not None else {}
+    if not client_installed and any(host.client_missing for host in run.hosts):
+        waiting = {host: previous_parts.get(host, {}) for host in run.variables["ansible_play_batch"]}
+        return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": client_urls}
+    texts, warnings = _update_controller_directories(run)
+    parts = refuse_unlisted_hosts(run.hosts, run.variables)
+    for name, members in clusters.items():
+        number = count_previous_plans(members, previous_parts) if previous is not None else 0
+        if number is None:
+            continue
+        try:
+            planned = plan_cluster(name, run, number)
+        except Exception as error:  # noqa: BLE001 - a mistake in one cluster must not end the run for others
+            parts.update(refusal_results(name, members, error, again=number > 0))
+        else:
+            parts.update(planned.parts)
+            client_urls.update(planned.client_urls)
+            texts += filter(None, [planned.text])
+    return {
+        "msg": "\n".join(texts),
+        "hosts": parts,
+        "tasks": [_TAKE_PART, *list_task_files([part for part in parts.values() if not part.get("failed")])],
+        "client_urls": client_urls,
+        **({"warnings": warnings} if warnings else {}),
+    }
+
+
+def fail_all_hosts(error: QuorumError, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return a result in which the error is the plan of every host."""
+    return {"hosts": dict.fromkeys(variables["ansible_play_batch"], failure(error)), "tasks": [_TAKE_PART]}
+
+
+def evaluate_spec_again(
+    variables_of: t.Callable[[str], TaskVariables], spec_variable: str, host: str, version: str, address: str
+) -> dict[str, t.Any]:
+    """Evaluate a host's spec again with the given etcd version and default address."""
+    own = variables_of(host)
+    observed = {**own.raw[OBSERVED], "address": as_data(address)}
+    changed = own.changed({"etcd_version": version, OBSERVED: observed})
+    fields = evaluate_spec_fields(changed, own.raw[spec_variable], lambda _fields: NEWEST)
+    return {**fields, "version": version}
+
+
+def _group_by_cluster(run: Run) -> dict[str, list[PlayHost]]:
+    """Return the hosts that have a spec, by cluster name.
+
+    :raises Refused: no host has a spec.
+    """
+    clusters: dict[str, list[PlayHost]] = {}
+    for host in run.hosts:
+        if host.spec is not None:
+            clusters.setdefault(host.known.cluster, []).append(host)
+    if not clusters:
+        raise fatal("etcd_hosts/absent", Refused, host=run.variables["inventory_hostname"])
+    return clusters
+
+
+def _update_controller_directories(run: Run) -> tuple[list[str], list[str]]:
+    """Keep the TLS and backup directories on the controller out of the inventory, and earlier snapshots out of git.
+
+    Return the notes and the warnings for the user. Check mode changes nothing.
+    """
+    directories = controller_directories(run.hosts)
+    notes, warnings = move_out_of_inventory(directories, inventory_sources(run.variables), check_mode=run.check_mode)
+    for directory, variable in directories.items():
+        if variable == "etcd_backup_fetch_dir" and not run.check_mode:
+            ignore_earlier_snapshots_in_git(directory)
+    return notes, warnings
+
+
+def controller_directories(hosts: t.Iterable[PlayHost]) -> dict[str, str]:
+    """Map each TLS or backup directory that the hosts use on the controller to the name of its variable."""
+    specs, names = [host.spec for host in hosts if host.spec], ("tls_dir", "backup_fetch_dir")
+    return {str(spec[name]): f"etcd_{name}" for spec in specs for name in names if spec.get(name)}
+
+
+def refuse_unlisted_hosts(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> Parts:
+    """Map each observed host of the play that is not in ``hosts`` (from ``etcd_hosts``) to a failed result."""
+    known, hostvars = {host.known.host for host in hosts}, variables["hostvars"]
+    return {
+        host: failure(fatal("etcd_hosts/incomplete", Refused, host=host))
+        for host in map(str, variables["ansible_play_batch"])
+        if host not in known and (raw_variables(hostvars, host).get(OBSERVED) or {}).get("spec")
+    }
+
+
+def count_previous_plans(members: t.Iterable[PlayHost], former: Parts) -> int | None:
+    """Return how many plans this run has already made for a cluster, which is at least 1.
+
+    Return ``None`` if there is no earlier plan, or if no member has been observed again since the last plan.
+
+    :param former: each inventory host's part of the last plan. Hosts without a part do not count as observed again.
+    """
+    for member in members:
+        part = former.get(member.known.host)
+        if part and member.observed is not None and member.observed.nonce != part.get("nonce"):
+            return int(part["round"]) + 1
+    return None
+
+
+def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, again: bool) -> Parts:
+    """Return a failed result for each host of a cluster that could not be planned.
+
+    The first host's message has the full reasons, and the other hosts' messages refer to that host. If the error is not
+    a ``QuorumError``, the cluster's refusal headline is put before the reasons.
+
+    :param again: whether the run has planned the cluster before. This only affects the headline.
+    """
+    first, *others = (member.known.host for member in members)
+    part = failure(error)
+    if not isinstance(error, QuorumError):
+        part["msg"] = f"{refusal_headline(cluster, again=again)}: {part['msg']}"
+    return {first: part, **{host: {**part, "msg": f"cluster {cluster}: refused, see {first}"} for host in others}}
+
+
+def failure(error: Exception) -> dict[str, t.Any]:
+    """Convert an error to a failed task result, with its ``details``, or with the traceback if it is unexpected.
+
+    A ``QuorumError`` or an ``AnsibleError`` is expected. For any other error, call this function while the error is
+    being handled, because the traceback is that of the current exception.
+    """
+    is_expected = isinstance(error, (QuorumError, AnsibleError))
+    details = getattr(error, "details", {}) if is_expected else {"exception": traceback.format_exc()}
+    return {"failed": True, "msg": str(error), **details}

@@ -1,0 +1,63 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Describe the outcome of a step for the user. This module does no I/O."""
+
+from __future__ import annotations
+
+from ....module_utils._core.duration import time_text
+from ....module_utils._core.model import size_text
+from ..._planner.plan import BACKUP, RESTORE_KEYS, USAGE, HostPlan, Step
+from .module_calls import Result
+
+
+def describe_outcome(cluster: str, step: Step, result: Result) -> str:
+    """Return the lines to show the user after a step, or an empty string if there is nothing to show.
+
+    * A backup shows the snapshot's revision, member, size, verification result and path, and its first downloaded file.
+    * ``provide`` and a restore of keys show the revision, time and verification result of the snapshot, if the result
+      has a snapshot.
+    * A usage report and a restore of keys show the module's message, unless the module failed.
+    * ``prepare`` shows the revision with which etcd starts.
+    """
+    snapshot = result.get("snapshot") or {}
+    if step.action == BACKUP and snapshot:
+        proof = snapshot["problem"] or "the same content as the members"
+        what = f"revision {snapshot['revision']:,} of {snapshot['member']}, {size_text(snapshot['size'])}, {proof}"
+        lines = [f"cluster {cluster}: {what}", f"  {snapshot['path']} on {step.host}"]
+        return "\n".join([*lines, *(f"  copied to {path}" for path in result.get("fetched", ())[:1])])
+    lines = []
+    if step.action in ("provide", RESTORE_KEYS) and snapshot:
+        proof = snapshot["problem"] or "the same content as the members at that time"
+        lines.append(f"revision {snapshot['revision']:,} of {time_text(snapshot['time'])}, {proof}")
+    if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
+        lines.append(result["msg"])
+    if step.action == "prepare" and "revision" in result:
+        lines.append(f"etcd starts with the snapshot, which has revision {result['revision']:,}")
+    return "\n".join(f"cluster {cluster}: {line}" for line in lines)
+
+
+def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:
+    """Return a message that says where an upgrade over several minor versions has failed, and how to continue.
+
+    If the backup failed or the server was rolled back, the message adds that the cluster stays at its previous version.
+    The result is an empty string if the step succeeded or is not part of such an upgrade.
+    """
+    if not plan.upgrade or not result.get("failed"):
+        return ""
+    before, after = plan.upgrade
+    end = f"on {step.host}"
+    if step.action == BACKUP:
+        end = f"before any server was changed: the cluster stays at {before}"
+    elif result.get("rolled_back"):
+        end = f"on {step.host}, which runs as before: the cluster stays at {before}"
+    return f"cluster {plan.cluster}: the step to {after} has failed {end}. Run again to continue from there"
+
+
+def warn_of_missing_release(result: Result) -> list[str]:
+    """Return a warning if a test restore has ended because the host lacks the release that wrote the backup."""
+    missing = result.get("needs")
+    if not missing:
+        return []
+    return [f"The test restore ends here, because this host lacks {missing['release']}, which a real restore installs."]

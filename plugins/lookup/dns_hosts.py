@@ -33,7 +33,7 @@ _raw:
 """
 
 import contextlib
-import os
+import functools
 import typing as t
 
 from ansible.errors import AnsibleUndefinedVariable
@@ -41,14 +41,8 @@ from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._core.errors import InvalidInput
 from ..plugin_utils._ansible.compat import LookupFailed, is_extra_variable, raw_variables
-from ..plugin_utils._ansible.dns_group import (
-    DEDICATED_GROUP,
-    REQUESTS,
-    VARIABLE,
-    asks_for_dns,
-    choose_group,
-    marker_path,
-)
+from ..plugin_utils._ansible.dns_group import DEDICATED_GROUP, VARIABLE, choose_group
+from ..plugin_utils._pipeline.dns_selection import select_dns_hosts
 
 if t.TYPE_CHECKING:
     from ansible.parsing.dataloader import DataLoader
@@ -75,12 +69,7 @@ class LookupModule(LookupBase):
             group = choose_group(groups, self._evaluate(variables, VARIABLE))
         except InvalidInput as error:
             raise LookupFailed(str(error)) from None
-        if group.is_explicit or not group.hosts or hostvars is None:
-            return list(group.hosts)
-        in_play = {name: self._evaluate(variables, name) for name in REQUESTS}
-        if asks_for_dns(in_play) or any(asks_for_dns(hostvars[host]) for host in (*members, *group.hosts)):
-            return list(group.hosts)
-        return [host for host in group.hosts if os.path.exists(marker_path(variables, host))]
+        return select_dns_hosts(group, members, variables, functools.partial(self._evaluate, variables))
 
     def _evaluate(self, variables: t.Mapping[str, t.Any], name: str) -> t.Any:
         """Return the value of a variable, or ``None`` if the variable or a variable that it uses is undefined."""

@@ -92,8 +92,6 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.address import http_parts, parse_url
-from ..module_utils._core.errors import InvalidInput, Refused
 from ..module_utils._core.finding import (
     MAX_WAL_WRITE_SECONDS,
     cpu_wait_share,
@@ -104,40 +102,8 @@ from ..module_utils._core.finding import (
 from ..module_utils._core.text import printable
 from ..module_utils._machine.disk_latency import time_writes
 from ..module_utils._machine.progress import cpu_times
-from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, run_module
-from ..module_utils._rollout.relay import PEER_PORT, blocked
-
-
-def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
-    """Check that this host can reach the peer port of each member in ``peers``, which maps host names to URLs.
-
-    A refused connection counts as reachable, because the member's server may not be running yet. A host name that does
-    not resolve is not reported either.
-
-    :param host: the name of this host, which is only used in the error message.
-    :param timeout: how long to wait for a connection, in seconds.
-    :raises Refused: a port is blocked.
-    :raises InvalidInput: a URL or the timeout is not valid.
-    """
-    check_timeout(timeout)
-    for name, url in peers.items():
-        if not isinstance(url, str) or http_parts(url) is None:
-            raise InvalidInput(
-                f"peers: {url!r} is not the peer URL of {name}.", remedy="Use http://HOST:PORT or https://HOST:PORT."
-            )
-    problems = blocked(peers.values(), timeout)
-    closed = {name: problems[url] for name, url in sorted(peers.items()) if url in problems}
-    if closed:
-        closed_ports = [
-            f"port {parse_url(peers[name]).port or PEER_PORT} of {name} is closed for {host} ({problem})"
-            for name, problem in closed.items()
-        ]
-        raise Refused(
-            f"{'; '.join(closed_ports)}. No new member was started.",
-            remedy="Open the port for all members, for example with etcd_firewall: true. If you are sure that it is "
-            "open, set etcd_verify_ports: false.",
-            closed=closed,
-        )
+from ..module_utils._module_support.argspec import ArgumentSpec, run_module
+from ..module_utils._rollout.port_check import verify_ports
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

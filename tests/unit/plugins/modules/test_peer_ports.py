@@ -12,6 +12,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import port_check
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -65,7 +66,7 @@ def test_a_slow_disk_is_a_warning(
 def test_what_cannot_be_tried_does_not_count_as_open(
     capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, options: dict[str, t.Any], reported: str
 ) -> None:
-    monkeypatch.setattr(peer_ports, "blocked", lambda _urls, _timeout: {})
+    monkeypatch.setattr(port_check, "blocked", lambda _urls, _timeout: {})
     with patch_module_args({"host": "etcd1", "peers": {}, **options}), pytest.raises(SystemExit):
         peer_ports.main()
     assert reported in json.loads(capfd.readouterr().out)["msg"]
@@ -73,20 +74,20 @@ def test_what_cannot_be_tried_does_not_count_as_open(
 
 def test_remedies(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     def call(url: str = "http://192.0.2.12:2380", closed: bool = False, **options: t.Any) -> dict[str, t.Any]:
-        monkeypatch.setattr(peer_ports, "blocked", lambda urls, _timeout: {url: "refused" for url in urls if closed})
+        monkeypatch.setattr(port_check, "blocked", lambda urls, _timeout: {url: "refused" for url in urls if closed})
         with patch_module_args({"host": "etcd1", "peers": {"etcd2": url}, **options}), pytest.raises(SystemExit):
             peer_ports.main()
         return t.cast("dict[str, t.Any]", json.loads(capfd.readouterr().out))
 
     tried(
-        "modules/peer_ports.py",
+        "module_utils/_rollout/port_check.py",
         "Use http://HOST:PORT or https://HOST:PORT.",
         lambda: call("192.0.2.12:2380"),
         lambda: call("http://192.0.2.12:2380"),
         lambda: call("https://192.0.2.12:2380"),
     )
     tried(
-        "modules/peer_ports.py",
+        "module_utils/_rollout/port_check.py",
         "Open the port for all members, for example with etcd_firewall: true. If you are sure that it is open, set "
         "etcd_verify_ports: false.",
         lambda: call(closed=True),

@@ -14,13 +14,13 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.validation import check_type_int
-from ansible.module_utils.common.yaml import yaml_load
 
 from .._desired.parse import TYPES
 from .._desired.proxy import proxy_errors
 from .._desired.settings.settings_table import NEWEST
 from .._desired.validation.misspellings import find_misspellings
 from .action import Action, Result
+from .argument_specs import list_role_variables, read_main_options
 from .compat import as_data, connection_variable_names, is_vaulted, with_facts
 from .results import filter_facts
 from .selected_group import selection_error
@@ -33,8 +33,6 @@ _MAX_SHOWN_CHARACTERS = 60
 _CHECKS_BY_ROLE = {"proxy": proxy_errors}
 # The variables that only the playbooks read.
 _PLAYBOOK_VARIABLES = ("etcd_inventory_group", "etcd_dns_group")
-_ROLES = os.path.join(os.path.dirname(__file__), "..", "..", "..", "roles")
-_OPTION_NAME = re.compile(r"(?m)^ {6}(\w+):")
 # Variables whose values are never shown. no_log is not an option, because with it, Ansible before 2.19 rejects
 # dictionaries with encrypted values.
 _SECRET = re.compile(r"_(users|restic|authorities|release_sources)\Z")
@@ -71,9 +69,7 @@ class ValidatingAction(Action):
         :raises AnsibleError: a variable cannot be evaluated, and no other variable is invalid.
         """
         own = self.variables_of(variables)
-        path = f"{variables['role_path']}/meta/argument_specs.yml"
-        with open(path, encoding="utf-8") as file:
-            spec = yaml_load(file)["argument_specs"]["main"]["options"]
+        spec = read_main_options(str(variables["role_path"]))
         warnings = [*spelling_warnings(spec, variables), *comment_warnings(spec, variables)]
         if only is not None:
             needed = set(variables_behind(only, variables))
@@ -150,8 +146,7 @@ def spelling_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) 
     :param names: the variables of the role.
     :param variables: all variables of the host before templating.
     """
-    with open(os.path.join(_ROLES, "dnsmasq", "meta", "argument_specs.yml"), encoding="utf-8") as file:
-        known = {*names, *_PLAYBOOK_VARIABLES, *_OPTION_NAME.findall(file.read())}
+    known = {*names, *_PLAYBOOK_VARIABLES, *list_role_variables("dnsmasq")}
     misspelled = find_misspellings(map(str, variables), known)
     used = set(variables_behind(known, variables)) if misspelled else set()
     return [

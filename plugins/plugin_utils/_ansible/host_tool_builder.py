@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
+import ast
 import base64
 import functools
 import io
 import posixpath
-import re
 import typing as t
 import zipfile
 from pathlib import Path, PurePosixPath
@@ -21,10 +21,6 @@ _SOURCES = Path(__file__).parents[2] / "module_utils"
 _ENTRY_POINT = "_host_tool/main.py"
 _PACKAGE = "quorum_etcd"
 _MAIN = f"import sys\n\nfrom {_PACKAGE}._host_tool.main import main\n\nsys.exit(main(sys.argv[1:]))\n"
-# Every observation needs the checksum, and parsing the sources with ast would take ten times as long as this regular
-# expression.
-_RELATIVE_IMPORT = re.compile(r"^ *from (\.+)(\S*) import (\w*)", re.MULTILINE)
-_MORE_NAMES = re.compile(r"(?: as \w+)?, (\w+)")
 
 
 @functools.lru_cache(maxsize=None)
@@ -66,18 +62,30 @@ def build_archive(entries: t.Mapping[str, bytes] | None = None) -> str:
 def _find_imports(name: str, source: str) -> t.Iterator[str]:
     """Yield the files that the relative imports of a source file may refer to. Not all of the files exist.
 
-    For ``from .a import b``, these are ``a.py`` and ``a/b.py``, because ``b`` may be a module too. Only the first line
-    of each import statement is read.
+    For ``from .a import b``, these are ``a.py`` and ``a/b.py``, because ``b`` may be a module too.
 
     :param name: the path of the source file below ``module_utils``. The yielded paths are relative to the same
         directory.
     :param source: the content of that file.
     """
-    for found in _RELATIVE_IMPORT.finditer(source):
-        dots, module, first = found.groups()
-        levels = [".."] * (len(dots) - 1)
-        base = posixpath.normpath(posixpath.join(posixpath.dirname(name), *levels, *module.split(".")))
-        yield f"{base}.py"
-        rest_of_line = source[found.end() : source.index("\n", found.end())]
-        for imported in (first, *_MORE_NAMES.findall(rest_of_line)):
-            yield posixpath.normpath(f"{base}/{imported}.py")
+    for node in ast.walk(_parse_through_last_import(source)):
+        if isinstance(node, ast.ImportFrom) and node.level:
+            levels = [".."] * (node.level - 1)
+            base = posixpath.join(posixpath.dirname(name), *levels, *(node.module or "").split("."))
+            yield f"{posixpath.normpath(base)}.py"
+            for imported in node.names:
+                yield posixpath.normpath(f"{base}/{imported.name}.py")
+
+
+def _parse_through_last_import(source: str) -> ast.Module:
+    """Parse a source file up to the first blank line after its last relative import.
+
+    Every observation needs the tool's checksum, and parsing the whole files would take ten times as long.
+    """
+    before, keyword, after = source.rpartition("from .")
+    if not keyword:
+        return ast.parse("")
+    try:
+        return ast.parse(before + keyword + after.partition("\n\n")[0])
+    except SyntaxError:  # the blank line is inside a statement
+        return ast.parse(source)

@@ -11,14 +11,12 @@ writes.
 
 from __future__ import annotations
 
-import re
 import typing as t
-from pathlib import Path
 
 from ...module_utils._core.errors import Refused
+from .argument_specs import list_role_variables
 from .compat import is_set_by_task, setting_with_origin
 
-_ROLES = Path(__file__).parents[3] / "roles"
 _PUBLIC_PREFIXES = ("etcd_", "proxy_", "dnsmasq_")
 _PRIVATE_PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
 # Ansible lets facts replace these special variables, from which the roles derive paths and the identity of a host.
@@ -70,5 +68,4 @@ def _is_role_variable(name: str) -> bool:
     """
     if not name.startswith(_PUBLIC_PREFIXES):
         return name.startswith(_PRIVATE_PREFIXES)
-    specification = (_ROLES / name.partition("_")[0] / "meta" / "argument_specs.yml").read_text(encoding="utf-8")
-    return bool(re.search(rf"^ +{re.escape(name)}:", specification, re.MULTILINE))
+    return name in list_role_variables(name.partition("_")[0])

@@ -6,17 +6,18 @@
 
 from __future__ import annotations
 
+import ast
 import functools
 import re
 import typing as t
 from pathlib import Path
 
+from ansible.module_utils.common.yaml import yaml_load
+
 from ...module_utils._core.text import without_control_characters
 from ...module_utils._core.version import Version
 
 _MODULES = Path(__file__).parents[2] / "modules"
-_RETURN = re.compile(r'^RETURN = r"""(.*?)"""', re.MULTILINE | re.DOTALL)
-_TOP_LEVEL_KEY = re.compile(r"^(\w+):", re.MULTILINE)
 
 # The return values that Ansible documents for all modules, with those of a failed or an asynchronous execution.
 _COMMON_KEYS = frozenset(
@@ -52,9 +53,16 @@ def allowed_keys(module: str) -> frozenset[str]:
     These are the keys in the module's ``RETURN``, Ansible's common keys and ``DETAIL_KEYS``, and the file attributes if
     the module returns ``dest``.
     """
-    found = _RETURN.search((_MODULES / f"{module}.py").read_text(encoding="utf-8"))
-    documented = frozenset(_TOP_LEVEL_KEY.findall(found[1] if found else ""))
+    documented = frozenset(_read_return_values(module))
     return documented | _COMMON_KEYS | DETAIL_KEYS | (_FILE_KEYS if "dest" in documented else frozenset())
+
+
+def _read_return_values(module: str) -> t.Mapping[str, t.Any]:
+    """Parse a module's ``RETURN`` documentation. Like ``ansible-doc``, this does not import the module."""
+    for statement in ast.parse((_MODULES / f"{module}.py").read_bytes()).body:
+        if isinstance(statement, ast.Assign) and ast.unparse(statement.targets[0]) == "RETURN":
+            return yaml_load(ast.literal_eval(statement.value)) or {}
+    return {}
 
 
 def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:

@@ -20,6 +20,7 @@ from ansible.playbook.task import Task
 
 from ansible_collections.quorum.etcd.plugins.action import image, release, run_module, snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.url_passwords import with_password
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import results
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.injected_facts import refuse_injected_facts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.inventory_dir import ignore_earlier_snapshots_in_git
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.results import (
@@ -90,6 +91,12 @@ def test_all_documented_keys_pass(path: Path) -> None:
     assignments = [node for node in ast.parse(path.read_text()).body if isinstance(node, ast.Assign)]
     (text,) = (ast.literal_eval(node.value) for node in assignments if ast.unparse(node.targets[0]) == "RETURN")
     assert yaml.safe_load(text).keys() <= allowed_keys(path.stem)
+
+
+def test_the_style_of_the_documentation_does_not_matter(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "styled.py").write_text("RETURN = '{\"quoted\": {contains: {nested: {}}}, plain: {}}'")
+    monkeypatch.setattr(results, "_MODULES", tmp_path)
+    assert allowed_keys("styled") & {"quoted", "plain", "nested"} == {"quoted", "plain"}
 
 
 def test_control_sequences_do_not_reach_the_terminal(tmp_path: Path) -> None:

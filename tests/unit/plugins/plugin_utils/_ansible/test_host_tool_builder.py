@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.
     read_identity,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_builder import (
+    _find_imports,
     build_archive,
     collect_entries,
     tool_checksum,
@@ -62,6 +63,21 @@ def test_the_tool_has_all_that_it_imports_and_nothing_of_ansible() -> None:
                 path = importlib.util.resolve_name("." * node.level + (node.module or ""), package).replace(".", "/")
                 submodules = [f"{path}/{alias.name}.py" for alias in node.names]
                 assert f"{path}.py" in entries or all(file in entries for file in submodules), f"{name}: {path}"
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "from . import (\n    first,\n\n    wanted as other,\n)\n",
+        "def load():\n    try:\n        from .wanted import x\n\n    except ImportError:\n        pass\n",
+        'from .wanted import x\n\n"""An example:\nfrom .unwanted import y\n\nThe end."""\n',
+    ],
+    ids=["several-lines", "in-a-function", "in-a-string"],
+)
+def test_imports_are_found_as_python_reads_them(source: str) -> None:
+    found = set(_find_imports("package/file.py", source))
+    assert "package/wanted.py" in found
+    assert "package/unwanted.py" not in found
 
 
 def test_the_tool_runs_without_any_library(tmp_path: Path) -> None:

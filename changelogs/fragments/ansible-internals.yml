@@ -5,3 +5,5 @@
 minor_changes:
   - modules - ansible-core 2.22 and newer now also mask short passwords and the values of restic's variables in the
     output, wherever the same characters occur. Registered results stay exact.
+bugfixes:
+  - modules - keep the traceback of a ``SyntaxError`` that does not prove that the host's Python is too old.

@@ -27,6 +27,12 @@ from .results import escape_control_characters, filter_result
 Result = t.Dict[str, t.Any]
 _PRINTS_LINES = CORE >= (2, 19)  # older versions print a multi-line message as one line of JSON
 _DEFAULT_REMEDY = "Fix this cause, and run the same command again."
+_NEWER_PYTHON_REMEDY = (
+    "Install a newer Python, such as the package python3.11, and set ansible_python_interpreter to its path, such as "
+    "/usr/bin/python3.11."
+)
+# What Python 3.6 and older print for the first statement of every module.
+_OLD_PYTHON_ERROR = "SyntaxError: future feature annotations is not defined"
 _MODULES = os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(__file__))), "modules")
 
 
@@ -77,19 +83,12 @@ class Action(ActionBase):
 
         :param module: the module's short name, such as ``server``.
         :param variables: the task's variables.
-        :raises InvalidInput: the module failed with a ``SyntaxError``, which means that the host's Python is too old.
+        :raises InvalidInput: the module's output proves that the host's Python is too old.
         """
         options = {**options, **host_tool_options(module, options)}
         with self._progress.activity(lambda: describe_module_call(module, options)):
             result = filter_result(module, self._execute(module, options, variables))
-        printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a pseudo-terminal merges both streams
-        if result.get("failed") and "SyntaxError: " in printed:
-            raise InvalidInput(
-                "The host's Python is older than 3.8.",
-                remedy="Install a newer Python, such as the package python3.11, and set ansible_python_interpreter to "
-                "its path, such as /usr/bin/python3.11.",
-            )
-        return result
+        return _explain_syntax_error(result) if result.get("failed") else result
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:
         """Run a module, and repeat the call while the module asks the controller to parse configuration files.
@@ -154,6 +153,22 @@ class ModuleAction(Action):
     def _execution_options(self) -> Result:
         """Return ``wrap_async``, which is true if the task uses ``async`` and the connection has no native support."""
         return {"wrap_async": bool(self._task.async_val) and not self._connection.has_native_async}
+
+
+def _explain_syntax_error(failure: Result) -> Result:
+    """Return a module's failed result, with a hint if the host's Python could not parse the module.
+
+    Python 3.7 only reports "invalid syntax", as any version does for a damaged library. The traceback is kept then.
+
+    :raises InvalidInput: the output proves that the host's Python is too old.
+    """
+    printed = f"{failure.get('module_stderr')}{failure.get('module_stdout')}"  # a pseudo-terminal merges both streams
+    if _OLD_PYTHON_ERROR in printed:
+        raise InvalidInput("The host's Python is older than 3.8.", remedy=_NEWER_PYTHON_REMEDY)
+    if "SyntaxError: " not in printed:
+        return failure
+    message = "The module failed with a SyntaxError, probably because the host's Python is older than 3.8."
+    return {**failure, "msg": f"{message} {_NEWER_PYTHON_REMEDY}", "remedy": _NEWER_PYTHON_REMEDY}
 
 
 def find_module_name(action: str) -> str:

@@ -109,7 +109,7 @@ def test_nothing_follows_a_failure() -> None:
 
 
 def test_an_error_on_the_controller_keeps_the_changes_of_earlier_modules() -> None:
-    old_python = {"failed": True, "module_stderr": "SyntaxError: invalid syntax"}
+    old_python = {"failed": True, "module_stderr": "SyntaxError: future feature annotations is not defined"}
     result = Turn([{"changed": True, "warnings": ["slow"]}, old_python]).run(task_vars=variables(LEAVING))
     assert "Python is older" in result["msg"]
     assert (result["failed"], result["changed"], result["warnings"]) == (True, True, ["slow"])

@@ -61,11 +61,14 @@ def test_old_releases_of_ansible_show_messages_line_by_line(
     "output",
     [
         {"module_stderr": "SyntaxError: future feature annotations is not defined\n", "module_stdout": ""},
-        {"module_stderr": "Shared connection closed.", "module_stdout": "    ^\r\nSyntaxError: invalid syntax\r\n"},
+        {
+            "module_stderr": "Shared connection closed.",
+            "module_stdout": "    ^\r\nSyntaxError: future feature annotations is not defined\r\n",
+        },
     ],
 )
 def test_a_host_with_an_old_python_is_told_what_to_install(output: dict[str, str]) -> None:
-    """What Python 3.6 and 3.7 say, without and with a terminal."""
+    """What Python 3.6 says, without and with a terminal."""
     plugin: t.Any = action.Action.__new__(type("ActionModule", (Action,), {}))
     plugin._execute_module = lambda *_arguments, **_options: {"failed": True, **output}
     with pytest.raises(InvalidInput, match="older than"):
@@ -86,6 +89,16 @@ def test_a_host_with_an_old_python_is_told_what_to_install(output: dict[str, str
     )
     plugin._execute_module = lambda *_arguments, **_options: {"failed": True, "msg": "SyntaxError: in a file"}
     assert plugin.call("server_info", {}, {})["failed"]
+
+
+def test_another_syntax_error_keeps_its_traceback_and_is_no_proof_of_an_old_python() -> None:
+    traceback = 'File "/usr/lib/python3/dist-packages/etcd3/client.py", line 1\nSyntaxError: invalid syntax\n'
+    plugin = make_plugin(run_module.ActionModule, state="stopped")
+    plugin._execute_module.return_value = {"failed": True, "module_stderr": traceback, "rc": 1}
+    result = plugin.run(task_vars={})
+    assert (result["failed"], result["module_stderr"]) == (True, traceback)
+    assert "probably" in result["msg"]
+    assert "ansible_python_interpreter" in result["remedy"]
 
 
 def make_plugin(plugin_class: t.Any, **options: t.Any) -> t.Any:

@@ -33,39 +33,24 @@ from .compat import (
 )
 
 _WORD = re.compile(r"[A-Za-z_]\w*")
-# With these words, a template may read variables that it does not name, or give a different value each time.
-# ``hostvars`` is not listed, because it does not reflect the changes that an action makes to its task's variables.
-_VOLATILE_WORDS = frozenset({"vars", "varnames", "lookup", "query", "q", "now", "random", "shuffle"})
-# The beginning of a call of a lookup that reads no variables, and that gives the same result for the same arguments.
-_SELF_CONTAINED_LOOKUP = re.compile(
-    r"""\b(?:lookup|query|q)\(\s*(['"])(?:ansible\.builtin\.)?(?:env|file|unvault)\1\s*,"""
-)
 
 
 class TaskVariables(t.Mapping[str, t.Any]):
     """A mapping of a host's variables in a task, which templates each variable once, when it is first read.
 
-    ``raw`` has the values before templating. A variable that evaluates to ``omit`` counts as missing. ``conditions``
-    are the ``when`` conditions around the role, and ``values`` are results that are already known.
+    ``raw`` has the values before templating. A variable that evaluates to ``omit`` counts as missing.
     """
 
-    def __init__(
-        self,
-        templar: Templar,
-        raw: t.Mapping[str, t.Any],
-        conditions: t.Sequence[t.Any] = (),
-        values: t.Mapping[str, t.Any] | None = None,
-    ) -> None:
-        """Store the variables without evaluating them, and copy the templar so that it sees the cached values.
+    def __init__(self, templar: Templar, raw: t.Mapping[str, t.Any], conditions: t.Sequence[t.Any] = ()) -> None:
+        """Store the variables without evaluating them.
 
-        :param conditions: the ``when`` conditions that ``left_out`` evaluates.
-        :param values: variables that are already evaluated, with which the cache starts.
+        :param conditions: the ``when`` conditions around the role, which ``left_out`` evaluates.
         """
         self.raw = raw
-        self._values = dict(values or {})
+        self._values: dict[str, t.Any] = {}
         # Give the templar the evaluated values. Otherwise Ansible evaluates a variable again for each template that
         # uses it.
-        self._known = {**raw, **self._values}
+        self._known = dict(raw)
         self._templar = copy_templar(templar, self._known)
         self._conditions = conditions
 
@@ -89,20 +74,16 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return len(self.raw)
 
     def changed(self, changes: t.Mapping[str, t.Any]) -> TaskVariables:
-        """Return a copy with these variables overridden. Cached values are kept unless they may depend on a change.
-
-        A value may depend on a change if its templates name a changed variable, directly or through other variables.
-        Values that use ``vars``, the time, randomness, or a lookup other than ``env``, ``file`` and ``unvault`` are
-        dropped too.
-        """
-        raw = {**self.raw, **changes}
-        reasons = _VOLATILE_WORDS.union(changes)
-        kept = {name: value for name, value in self._values.items() if not _depends_on(name, raw, reasons)}
-        return TaskVariables(self._templar, raw, self._conditions, kept)
+        """Return a copy with these variables overridden, which evaluates all variables again."""
+        return TaskVariables(self._templar, {**self.raw, **changes}, self._conditions)
 
     @property
     def left_out(self) -> bool:
-        """Whether inventory variables alone make a ``when`` condition around the role false for this host."""
+        """Whether inventory variables alone make a ``when`` condition around the role false for this host.
+
+        Ansible does not evaluate the conditions for a host that is unreachable or in another batch. In a play for all
+        hosts, an unreachable web server would otherwise count as a missing member, and block changes to the cluster.
+        """
         return any(map(self._is_false, self._conditions))
 
     def _is_false(self, condition: t.Any) -> bool:
@@ -119,17 +100,6 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return False
 
 
-def _depends_on(name: str, variables: t.Mapping[str, t.Any], reasons: t.AbstractSet[str]) -> bool:
-    """Return whether a variable is in ``reasons``, or its templates use such a word, directly or indirectly.
-
-    :param variables: all variables of the host before templating.
-    :param reasons: variable names and other words of templates, such as ``lookup``.
-    """
-    return name in reasons or any(
-        not reasons.isdisjoint(template_words(template)) for template in templates_behind([name], variables)
-    )
-
-
 def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield these names, and the names of the variables that they may use, directly or through other variables.
 
@@ -143,23 +113,13 @@ def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -
             seen.add(name)
             yield name
             for template in find_templates(variables[name]):
-                waiting += template_words(str(template))
+                waiting += _WORD.findall(str(template))
 
 
 def templates_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield the templates that these variables use, directly or through other variables."""
     for name in variables_behind(names, variables):
         yield from map(str, find_templates(variables[name]))
-
-
-@functools.lru_cache(maxsize=None)
-def template_words(template: str) -> tuple[str, ...]:
-    """Return the words of a template, which include the names of its variables.
-
-    A call of the lookup ``env``, ``file`` or ``unvault`` adds only the words of its arguments, and not ``lookup`` or
-    the lookup's name.
-    """
-    return tuple(dict.fromkeys(_WORD.findall(_SELF_CONTAINED_LOOKUP.sub("", template))))
 
 
 def find_templates(value: t.Any) -> t.Iterator[str]:

@@ -1213,6 +1213,26 @@ def test_a_condition_around_the_role_may_be_false_for_the_first_host(tmp_path: P
     assert not [line for line in stdout.splitlines() if line.startswith("  web1")]
 
 
+@pytest.mark.long
+@in_checkout
+def test_an_unreachable_host_that_a_condition_excludes_is_no_missing_member(tmp_path: Path) -> None:
+    """Ansible no longer evaluates the condition for such a host, so the role has to."""
+    shown = {host: {"server": encode(one), "pipelining": False} for host, one in observe(world(formed=True)).items()}
+    ssh = tmp_path / "ssh"
+    ssh.write_text("#!/bin/sh\nexit 255\n")
+    ssh.chmod(0o755)
+    reach = f"""  pre_tasks:
+    - ansible.builtin.ping:
+      vars: {{ansible_connection: ssh, ansible_ssh_executable: {ssh}}}
+      when: inventory_hostname == 'web1'
+  post_tasks:
+    - ansible.builtin.meta: clear_host_errors
+"""
+    stdout = played(tmp_path, ROLE.format(action="import_role", entry="defragment") + reach, {"shown": shown})
+    assert "[web1]: UNREACHABLE" in stdout
+    assert "cluster etcd: nothing to do" in stdout
+
+
 def test_hosts_of_two_inventories_have_one_directory_for_their_cluster() -> None:
     places = {host: f"/srv/{host}/.etcd/pki/etcd" for host in HOSTS}
     specs = {host: described(number, tls_dir=places[host]) for number, host in enumerate(HOSTS, 1)}

@@ -7,3 +7,6 @@ minor_changes:
     output, wherever the same characters occur. Registered results stay exact.
 bugfixes:
   - modules - keep the traceback of a ``SyntaxError`` that does not prove that the host's Python is too old.
+security_fixes:
+  - etcd role - also refuse facts that replace role variables on a host that is excluded by ``--limit``, is unreachable
+    or has failed. Such a fact could move the host to another cluster, so all clusters of the play are left unchanged.

@@ -59,7 +59,7 @@ class Action(ActionBase):
         """
         super().run(tmp, task_vars)
         try:
-            refuse_injected_facts(self._task, task_vars or {})
+            refuse_injected_facts(task_vars or {})
             with self._progress.watching((task_vars or {}).get("inventory_hostname", "")):
                 result = self.act(self._options(), task_vars or {})
             lacks_remedy = bool(result.get("failed")) and result.get("remedy") == ""

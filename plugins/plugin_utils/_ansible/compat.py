@@ -111,7 +111,7 @@ def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
     ``hostvars`` lacks the variables of the play and the role.
     """
     inventory_host = hostvars._inventory.get_host(host)
-    return dict(task.get_variable_manager().get_vars(play=task.play, host=inventory_host, task=task))
+    return dict(hostvars._variable_manager.get_vars(play=task.play, host=inventory_host, task=task))
 
 
 def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
@@ -129,9 +129,9 @@ def is_extra_variable(loader: DataLoader, name: str) -> bool:
     return name in load_extra_vars(loader)
 
 
-def is_set_by_task(task: t.Any, host: str, name: str) -> bool:
+def is_set_by_task(hostvars: t.Any, host: str, name: str) -> bool:
     """Return whether ``set_fact`` or ``register``, as opposed to a module's facts, has set a variable in this run."""
-    return name in task.get_variable_manager()._nonpersistent_fact_cache.get(host, {})
+    return name in hostvars._variable_manager._nonpersistent_fact_cache.get(host, {})
 
 
 def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -24,7 +24,7 @@ from ...module_utils._machine.files import read_text
 from .._desired.errors import fatal
 from .._desired.parse import read
 from .._desired.variables import MemberSpec
-from .compat import raw_variables
+from .injected_facts import read_trusted_variables
 
 OBSERVED = "__etcd_observed"  # the role's registered result: the observation, with the host's spec
 
@@ -163,6 +163,7 @@ def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRec
     Reading the variables and decoding the observation each take about a millisecond per host.
 
     :raises InvalidInput: a host is not in the inventory.
+    :raises Refused: a host has facts that replace variables of the roles.
     """
     hosts = tuple(dict.fromkeys(hosts))
     unknown = [host for host in hosts if host not in hostvars]
@@ -170,7 +171,7 @@ def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRec
         raise fatal("etcd_hosts/unknown", hosts=", ".join(unknown))
     records = {}
     for host in hosts:
-        variables = raw_variables(hostvars, host)
+        variables = read_trusted_variables(hostvars, host)
         result = variables.get(OBSERVED) or {}
         observed = decode(ObservedHost, result["server"]) if result.get("server") else None
         records[host] = _HostRecord(variables, result, observed)
@@ -299,3 +300,12 @@ def member_name(host: str, host_variables: t.Any) -> str:
         return str(host_variables.get("etcd_name", host))
     except AnsibleError:
         return host
+
+
+def read_member_name(host: str, hostvars: t.Any) -> str:
+    """Return the member name of an inventory host that is not in the play.
+
+    :raises Refused: the host has facts that replace variables of the roles.
+    """
+    read_trusted_variables(hostvars, host)
+    return member_name(host, hostvars[host])

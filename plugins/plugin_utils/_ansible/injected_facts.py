@@ -15,7 +15,7 @@ import typing as t
 
 from ...module_utils._core.errors import Refused
 from .argument_specs import list_role_variables
-from .compat import is_set_by_task, setting_with_origin
+from .compat import is_set_by_task, raw_variables, setting_with_origin
 
 _PUBLIC_PREFIXES = ("etcd_", "proxy_", "dnsmasq_")
 _PRIVATE_PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
@@ -34,30 +34,56 @@ def is_in_own_role(variables: t.Mapping[str, t.Any]) -> bool:
     return str(variables.get("ansible_role_name")).startswith("quorum.etcd.")
 
 
-def refuse_injected_facts(task: t.Any, variables: t.Mapping[str, t.Any]) -> None:
-    """Verify that no fact has the name of a variable that the roles rely on, unless ``set_fact`` has set the fact.
+def refuse_injected_facts(variables: t.Mapping[str, t.Any]) -> None:
+    """Verify that no fact of the task's host replaces a variable, if the task belongs to one of the roles.
 
-    Only the names are compared. A host can make the value in ``ansible_facts`` differ from the injected value, for
-    example with a second fact whose name has the prefix ``ansible_``.
-
-    :raises Refused: a task of the roles runs with such a fact.
+    :raises Refused: the host has such a fact.
     """
     if not is_in_own_role(variables):
         return
-    if not setting_with_origin("INJECT_FACTS_AS_VARS")[0]:
-        return
-    facts, host = variables.get("ansible_facts") or {}, str(variables.get("inventory_hostname"))
-    injected = [
-        name
-        for name in sorted(facts)
-        if name in _INVENTORY_VARIABLES or (_is_role_variable(name) and not is_set_by_task(task, host, name))
-    ]
-    if injected:
+    problem = _describe_injected_facts(str(variables.get("inventory_hostname")), variables, variables.get("hostvars"))
+    if problem:
         raise Refused(
-            f"{host} has facts that replace variables of this collection: {', '.join(injected)}.",
+            problem,
             remedy="Find the module that returned these facts. If you trust the host, set the variables in the "
             "inventory, and run with --flush-cache or with inject_facts_as_vars turned off.",
         )
+
+
+def read_trusted_variables(hostvars: t.Any, host: str) -> t.Mapping[str, t.Any]:
+    """Return the raw variables of any inventory host, after verifying that no fact replaces a variable of the roles.
+
+    A host that ``--limit`` excludes runs no task that would fail, but still has the facts in the fact cache. Such a
+    fact could move the host to another cluster, so the error cannot be confined to one cluster.
+
+    :raises Refused: the host has such a fact.
+    """
+    variables = raw_variables(hostvars, host)
+    problem = _describe_injected_facts(host, variables, hostvars)
+    if problem:
+        # Some versions of ansible-core only flush the facts of the hosts within the limit.
+        raise Refused(
+            problem,
+            remedy="Find the module that returned these facts. If you trust the host, set the variables in the "
+            "inventory, and run with --flush-cache and without --limit, or with inject_facts_as_vars turned off.",
+        )
+    return variables
+
+
+def _describe_injected_facts(host: str, variables: t.Mapping[str, t.Any], hostvars: t.Any) -> str:
+    """Name the facts that replace variables and are not from ``set_fact``, or return an empty string without any.
+
+    Only the names are compared. A host can make the value in ``ansible_facts`` differ from the injected value, for
+    example with a second fact whose name has the prefix ``ansible_``.
+    """
+    injected = [
+        name
+        for name in sorted(variables.get("ansible_facts") or {})
+        if name in _INVENTORY_VARIABLES or (_is_role_variable(name) and not is_set_by_task(hostvars, host, name))
+    ]
+    if not injected or not setting_with_origin("INJECT_FACTS_AS_VARS")[0]:
+        return ""
+    return f"{host} has facts that replace variables of this collection: {', '.join(injected)}."
 
 
 def _is_role_variable(name: str) -> bool:

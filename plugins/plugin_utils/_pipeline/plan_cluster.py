@@ -19,7 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from .._ansible.compat import command_line_option
-from .._ansible.hosts import PlayHost, member_name, unread_variables
+from .._ansible.hosts import PlayHost, read_member_name, unread_variables
 from .._ansible.output import command
 from .._controller_state.ownership import claim_copies
 from .._controller_state.tls.directory import Directory
@@ -431,4 +431,4 @@ def list_other_member_names(cluster: Cluster, run: Run) -> tuple[str, ...]:
     If etcd_replace_members is set, the member names of the inventory's hosts outside this play are appended.
     """
     candidates = run.other_hosts if cluster.specs[0].replace else ()
-    return (*cluster.others, *(member_name(host, run.variables["hostvars"][host]) for host in candidates))
+    return (*cluster.others, *(read_member_name(host, run.variables["hostvars"]) for host in candidates))

@@ -190,14 +190,15 @@ def included_names(tasks: t.Any) -> t.Iterator[str]:
 
 
 def test_facts_do_not_replace_variables_of_the_roles(monkeypatch: pytest.MonkeyPatch) -> None:
-    task = mock.Mock()
-    task.get_variable_manager()._nonpersistent_fact_cache = {"etcd1": {"etcd_version": "3.6.16"}}
+    hostvars = mock.Mock()
+    hostvars._variable_manager._nonpersistent_fact_cache = {"etcd1": {"etcd_version": "3.6.16"}}
 
     def check(*, injects: bool = True, **facts: str) -> None:
         role = {"ansible_role_name": "quorum.etcd.etcd", "inventory_hostname": "etcd1", "etcd_tls_dir": "/staging"}
         monkeypatch.setenv("ANSIBLE_INJECT_FACT_VARS", str(injects))
         # A second fact with the prefix ansible_ replaces the value in ansible_facts, but not the injected value.
-        refuse_injected_facts(task, {**role, **(facts if injects else {}), "ansible_facts": dict.fromkeys(facts, "x")})
+        variables = {**role, **(facts if injects else {}), "ansible_facts": dict.fromkeys(facts, "x")}
+        refuse_injected_facts({**variables, "hostvars": hostvars})
 
     check(etcd_version="3.6.16", etcd_of_another_role="x")
     for name in ("etcd_tls_dir", "__etcd_operation", "proxy_release_sources", "inventory_dir", "inventory_hostname"):

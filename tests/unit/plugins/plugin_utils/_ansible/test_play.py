@@ -17,13 +17,21 @@ from ansible.utils.display import Display
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, known_hosts, unread_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import (
+    KnownHost,
+    known_hosts,
+    play_hosts,
+    read_member_name,
+    unread_variables,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import (
     TaskVariables,
     evaluate_variable,
     variables_in,
 )
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 HOSTS = ["etcd1", "etcd2"]
 GROUPS = {"all": [*HOSTS, "web1"], "etcd": HOSTS, "etcd_others": ["web1"], "production": ["etcd1"], "web": ["web1"]}
@@ -137,6 +145,35 @@ def test_a_host_that_has_not_run_the_role_is_no_member_if_the_inventory_makes_a_
         known = {"hostvars": hostvars, "ansible_play_hosts": running, "ansible_play_batch": ["etcd1"]}
         found = known_hosts(["etcd1", "web1"], known, variables_in(task, Templar(loader), hostvars))
         assert ("web1" in [host.host for host in found]) != is_left_out
+
+
+@pytest.mark.parametrize("fact", ["etcd_cluster_name", "etcd_name", "etcd_datacenter", "__etcd_observed"])
+def test_facts_do_not_replace_variables_of_an_excluded_host(monkeypatch: pytest.MonkeyPatch, fact: str) -> None:
+    """With ``--limit etcd1``, etcd2 could otherwise leave the cluster, and etcd1 would form a new cluster alone."""
+    loader = DataLoader()
+    inventory = InventoryManager(loader, sources=["etcd1,etcd2,"])
+    manager = VariableManager(loader, inventory)
+    hostvars = HostVars(inventory, manager, loader)
+    variables = {"hostvars": hostvars, "ansible_play_hosts": [], "ansible_play_hosts_all": ["etcd1"]}
+
+    def read(*, is_cached: bool = True, injects: bool = True) -> object:
+        monkeypatch.setenv("ANSIBLE_INJECT_FACT_VARS", str(injects))
+        manager.clear_facts("etcd2")
+        manager.set_host_facts("etcd2", {fact: {}} if is_cached else {"etcd_of_another_role": "x"})
+        return play_hosts(HOSTS, variables)
+
+    tried(
+        "plugin_utils/_ansible/injected_facts.py",
+        "Find the module that returned these facts. If you trust the host, set the variables in the inventory, and "
+        "run with --flush-cache and without --limit, or with inject_facts_as_vars turned off.",
+        read,
+        lambda: read(injects=False),
+        lambda: read(is_cached=False),
+    )
+    manager.set_host_facts("etcd2", {fact: {}})
+    with pytest.raises(Refused, match=f"etcd2 has facts .*: {fact}"):
+        read_member_name("etcd2", hostvars)
+    manager.clear_facts("etcd2")
 
 
 def test_values_from_a_vault_are_text() -> None:

@@ -13,7 +13,6 @@ from pathlib import Path
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.plugins.action.observe import OBSERVATION_FIELDS, server_info_options
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import (
     TaskVariables,
@@ -21,6 +20,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._observation.module_options import (
+    OBSERVATION_FIELDS,
+    server_info_options,
+)
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, load_templates, trust_as_template
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -37,6 +37,7 @@ PACKAGES = (
     "plugin_utils/_planner",
     "plugin_utils/_adoption",
     "plugin_utils/_ansible",
+    "plugin_utils/_observation",
     "plugin_utils/_controller_state",
     "plugin_utils/_pipeline",
     "plugin_utils/_reports",

@@ -1,0 +1,94 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Build the options with which the module ``server_info`` observes a host."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._desired.backup import digest, render_schedule_files, timer_environment, timer_options
+from .._desired.restore_setting import asks_for_survivors, moment_to_observe
+from .._desired.variables import CONTAINERS, connect_options
+
+# The spec fields that are passed to the module under the same name, and all fields that its options depend on.
+_PASSED_FIELDS = (
+    *("service", "deployment", "config_dir", "data_dir", "release_dir", "procfile_dir", "procfile_runner"),
+    *("version", "backup_dir", "cluster", "former_data_dir"),
+)
+OBSERVATION_FIELDS = (
+    *(
+        *_PASSED_FIELDS,
+        "install",
+        "release",
+        "settings",
+        "user",
+        "auth_user",
+        "restore",
+        "client_port",
+        "peer_port",
+        "firewall",
+    ),
+    *("python_client", "python_requirements", "reached_at", "failover_to"),
+    *("connect_ca_path", "connect_client_cert", "connect_client_key"),
+    *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
+)
+_TLS_FILES = tuple(f"{port}{file}" for port in ("", "peer-") for file in ("cert-file", "key-file", "trusted-ca-file"))
+
+
+def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
+    """Build the options for the module ``server_info`` from a host's spec, without ``None`` and empty strings.
+
+    The connection options, the users, the TLS files and the fields in ``_PASSED_FIELDS``, such as the service, its
+    directories and the version, are copied. The WAL directory defaults to ``member/wal`` in the data directory. The
+    other options request observations:
+
+    * the release directory and, for a package installation, the package, unless the server runs in a container
+    * the last WAL entry, for a failover or a restore from survivors
+    * the point in time, for a point-in-time recovery
+    * the client and peer ports, if the spec has a firewall
+    * the Python client, if ``installs_client`` is true and the spec has a client; only a venv has requirements to
+      compare
+    """
+    settings, client = spec.get("settings") or {}, spec.get("python_client")
+    contained = spec.get("deployment") in CONTAINERS
+    options = {
+        **{name: spec.get(name) for name in _PASSED_FIELDS},
+        **connect_options(spec),
+        "wal_dir": settings.get("wal-dir") or f"{spec.get('data_dir')}/member/wal",
+        "owner": spec.get("user"),
+        "user": spec.get("auth_user"),
+        "tls_files": {name: settings.get(name) or "" for name in _TLS_FILES},
+        "release_path": None if contained else spec.get("release"),
+        "package": "etcd-server" if spec.get("install") == "package" and not contained else None,
+        "last_entry": bool(spec.get("failover_to")) or asks_for_survivors(str(spec.get("restore"))),
+        "moment": moment_to_observe(str(spec.get("restore", ""))),
+        "ports": [spec["client_port"], spec["peer_port"]] if spec.get("firewall") else [],
+        # The distribution's package has no pinned versions to compare.
+        "python_requirements": (spec["python_requirements"] if client == "venv" else [])
+        if installs_client and client
+        else None,
+    }
+    return {name: value for name, value in options.items() if value not in (None, "")}
+
+
+def with_secrets(
+    options: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]
+) -> dict[str, t.Any]:
+    """Return a copy of the module's options with only the passwords that are needed, and the backup timer's digest.
+
+    ``password`` and ``new_password`` are removed if they are empty or if ``known`` has no ``auth_user``. If ``known``
+    has ``backup_every``, ``backup_digest`` is added. It covers the timer's rendered files, including the ``restic``
+    settings and the login, for which ``new_password`` takes precedence over ``password``.
+
+    :param known: the fields of the spec that are evaluated before the observation.
+    """
+    options = dict(options)
+    login = {name: options.pop(name, None) for name in ("password", "new_password")}
+    options.update({name: secret for name, secret in login.items() if secret and known.get("auth_user")})
+    if known.get("backup_every"):
+        password = login["new_password"] or login["password"]
+        environment = timer_environment(restic, known.get("auth_user"), password)
+        options["backup_digest"] = digest(render_schedule_files({**timer_options(known), "environment": environment}))
+    return options

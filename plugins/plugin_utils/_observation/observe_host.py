@@ -1,0 +1,103 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Observe a host, then evaluate its spec, which may depend on the observation."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.model import ObservedHost, decode
+from .._ansible.action import Result
+from .._ansible.arguments import VERSION
+from .._ansible.compat import as_data
+from .._ansible.hosts import OBSERVED
+from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
+from .._desired.member import current_member_version
+from .._desired.settings.settings_table import NEWEST
+from .module_options import OBSERVATION_FIELDS, server_info_options, with_secrets
+from .observer import Observer
+from .request import ObservationRequest
+
+
+def observe_host(
+    request: ObservationRequest, observer: Observer, variables: TaskVariables, written_version: t.Any
+) -> Result:
+    """Return the result of ``server_info`` with the host's evaluated ``spec``, or the module's failed result.
+
+    The result also has the member's current ``version``, its default ``address``, and ``follows``, which says that the
+    spec's version is provisional until the cluster's version is known.
+
+    :param variables: the host's variables, in which the newest release has replaced an empty ``etcd_version``.
+    :param written_version: the raw value of ``etcd_version`` before that replacement.
+    :raises InvalidInput: the option ``spec`` refers to an undefined variable.
+    """
+    unknown = sorted({request.spec_variable, *request.computed.values()} - set(variables))
+    if unknown:
+        raise InvalidInput(f"spec: there is no variable {', '.join(unknown)}.", remedy="Define it.")
+    known = evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, OBSERVATION_FIELDS)
+    has_version = variables.raw.get(VERSION) is written_version
+    options = _build_options(request, known, has_version=has_version)
+
+    server = decode(ObservedHost, request.earlier["server"]) if request.earlier.get("server") else None
+    if server is not None and _is_up_to_date(server, options):
+        observed = dict(request.earlier)
+    else:
+        observed = observer.observe(options, dict(variables.raw))
+        if observed.get("failed"):
+            return observed
+        server = decode(ObservedHost, observed["server"])
+    version = current_member_version(server)
+    observed.update(follows=False, version=version, address=observer.choose_default_address(server, known))
+
+    changes = {OBSERVED: as_data(observed), **({} if has_version else {VERSION: written_version})}
+    spec, follows = _evaluate_spec(variables.changed(changes), request.computed, request.needed_fields, version)
+    return {**observed, "spec": spec, "follows": follows, "for_status": request.for_status}
+
+
+def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *, has_version: bool) -> Result:
+    """Return the options of ``server_info``, among which the task's own options take precedence.
+
+    :param known: the fields of the spec that are evaluated before the observation.
+    """
+    wanted = known if has_version else {**known, "version": None}
+    options = {
+        **server_info_options(wanted, installs_client=request.installs_client),
+        **({"verify_backup": True, "performance": True} if request.for_status else {}),
+        **request.module_options,
+    }
+    return with_secrets(options, known, request.restic)
+
+
+def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> bool:
+    """Return whether an observation from earlier in the run can be reused.
+
+    The observation must be of the same service, and the server must have been running. The host's ``/etc/hosts`` must
+    not have mapped any host name to a loopback address, because a DNS play may have changed such entries since.
+    """
+    return earlier.service.name == options.get("service") and bool(earlier.process) and not earlier.system.own_names
+
+
+def _evaluate_spec(
+    variables: TaskVariables, computed: t.Mapping[str, str], fields: t.Container[str], running_version: str
+) -> tuple[dict[str, t.Any], bool]:
+    """Evaluate the given fields of the spec.
+
+    If no etcd version is set, the version is ``running_version``, or the newest version if that is empty.
+
+    :param computed: variable names, by field, that override the usual ``etcd_*`` names.
+    :returns: the spec, and whether its version is provisional and has to follow the version of the cluster. That is the
+        case if no version is set, and either ``running_version`` is empty or the field ``replace`` is set.
+    """
+    follows = False
+
+    def unset_version(evaluated: t.Mapping[str, t.Any]) -> str:
+        """Return the running version, or else the newest, and record in ``follows`` whether it is provisional."""
+        nonlocal follows
+        follows = not running_version or bool(evaluated.get("replace"))
+        return running_version or NEWEST
+
+    spec = evaluate_spec_fields(variables, computed, unset_version, fields)
+    return spec, follows

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read what a task asks of the action ``observe``, and decide which variables that request needs."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from .._desired.parse import variables_of_fields
+from .._desired.variables import MemberSpec
+from .module_options import OBSERVATION_FIELDS
+
+# The options of this action. All other options are passed to the module.
+_ACTION_OPTIONS = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
+# What a status also needs: the fields that identify a member, whose name may depend on the version, and the variables
+# that the status tasks use in their options.
+_STATUS_FIELDS = ("cluster", "version", "name")
+_STATUS_VARIABLES = (
+    "__etcd_hosts",
+    "__etcd_restic",
+    "etcd_status_file",
+    "etcd_auth_password",
+    "etcd_auth_new_password",
+)
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservationRequest:
+    """The options of the action ``observe``, which ``modules/observe.yml`` describes.
+
+    :ivar spec_variable: the name of the variable that holds ``computed``.
+    :ivar computed: variable names, by field of the spec, that override the usual ``etcd_*`` names.
+    :ivar module_options: the options that the task passes to the module ``server_info``.
+    """
+
+    spec_variable: str
+    computed: t.Mapping[str, str]
+    earlier: t.Mapping[str, t.Any]
+    restic: t.Mapping[str, t.Any] = dataclasses.field(repr=False)
+    module_options: t.Mapping[str, t.Any] = dataclasses.field(repr=False)
+    installs_client: bool
+    validated: bool
+    for_status: bool
+
+    @property
+    def needed_fields(self) -> t.Container[str]:
+        """The fields of the spec to evaluate after the observation."""
+        return _STATUS_FIELDS if self.for_status else MemberSpec.__dataclass_fields__
+
+    @property
+    def needed_variables(self) -> list[str] | None:
+        """The names of the variables to validate, or ``None`` for all variables."""
+        if not self.for_status:
+            return None
+        names = variables_of_fields(self.computed)
+        return [*(names[field] for field in (*OBSERVATION_FIELDS, *_STATUS_FIELDS)), *_STATUS_VARIABLES]
+
+
+def read_request(options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any]) -> ObservationRequest:
+    """Convert the options of a task to an ``ObservationRequest``."""
+    spec_variable = str(options.get("spec"))
+    return ObservationRequest(
+        spec_variable=spec_variable,
+        computed=variables.get(spec_variable, {}),
+        earlier=options.get("earlier") or {},
+        restic=options.get("restic") or {},
+        module_options={name: value for name, value in options.items() if name not in _ACTION_OPTIONS},
+        installs_client=bool(options.get("installs_client")),
+        validated=bool(options.get("validated")),
+        for_status=bool(options.get("for_status")),
+    )

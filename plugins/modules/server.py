@@ -418,7 +418,6 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.schedule import Schedule
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.model import FenceRecord, decode, fill, is_masked
 from ..module_utils._deployment.files import PREVIOUS
@@ -436,17 +435,13 @@ from ..module_utils._module_support.argspec import (
 )
 from ..module_utils._module_support.background import OPTIONS, in_background
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
-from ..module_utils._rollout.drain import change_drain_state
 from ..module_utils._rollout.local import build_context, run_locked, stringify
 from ..module_utils._rollout.operations import (
     copies_data,
     protect_paths_for_removal,
     protect_paths_for_update,
-    unadopt_server,
     update_server,
 )
-from ..module_utils._rollout.removal import RemovalRequest, remove_server
-from ..module_utils._rollout.unadopt import Unadoption
 
 
 def server_spec() -> ArgumentSpec:
@@ -610,13 +605,22 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
         return update_server(context, instance, request, record, run, phase=params["phase"], check_mode=check_mode)
     if params["state"] == "stopped":
         return UpdateResult(actions=stop(context.service, check_mode=check_mode, for_good=False))
+    # The code for the other states is imported late, so that a rollout need not compile it. They never run as a
+    # background job, which could not import anything.
     if params["state"] == "unadopted":
+        from ..module_utils._backup.schedule import Schedule
+        from ..module_utils._rollout.unadopt import Unadoption, unadopt_server
+
         limits = {name: params[name] for name in ("gate_timeout", "start_timeout", "allow_downtime")}
         unadoption = Unadoption(context, **limits, check_mode=check_mode)
         schedule = Schedule(instance.service, instance.config_dir, run)
         return unadopt_server(context, unadoption, schedule, check_mode=check_mode)
     if params["state"] in ("away", "back"):
+        from ..module_utils._rollout.drain import change_drain_state
+
         return change_drain_state(context, params, check_mode=check_mode)
+    from ..module_utils._rollout.removal import RemovalRequest, remove_server
+
     return remove_server(context, instance, fill(RemovalRequest, params), run, check_mode=check_mode)
 
 

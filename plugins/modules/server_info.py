@@ -1482,7 +1482,6 @@ from ..module_utils._instance.instance import (
     running_servers,
 )
 from ..module_utils._instance.observe import BackupQuery, observe
-from ..module_utils._instance.performance import measure
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._machine.unresponsive import require_responsive
 from ..module_utils._module_support.argspec import (
@@ -1542,6 +1541,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     server = encode(observed)
     server["files"].update(definition=observed.files.unit, former=observed.files.previous)
     if params["performance"]:
+        from ..module_utils._instance.performance import measure  # imported late: few runs need it
+
         service, on_host = build_service(instance, run), host_path_mapper(instance, observed.files.unit or "")
         performance = measure(observed, connect, service, on_host)
         server["performance"] = None if performance is None else encode(performance)

@@ -26,7 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch, WantedCluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 

@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     fill,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import _observe_data
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest
@@ -171,9 +171,9 @@ class Machines(simulation.World):
             for file in (SEGMENT, DATABASE):
                 write_or_remove(Path(path, file), there=content.get(path) is not None)
         instance = Instance("etcd", "systemd", "/etc/etcd", self.path(host), "/opt/etcd")
-        mounts = mock.patch.object(relocation, "missing_mounts", return_value=())
+        mounts = mock.patch.object(data_locations, "missing_mounts", return_value=())
         with mock.patch.object(datadir, "observe", look), mounts:
-            service, desired = t.cast("t.Any", None), relocation.DataDirectories.of(self.path(host))
+            service, desired = t.cast("t.Any", None), data_locations.DataDirectories.of(self.path(host))
             return _observe_data(instance, service, observed.files, None, reads_log=True, desired=desired)
 
 

@@ -13,13 +13,11 @@ import dataclasses
 import itertools
 import random
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT, Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
-    COPY,
-    REPLACEMENT,
     STEP,
     History,
-    Position,
     Restore,
     Trace,
     WantedCluster,

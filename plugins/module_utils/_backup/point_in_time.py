@@ -19,10 +19,10 @@ import shutil
 import tempfile
 import typing as t
 
+from .._core.branches import Position
 from .._core.duration import time_text
 from .._core.errors import Refused
 from .._core.image_name import ImageName
-from .._core.lineage import Position
 from .._core.version import Version
 from .snapshot.binaries import Binaries, copy_image_binaries
 from .snapshot.files import Snapshot, SnapshotError, is_intact, pack_snapshot

@@ -2,49 +2,30 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Install and remove the systemd timer that takes snapshots, and the service that archives the WAL.
-
-An instance has these files::
-
-    CONFIG/backup.pyz   a link to the host tool, which both units run
-    CONFIG/backup.sum   the checksum of the host tool with which the units were last started
-    CONFIG/backup.json  the configuration of the backups
-    CONFIG/backup.env   secrets for etcdctl and restic, 0600
-    CONFIG/python       a link to a stable path of the interpreter that ran the module
-    SERVICE-backup.service, SERVICE-backup.timer, SERVICE-backup-log.service
-"""
+"""Install and remove the systemd timer that takes snapshots, and the service that archives the WAL."""
 
 from __future__ import annotations
 
 import contextlib
-import hashlib
 import json
 import os
 import sys
 import typing as t
 
 from .._core.errors import Refused, ServiceError
-from .._core.model import RunCommand
-from .._deployment.host_tool.installer import HostTool, is_stable_interpreter, stable_interpreter_path
+from .._deployment.host_tool.installer import stable_interpreter_path
 from .._machine.files import read_text, remove_file, write_atomically
 from .._machine.systemd.jobs import blocking_units
-from .._machine.trust import find_untrusted, reclaim_directory
+from .._machine.trust import reclaim_directory
 from .._machine.unresponsive import require_responsive
+from .installed_schedule import CONFIG, InstalledSchedule, is_managed_unit
 from .snapshot.directory import make_directory, verify_directory
 from .snapshot.files import Snapshot
 from .snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
 
-CONFIG = "backup.json"
-# The Python files that earlier releases installed instead of the host tool.
-_LEGACY_SCRIPTS = (
-    *("backup", "backup_files", "backup_progress", "backup_programs", "backup_server", "backup_proof", "backup_restic"),
-    *("backup_repository", "backup_metrics", "log_record", "log_times", "log_errors", "log_database", "log_pieces"),
-    *("log_growth", "log_archive"),
-)
 _SECRET = "environment"
 _REPORTING_SETTINGS = ("directory", "cluster", "config_dir", "metrics", "service")
 _DIFF_FILES = ("timer", "config")
-_MANAGED = "# Managed by quorum.etcd"  # the first line of units
 
 
 def diff_text(files: t.Mapping[str, str]) -> str:
@@ -105,94 +86,17 @@ def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, c
     return [f"make {directory} writable by root only"]
 
 
-def _is_managed_unit(unit_path: str) -> bool:
-    """Return whether the unit file starts with the header that any release of this collection writes."""
-    return read_text(unit_path).startswith(_MANAGED)
-
-
 def read_backup_config(config_dir: str) -> dict[str, t.Any]:
     """Read an instance's ``backup.json``. Return an empty dictionary if the instance has no backup schedule."""
     return t.cast("t.Dict[str, t.Any]", json.loads(read_text(os.path.join(config_dir, CONFIG)) or "{}"))
 
 
-class Schedule:
-    """The backup schedule of one instance. ``tool`` is needed to compare or write it, and ``root`` is for tests."""
-
-    def __init__(
-        self, service: str, config_dir: str, run: RunCommand, *, tool: HostTool | None = None, root: str = "/"
-    ) -> None:
-        """Derive the unit names and the paths of the schedule's files from ``service`` and ``config_dir``."""
-        units = os.path.join(root, "etc/systemd/system")
-        self._unit = f"{service}-backup"
-        self._log_unit = f"{service}-backup-log.service"
-        self._run = run
-        self._enabled = os.path.join(units, "timers.target.wants", f"{self._unit}.timer")
-        self._log_enabled = os.path.join(units, "multi-user.target.wants", self._log_unit)
-        self._python = os.path.join(config_dir, "python")
-        self.config_path = os.path.join(config_dir, CONFIG)
-        self._config_dir = config_dir
-        self._tool = tool or HostTool()
-        self._tool_link = os.path.join(config_dir, "backup.pyz")
-        self._started_checksum = os.path.join(config_dir, "backup.sum")
-        self._former = [os.path.join(config_dir, f"{name}.py") for name in _LEGACY_SCRIPTS]
-        self._paths = {
-            "config": self.config_path,
-            "environment": os.path.join(config_dir, "backup.env"),
-            "service": os.path.join(units, f"{self._unit}.service"),
-            "timer": os.path.join(units, f"{self._unit}.timer"),
-            "log_service": os.path.join(units, self._log_unit),
-        }
-        self._unit_paths = [path for path in self._paths.values() if os.path.dirname(path) == units]
-
-    @property
-    def exists(self) -> bool:
-        """Whether the timer unit has this collection's header, unlike another tool's, and ``backup.json`` exists."""
-        return _is_managed_unit(self._paths["timer"]) and os.path.exists(self._paths["config"])
+class Schedule(InstalledSchedule):
+    """The backup schedule of one instance, with the operations that change it."""
 
     def text(self) -> str:
         """Return the text of the installed timer unit and configuration for a diff. Secrets are left out."""
         return diff_text({name: read_text(self._paths[name]) for name in _DIFF_FILES})
-
-    def foreign_units(self) -> list[str]:
-        """Return the paths of unit files that have the schedule's names, but that another tool has written.
-
-        An empty or unreadable file does not count.
-        """
-        return [path for path in self._unit_paths if read_text(path) and not _is_managed_unit(path)]
-
-    def digest(self) -> str:
-        """Return a SHA-256 digest of the installed units, configuration and secrets, to compare with the desired state.
-
-        The result is empty if the units are not running properly, or if they run another version of the host tool.
-        """
-        if not self._is_running or self._is_outdated():
-            return ""
-        files = {name: read_text(path) for name, path in self._paths.items() if os.path.exists(path)}
-        return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest()
-
-    def _is_outdated(self) -> bool:
-        """Return whether any script of an earlier release still exists, or the units do not run the desired host tool.
-
-        The host tool is only checked if a tool was requested. The result is false if this user may not read the files.
-        """
-        with contextlib.suppress(PermissionError):
-            return any(map(os.path.exists, self._former)) or (self._tool.is_requested and not self._runs_current_tool())
-        return False
-
-    def _runs_current_tool(self) -> bool:
-        """Return whether the units were started with the desired tool. Another module may have replaced the tool.
-
-        ``backup.pyz`` must be a trusted link to the current tool, and ``backup.sum`` must have that tool's checksum.
-        """
-        is_linked = os.path.islink(self._tool_link) and os.readlink(self._tool_link) == self._tool.path
-        if not is_linked or find_untrusted(self._tool_link) or not self._tool.is_current():
-            return False
-        return read_text(self._started_checksum) == self._installed_checksum()
-
-    def _installed_checksum(self) -> str:
-        """Return the content for ``backup.sum``: the installed host tool's checksum, or ``""`` without a tool."""
-        installed = self._tool.read_installed()
-        return f"{installed.checksum}\n" if installed is not None else ""
 
     def _install_tool(self, service_user: str) -> None:
         """Install the host tool and point the link ``backup.pyz`` to it, unless no tool is requested.
@@ -209,34 +113,9 @@ class Schedule:
         os.symlink(self._tool.path, temporary)
         os.replace(temporary, self._tool_link)
 
-    @property
-    def _is_running(self) -> bool:
-        """Whether the timer and the WAL service, if installed, are enabled and active, and ``_has_python`` is true.
-
-        A unit that is activating counts as active. The result is false if the WAL service is enabled but not installed.
-        """
-        logs = os.path.exists(self._paths["log_service"])
-        enabled = os.path.islink(self._enabled) and os.path.islink(self._log_enabled) == logs
-        if not enabled or not self._has_python:
-            return False
-        units = [f"{self._unit}.timer", *([self._log_unit] if logs else [])]
-        states = self._run(["systemctl", "is-active", *units])[1].split()
-        # An archiver that is activating has failed, and systemd restarts it.
-        return bool(states) and set(states) <= {"active", "activating"}
-
-    @property
-    def _has_python(self) -> bool:
-        """Whether ``CONFIG/python`` links to an existing interpreter other than a versioned alias of ``python3``."""
-        python = os.readlink(self._python) if os.path.islink(self._python) else ""
-        return is_stable_interpreter(python)
-
     def has_secrets(self, files: t.Mapping[str, str]) -> bool:
         """Return whether the installed ``backup.env`` already has the content ``files["environment"]``."""
         return read_text(self._paths[_SECRET]) == files[_SECRET]
-
-    def has_failed(self) -> bool:
-        """Return whether the last scheduled snapshot has failed, according to systemd."""
-        return self._run(["systemctl", "is-failed", f"{self._unit}.service"])[0] == 0
 
     def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
         """Install the host tool and the files that differ, and restart the units if needed. Return the actions.
@@ -301,7 +180,7 @@ class Schedule:
 
         :raises ServiceError: a ``systemctl`` command failed.
         """
-        units = [path for path in self._unit_paths if _is_managed_unit(path)]
+        units = [path for path in self._unit_paths if is_managed_unit(path)]
         own = [self._python, self._tool_link, self._started_checksum, *self._former]
         files = [*(path for path in self._paths.values() if path not in self._unit_paths), *own]
         if not any(map(os.path.lexists, files)):

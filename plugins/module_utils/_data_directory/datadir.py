@@ -28,8 +28,7 @@ from .fence_record import read_record
 from .other_files import ASIDE, is_shared_data_directory, list_other_files
 from .restore_note import RESTORE_NOTE_FILE, read_restore_note
 from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
-from .wal_record import Fields, fields, message, number
-from .wal_tail import V2_REQUEST, is_whole_raft_snapshot
+from .wal_record import V2_REQUEST, Fields, fields, is_whole_raft_snapshot, message, number
 
 # --- Read the cluster's members from the data of one member ---
 #

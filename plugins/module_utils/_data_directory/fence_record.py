@@ -16,7 +16,7 @@ import json
 import os
 import re
 
-from .._core.lineage import CLUSTER_ID
+from .._core.branches import CLUSTER_ID
 from .._core.model import FenceRecord, decode, encode
 from .._machine.files import write_atomically
 from .._machine.owner_files import read_file

@@ -13,7 +13,7 @@ import os
 import re
 import typing as t
 
-from .._core.lineage import parse_branches
+from .._core.branches import parse_branches
 from .._machine.owner_files import open_directory, read_file, replace_entry
 
 RESTORE_NOTE_FILE = "restored"  # the name of the file
@@ -28,7 +28,7 @@ class RestoreNote(t.NamedTuple):
     * ``former_ids``: the previous IDs of the cluster.
     * ``end``: the term and index of the last entry of the previous WAL that the restored data includes.
     * ``members``: one peer URL for each previous member, by name.
-    * ``branches``: the cluster's history, the last restore first, see ``lineage.Branch``.
+    * ``branches``: the cluster's history, the last restore first, see ``branches.Branch``.
     """
 
     time: int = 0

@@ -16,12 +16,14 @@ from __future__ import annotations
 
 import array
 import functools
+import re
 import sys
 import typing as t
 
 METADATA, ENTRY, STATE, CHECKSUM, SNAPSHOT = 1, 2, 3, 4, 5
 
 Fields = t.Dict[int, t.Union[int, bytes]]
+V2_REQUEST = re.compile(rb"\x12.(?:PUT|POST|GET|QGET|DELETE|SYNC)\x1a")  # method and path of a v2 request
 
 
 def decode_frame_length(length: int) -> tuple[int, int]:
@@ -176,3 +178,9 @@ def fast_crc32c(data: bytes, before: int) -> int:
 def _reverse_crc_table() -> t.Mapping[int, int]:
     """Map the highest byte of each value in the CRC-32C table, which is unique, to the index of that value."""
     return {value >> 24: index for index, value in enumerate(_CRC_TABLE)}
+
+
+def is_whole_raft_snapshot(data: bytes) -> bool:
+    """Return whether ``data`` is a completely written raft snapshot file, by verifying its checksum."""
+    snapshot = fields(data)
+    return 2 in snapshot and fast_crc32c(message(snapshot, 2), 0) == number(snapshot.get(1))

@@ -23,6 +23,7 @@ from .wal_record import (
     ENTRY,
     METADATA,
     SNAPSHOT,
+    V2_REQUEST,
     Fields,
     crc32c,
     decode_frame_length,
@@ -40,7 +41,6 @@ _MAX_RECORD_BYTES = 1 << 30  # a length field with a higher value is not valid
 _RECORD_HEAD_BYTES = 512  # enough for all fields of a record except an entry's data
 _LENGTH = struct.Struct("<Q")
 _SEGMENT = re.compile(r"[0-9a-f]{16}-([0-9a-f]{16})\.wal\Z")
-V2_REQUEST = re.compile(rb"\x12.(?:PUT|POST|GET|QGET|DELETE|SYNC)\x1a")  # method and path of a v2 request
 _RAFT_SNAPSHOT_NAME = re.compile(r"[0-9a-f]{16}-([0-9a-f]{16})\.snap\Z")
 
 
@@ -110,12 +110,6 @@ def newest_raft_snapshot(directory: str) -> tuple[str, int]:
 def is_raft_snapshot_name(name: str) -> bool:
     """Return whether ``name`` has the form of a raft snapshot's file name."""
     return _RAFT_SNAPSHOT_NAME.match(name) is not None
-
-
-def is_whole_raft_snapshot(data: bytes) -> bool:
-    """Return whether ``data`` is a completely written raft snapshot file, by verifying its checksum."""
-    snapshot = fields(data)
-    return 2 in snapshot and fast_crc32c(message(snapshot, 2), 0) == number(snapshot.get(1))
 
 
 def find_start_position(log: str, index: int) -> tuple[Position, bytes]:

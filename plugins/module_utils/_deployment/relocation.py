@@ -17,7 +17,6 @@ continues the move.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import json
 import os
 import shutil
@@ -26,10 +25,10 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import DataMove, decode, encode, size_text
-from .._data_directory.datadir import is_database_locked, move_aside
+from .._data_directory.datadir import move_aside
 from .._data_directory.fence_record import FILE_NAME as FENCE_RECORD
 from .._data_directory.restore_note import RESTORE_NOTE_FILE
-from .._data_directory.wal import identity, last_entry, segments
+from .._data_directory.wal import identity, last_entry
 from .._machine.files import (
     list_directory_strict,
     nearest_existing_directory,
@@ -45,140 +44,15 @@ from .._machine.locks import try_lock
 from .._machine.mounts import is_below, missing_mounts, parse_mountinfo
 from .._machine.pinned_paths import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import Owner, make_directory, refuse_non_root_link
-from .files import ADOPTED, PREVIOUS, Files
+from .data_locations import MOUNTS_UNREADABLE, SNAP_DIRECTORY, DataDirectories
 
 _MOVES_FILE = "moves.json"
-_ORIGIN_FILE = "places.json"
 _TEMPORARY_SUFFIX = ".tmp"  # etcd ignores files with this suffix, and recreates them
 # The files that the collection keeps in a data directory, with their modes.
 _OWN_FILE_MODES = {RESTORE_NOTE_FILE: 0o600, FENCE_RECORD: 0o644}
-_SNAP_DIRECTORY = os.path.join("member", "snap")
 _RESERVE_BYTES = 128 << 20  # etcd preallocates two WAL files
 _BLOCK_BYTES = 1 << 20
-_MOUNTS_UNREADABLE = "the configuration of the host's mounts cannot be read"
 REMEDY = "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories."
-
-
-class DataDirectories(t.NamedTuple):
-    """The data directory and the WAL directory (``log``) of a member."""
-
-    data: str
-    log: str
-
-    @classmethod
-    def of(cls, data: str, log: str | None = None) -> DataDirectories:
-        """Return the normalized directories. The WAL directory defaults to ``member/wal`` in the data directory."""
-        return cls(os.path.normpath(data), os.path.normpath(log or os.path.join(data, "member", "wal")))
-
-    @property
-    def directories(self) -> tuple[str, str]:
-        """The two directories that contain etcd's files: ``member/snap`` and the WAL directory."""
-        return os.path.join(self.data, _SNAP_DIRECTORY), self.log
-
-    @property
-    def all(self) -> tuple[str, ...]:
-        """The data directory, ``member``, ``member/snap`` and the WAL directory, in this order."""
-        return self.data, os.path.join(self.data, "member"), *self.directories
-
-
-# --- The original location of an adopted server's data ---
-
-
-def record_original_directories(files: Files, places: DataDirectories) -> None:
-    """Record the directories in which the original supervisor of an adopted server expects the data.
-
-    Call this before the data moves. Do nothing if a location is already recorded, or if the server was not adopted.
-    """
-    path = _origin_file(files)
-    if os.path.isdir(os.path.dirname(path)) and not os.path.exists(path):
-        with reporting_os_errors(path, "written", DataError):
-            write_atomically(path, json.dumps(places), 0o600)
-
-
-def original_directories(files: Files) -> DataDirectories | None:
-    """Return the recorded original directories of an adopted server, or ``None`` if its data has never moved."""
-    text = read_text(_origin_file(files))
-    return DataDirectories(*json.loads(text)) if text else None
-
-
-def original_directories_during_adoption(files: Files) -> DataDirectories | None:
-    """Return the recorded original directories while an adoption is unfinished, and ``None`` at any other time."""
-    return original_directories(files) if is_being_adopted(files) else None
-
-
-def _origin_file(files: Files) -> str:
-    """Return the path of ``places.json``: in ``previous/`` during an adoption, and otherwise in ``adopted/``."""
-    return os.path.join(files.path(PREVIOUS if is_being_adopted(files) else ADOPTED), _ORIGIN_FILE)
-
-
-def is_being_adopted(files: Files) -> bool:
-    """Return whether an adoption is unfinished: ``previous/`` holds the configuration of an unmanaged server."""
-    previous = files.previous()
-    return previous is not None and previous.unmanaged
-
-
-# --- Data that was moved manually ---
-
-
-class ManualMove(t.NamedTuple):
-    """The directories in which a member's data was found after a manual move.
-
-    ``doubt`` is the reason why newer data may exist elsewhere, or an empty string if the data is safe to use.
-    """
-
-    places: DataDirectories
-    doubt: str = ""
-
-
-def find_manual_move(present: DataDirectories, desired: DataDirectories, *, running: bool) -> ManualMove | None:
-    """Detect that a person has moved a member's database or WAL from the ``present`` to the ``desired`` directories.
-
-    ``present`` are the directories in ``etcd.env``. The database is searched in ``present`` and then in ``desired``.
-    The WAL is searched in the same order, and then in ``member/wal`` next to the database. Return the directories that
-    were found. Return ``None`` if they equal ``present``, if the database or the WAL is missing, or if a directory
-    cannot be read.
-
-    The result has a ``doubt`` in the first of these cases that applies:
-
-    1. The server is ``running``, but the database or the WAL is not open. The server may still be writing to the
-       originals, which were deleted after they were copied.
-    2. The server is not running, but another process has the database or the WAL open.
-    3. A file system at a previous location is not mounted, or the mounts cannot be checked.
-    """
-    try:
-        data = present.data if _has_database(present.data) or not _has_database(desired.data) else desired.data
-        logs = (present.log, desired.log, DataDirectories.of(data).log)
-        found = DataDirectories(data, next(filter(segments, logs), present.log))
-        if found == present or not (segments(found.log) and _has_database(data)):
-            return None
-    except OSError:  # only root may read the directories
-        return None
-    if {is_database_locked(data), _is_wal_open(found.log)} != {running}:
-        why = "the server still writes to files that were deleted" if running else "another process is using that data"
-        return ManualMove(found, why)
-    left = [before for before, after in zip(present.directories, found.directories) if before != after]
-    missing = missing_mounts(left)
-    if missing is None:
-        return ManualMove(found, _MOUNTS_UNREADABLE)
-    return ManualMove(found, f"{missing[0]} should be mounted, and is not" if missing else "")
-
-
-def _has_database(data: str) -> bool:
-    """Return whether a data directory contains the file ``member/snap/db``."""
-    return os.path.isfile(os.path.join(data, _SNAP_DIRECTORY, "db"))
-
-
-def _is_wal_open(log: str) -> bool:
-    """Return whether a server is writing to this WAL directory, judging by etcd's lock on the last WAL file.
-
-    :raises IndexError: the directory has no WAL file.
-    """
-    with open(segments(log)[-1], "rb", opener=open_pinned) as last:
-        try:
-            fcntl.lockf(last, fcntl.LOCK_SH | fcntl.LOCK_NB)
-        except (BlockingIOError, PermissionError):
-            return True
-    return False
 
 
 # --- Planning a move ---
@@ -227,7 +101,7 @@ def _obstacle(source: str, target: str) -> str:
     if is_below(os.path.realpath(target), os.path.realpath(source)):
         return f"{target} is inside {source}"
     if missing is None:
-        return _MOUNTS_UNREADABLE
+        return MOUNTS_UNREADABLE
     return f"no file system is mounted at {unmounted[0]}" if unmounted else ""
 
 
@@ -373,7 +247,7 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
 
     :raises DataError: a process has the database open, the database is missing, or the block raises ``OSError``.
     """
-    path = os.path.join(data_dir, _SNAP_DIRECTORY, "db")
+    path = os.path.join(data_dir, SNAP_DIRECTORY, "db")
     with reporting_os_errors(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
         if not try_lock(database.fileno()):
             raise DataError(f"A process still uses {path}.", remedy="Stop it, and run again.")
@@ -506,8 +380,8 @@ def _remove(directory: str) -> None:
         for name in _entry_names(pinned):
             remove_file(os.path.join(pinned, name))
     doomed = [directory]
-    if directory.endswith(os.sep + _SNAP_DIRECTORY):
-        data = directory[: -len(_SNAP_DIRECTORY) - 1]
+    if directory.endswith(os.sep + SNAP_DIRECTORY):
+        data = directory[: -len(SNAP_DIRECTORY) - 1]
         doomed += [os.path.dirname(directory), data]
         with contextlib.suppress(FileNotFoundError), pinned_directory(data) as pinned:
             for name in _OWN_FILE_MODES:

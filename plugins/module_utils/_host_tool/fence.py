@@ -30,9 +30,9 @@ from .._core.model import ObservedFence
 from .._core.settings.environment import QUOTED, RAW
 from .._core.settings.unit import path_on_host
 from .._core.text import printable
+from .._deployment.data_locations import DataDirectories
 from .._deployment.host_tool.doubt_note import write_doubt
 from .._deployment.host_tool.launcher import COMMAND, read_options
-from .._deployment.relocation import DataDirectories
 from .._instance.fencing.check import Inquiry, prepare_inquiry
 from .._machine.files import read_text
 from .._machine.systemd.properties import show_unit

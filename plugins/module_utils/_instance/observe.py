@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Observe one instance on one host."""
+"""Observe one instance on one host.
+
+A host compiles every file that a module imports, in every run. Code that only some observations need is therefore
+imported inside the functions that use it. ``tests/unit/test_loaded_code.py`` lists that code.
+"""
 
 from __future__ import annotations
 
@@ -11,13 +15,11 @@ import dataclasses
 import functools
 import os
 import secrets
-import shutil
 import stat
 import time
 import typing as t
 
-from .._backup.schedule import Schedule
-from .._backup.snapshot.stored_note import StoreOutcome, note_path, read_store_outcome
+from .._backup.installed_schedule import InstalledSchedule
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
@@ -25,7 +27,6 @@ from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
 from .._core.identity import Identity
 from .._core.image_name import ImageName
-from .._core.lineage import Trace
 from .._core.model import (
     DataMove,
     ObservedBackup,
@@ -33,45 +34,36 @@ from .._core.model import (
     ObservedEndpoint,
     ObservedFence,
     ObservedFiles,
+    ObservedFirewall,
     ObservedHost,
     ObservedPath,
     ObservedProcess,
     ObservedRelease,
-    ObservedService,
     RunCommand,
     server_version,
 )
 from .._core.settings import environment as _environment
 from .._core.settings.flags import variable_for_flag
-from .._core.settings.unit import is_stateless_unit
+from .._core.settings.unit import has_fencing, is_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
-from .._data_directory.assessment import assess
-from .._data_directory.catching_up import failed_to_publish, stuck_term
-from .._data_directory.datadir import find_damage_message
 from .._data_directory.other_files import find_occupying_files
 from .._deployment import containers as _containers
+from .._deployment.data_locations import DataDirectories, find_manual_move, original_directories_during_adoption
 from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
-from .._deployment.relocation import DataDirectories, find_manual_move, original_directories_during_adoption, plan_moves
-from .._deployment.server_log import fatal_error
 from .._deployment.service import Service
 from .._deployment.startup_files import outdated
 from .._deployment.systemd import SystemdService
 from .._deployment.unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
-from .._machine import firewall as _firewall
 from .._machine import policy as _policy
 from .._machine import process as _process
 from .._machine import system as _system
-from .._machine.files import inode_change_time, list_directory
+from .._machine.files import list_directory, list_directory_strict
 from .._machine.mounts import is_below, missing_mounts, unmounted_parent
 from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
 from .._unmanaged.adoptable import AdoptableService
-from . import performance as _performance
-from .backups import Summaries, summarize_backups
 from .clients import observe_clients
-from .fencing import check as _fence
-from .fencing.watcher import has_fencing, observe_watcher
 from .instance import (
     Instance,
     build_engine,
@@ -84,10 +76,8 @@ from .instance import (
 from .tls.certificates import Reader, observed_certificates
 
 _FENCE_TIMEOUT_SECONDS = 2.0
-_MAX_LOG_LINES = 200
 _MAX_WAL_NEIGHBOURS = 3
 _MAX_OTHER_FILES = 3
-_LOG_MARGIN_SECONDS = 2.0  # journal lines from just before the change of the WAL directory are included
 
 
 class BackupQuery(t.NamedTuple):
@@ -107,12 +97,16 @@ class BackupQuery(t.NamedTuple):
 class _Backups(t.NamedTuple):
     """The content of the backup directory.
 
-    ``note`` is the status of the last upload to off-site storage.
-    ``problem`` is the reason why the content is unknown, if it could not be read.
+    ``own``, ``parts`` and ``others`` are the fields of ``backups.Summaries``. ``stored`` and ``not_stored`` are the
+    status of the last upload to off-site storage, as in ``ObservedBackup``. ``problem`` is the reason why the content
+    is unknown, if it could not be read.
     """
 
-    kept: Summaries = Summaries()
-    note: StoreOutcome = StoreOutcome()
+    own: ObservedBackup | None = None
+    parts: tuple[ObservedBackup, ...] = ()
+    others: tuple[ObservedBackup, ...] = ()
+    stored: float = 0.0
+    not_stored: str = ""
     problem: str = ""
 
 
@@ -188,11 +182,14 @@ def observe(
         finds_prepared=last_entry,
         desired=DataDirectories.of(instance.data_dir, wal_dir) if wal_dir else None,
     )
-    if unhealthy and data.initialised:
-        state, data = _diagnose_unhealthy_server(service, state, data, process, local)
-    if unhealthy and data.state in ("initialised", "incomplete") and not hidden:
-        is_answering = local is not None and local.has_answered
-        data = _with_salvage(data, is_thorough=not is_answering and (last_entry or bool(data.damage)))
+    if unhealthy and data.state in ("initialised", "incomplete"):
+        from .diagnosis import diagnose_unhealthy_server, with_salvage
+
+        if data.initialised:
+            state, data = diagnose_unhealthy_server(service, state, data, process, local)
+        if not hidden:
+            is_answering = local is not None and local.has_answered
+            data = with_salvage(data, is_thorough=not is_answering and (last_entry or bool(data.damage)))
     if not data.initialised or data.unused:
         places = (instance.data_dir, wal_dir, data.path, data.wal_path)
         data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
@@ -202,10 +199,7 @@ def observe(
     if not data.initialised and process is not None:
         data = dataclasses.replace(data, held=_process.has_wal_open(process.pid))
     if wal_dir and data.initialised:
-        with contextlib.suppress(OSError):  # only root may read the directories
-            present, desired = DataDirectories(data.path, data.wal_path), DataDirectories.of(instance.data_dir, wal_dir)
-            moves = plan_moves(present, desired, os.path.join(instance.config_dir, PREVIOUS))
-            data = dataclasses.replace(data, moves=moves)
+        data = _with_planned_moves(data, instance, wal_dir)
     if hidden:
         data = dataclasses.replace(data, problem=" ".join((*hidden, data.problem)).strip())
     uses = process.environment if process is not None else files.environment or {}
@@ -234,9 +228,9 @@ def observe(
         ),
         clock=time.time(),
         backup=_observe_backup(instance, run, backup, backups) if backup else None,
-        other_backups=backups.kept.others,
-        backup_parts=backups.kept.parts,
-        firewall=_firewall.observe(ports) if ports else None,
+        other_backups=backups.others,
+        backup_parts=backups.parts,
+        firewall=_observe_firewall(ports) if ports else None,
         policy=policy,
         fence=_observe_fence(instance, files, data, process, run),
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
@@ -245,42 +239,25 @@ def observe(
     )
 
 
-def _diagnose_unhealthy_server(
-    service: Service,
-    state: ObservedService,
-    data: ObservedData,
-    process: ObservedProcess | None,
-    local: ObservedEndpoint | None,
-) -> tuple[ObservedService, ObservedData]:
-    """Return the service state and the data of a member, with the facts that may explain why it is not healthy.
+def _with_planned_moves(data: ObservedData, instance: Instance, wal_dir: str) -> ObservedData:
+    """Return the data with the moves that lead to the instance's data directory and to ``wal_dir``."""
+    present, desired = DataDirectories(data.path, data.wal_path), DataDirectories.of(instance.data_dir, wal_dir)
+    if present == desired:
+        return data
+    from .._deployment.relocation import plan_moves
 
-    The causes in the server's log are always added. If the server is down or keeps exiting, the free disk space is
-    measured. If it is down, the size of the database is measured, and ``held`` says whether another process uses it.
-    """
-    # A server that systemd restarts every second often has a process, which exits before it answers.
-    is_failing = process is None or (state.restarts > 0 and local is not None and not local.has_answered)
-    state, data = _with_logged_causes(service, state, data, is_failing=is_failing)
-    if is_failing:
-        data = dataclasses.replace(data, free=_measure_free_bytes(data))
-    if process is None:
-        database = os.path.join(data.path, "member", "snap", "db")
-        size = os.path.getsize(database) if os.path.isfile(database) else 0
-        data = dataclasses.replace(data, held=_datadir.is_database_locked(data.path), size=size)
-    return state, data
-
-
-def _with_salvage(data: ObservedData, *, is_thorough: bool) -> ObservedData:
-    """Return the data with what can be recovered from it, if its files are damaged."""
-    salvage = assess(data, is_thorough=is_thorough)
-    return data if salvage is None else dataclasses.replace(data, salvage=salvage, damage=data.damage or salvage.fault)
-
-
-def _measure_free_bytes(data: ObservedData) -> int | None:
-    """Return the free bytes on the fuller of the disks of the data and the WAL, or ``None`` if it is unknown."""
     try:
-        return min(shutil.disk_usage(place).free for place in (data.path, data.wal_path or data.path))
-    except OSError:  # only the owner may enter the data directory
-        return None
+        moves = plan_moves(present, desired, os.path.join(instance.config_dir, PREVIOUS))
+    except OSError:  # only root may read the directories
+        return data
+    return dataclasses.replace(data, moves=moves)
+
+
+def _observe_firewall(ports: t.Sequence[int]) -> ObservedFirewall | None:
+    """Observe which of these TCP ports the host's firewall blocks."""
+    from .._machine import firewall
+
+    return firewall.observe(ports)
 
 
 def _observe_clients(
@@ -306,7 +283,10 @@ def _observe_fence(
     """
     if os.geteuid() or not has_fencing(files.unit, instance.service):  # only root can read the data
         return None
-    observed = _fence.check(
+    from .fencing.check import check
+    from .fencing.watcher import observe_watcher
+
+    observed = check(
         instance.service,
         data.path,
         data.wal_path,
@@ -362,14 +342,21 @@ def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -
     Return a summary of each cluster's backups and the status of the last upload, or only a ``problem`` if the file
     system does not answer.
     """
-    note = note_path(wanted.directory, wanted.cluster, instance.config_dir)
-    own = Trace(Identity(data.ids), data.branches, data.restored)
 
     def read() -> _Backups:
         mount_point = unmounted_parent(wanted.directory)
         problem = f"{mount_point} is not mounted, so no backup is written to {wanted.directory}." if mount_point else ""
+        with contextlib.suppress(OSError):  # the note may be readable in a directory that cannot be listed
+            if not list_directory_strict(wanted.directory):
+                return _Backups(problem=problem)
+        from .._backup.snapshot.stored_note import note_path, read_store_outcome
+        from .._core.lineage import Trace
+        from .backups import summarize_backups
+
+        own = Trace(Identity(data.ids), data.branches, data.restored)
         kept = summarize_backups(wanted.directory, wanted.cluster, own, verifies=wanted.verifies, moment=wanted.moment)
-        return _Backups(kept, read_store_outcome(note), problem)
+        note = read_store_outcome(note_path(wanted.directory, wanted.cluster, instance.config_dir))
+        return _Backups(kept.own, kept.parts, kept.others, note.time, note.problem, problem)
 
     try:
         return read_in_child(wanted.directory, read)
@@ -387,16 +374,15 @@ def _observe_backup(
 
     Return ``None`` if there is no backup, no timer, no such unit and no problem.
     """
-    schedule = Schedule(instance.service, instance.config_dir, run, tool=instance.tool)
+    schedule = InstalledSchedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
-    kept, note, problem = backups
-    if kept.own is None and not problem and not schedule.exists and not foreign_units:
+    if backups.own is None and not backups.problem and not schedule.exists and not foreign_units:
         return None
     return dataclasses.replace(
-        kept.own or ObservedBackup(),
-        stored=note.time,
-        not_stored=note.problem,
-        problem=problem,
+        backups.own or ObservedBackup(),
+        stored=backups.stored,
+        not_stored=backups.not_stored,
+        problem=backups.problem,
         scheduled=schedule.exists,
         current=schedule.exists and schedule.digest() == wanted.digest,
         failed=schedule.exists and schedule.has_failed(),
@@ -627,34 +613,11 @@ def _observe_data(
     data = _datadir.observe(path, wal_path=wal, last_index=reads_log, v2_requests=v2_requests, v2_keys=v2_keys)
     if found is not None and found.doubt and not data.initialised:
         return dataclasses.replace(data, moves=(DataMove(path, found.places.data, problem=found.doubt),))
-    if finds_prepared and not data.initialised and assess(data) is None:
-        # A restore may have been interrupted between moving the previous data aside and moving the new data in.
-        prepared = _datadir.observe(_datadir.staging_path(path), last_index=True)
-        return prepared if prepared.initialised else data
+    if finds_prepared and not data.initialised:
+        from .diagnosis import find_prepared_data
+
+        return find_prepared_data(data) or data
     return data
-
-
-def _with_logged_causes(
-    service: Service, state: ObservedService, data: ObservedData, *, is_failing: bool
-) -> tuple[ObservedService, ObservedData]:
-    """Return the service state and the data, with the causes of an unhealthy server added from the server's log.
-
-    Only up to ``_MAX_LOG_LINES`` lines since the last change of the WAL directory are read, and no lines without that
-    directory. The directory changes at every start.
-
-    The causes are the fatal error of a failing server, a message about damaged data, and the raft term in which the
-    member is stuck.
-
-    :param is_failing: the server is not running, or was restarted automatically and does not answer.
-    """
-    changed = inode_change_time(data.wal_path)
-    log = service.log(since=changed - _LOG_MARGIN_SECONDS, lines=_MAX_LOG_LINES) if changed else ()
-    return (
-        dataclasses.replace(state, error=fatal_error(log) if is_failing else ""),
-        dataclasses.replace(
-            data, damage=find_damage_message(log), stuck_term=stuck_term(data) if failed_to_publish(log) else 0
-        ),
-    )
 
 
 # --- The running server ---
@@ -698,5 +661,7 @@ def _untrusted_peers(
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)
     if not (renamed or process.outdated) or not local.members or local.status is None:
         return {}
+    from .performance import check_peer_tls
+
     peers = [member for member in local.members if member.id != local.status.member_id]
-    return _performance.check_peer_tls(peers, environment, on_host)
+    return check_peer_tls(peers, environment, on_host)

@@ -11,8 +11,9 @@ import os
 from .._cluster.fencing_rules import MISSING, OUTDATED
 from .._core.errors import DataError
 from .._core.model import FenceRecord, RunCommand
+from .._core.settings.unit import has_fencing
 from .._data_directory.fence_record import read_record, write_record
-from .._instance.fencing.watcher import has_fencing, observe_watcher, repair_watcher
+from .._instance.fencing.watcher import observe_watcher, repair_watcher
 from .._machine.files import reporting_os_errors
 from .context import Context, UpdateRequest
 

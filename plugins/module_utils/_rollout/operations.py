@@ -8,16 +8,15 @@ from __future__ import annotations
 
 import dataclasses
 
-from .._backup.schedule import Schedule
 from .._core.model import FenceRecord, RunCommand
+from .._deployment.data_locations import DataDirectories
 from .._deployment.files import PREVIOUS
-from .._deployment.relocation import DataDirectories, plan_moves
+from .._deployment.relocation import plan_moves
 from .._deployment.startup_files import digests
 from .._deployment.unsafe_paths import InstancePaths, correct_unsafe_paths, writable_directories
 from .._instance.instance import Instance, find_data_directories, host_path_mapper
 from .context import Context, UpdateRequest, UpdateResult
 from .fencing_update import update_fencing
-from .unadopt import Unadoption
 from .update import ServerUpdate
 
 
@@ -56,14 +55,6 @@ def update_server(
     result = ServerUpdate(context, request, phase=phase, check_mode=check_mode).run()
     if fence_record is not None and not result.waiting:
         result.actions += update_fencing(context, request, fence_record, run, check_mode=check_mode)
-    return result
-
-
-def unadopt_server(context: Context, unadoption: Unadoption, schedule: Schedule, *, check_mode: bool) -> UpdateResult:
-    """Return the server to its previous unit, and remove the backup schedule."""
-    result = unadoption.run()
-    if result.changed or not context.files.is_managed():  # a killed run may have left the timer behind
-        result.actions += schedule.remove(check_mode=check_mode)
     return result
 
 

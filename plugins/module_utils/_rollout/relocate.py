@@ -11,19 +11,15 @@ import typing as t
 
 from .._core.errors import DataError, QuorumError, Refused
 from .._core.model import DataMove, ObservedData
-from .._deployment.files import PREVIOUS
-from .._deployment.relocation import (
-    REMEDY,
+from .._deployment.data_locations import (
     DataDirectories,
-    clean_up_moves,
-    database_lock,
     find_manual_move,
-    mirror_data,
     original_directories,
     original_directories_during_adoption,
-    plan_moves,
     record_original_directories,
 )
+from .._deployment.files import PREVIOUS
+from .._deployment.relocation import REMEDY, clean_up_moves, database_lock, mirror_data, plan_moves
 from .._machine.files import reporting_os_errors, write_atomically
 from .._machine.pinned_paths import pinned_directory
 from .context import Context, UpdateRequest, UpdateResult

@@ -13,6 +13,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from .._backup.schedule import Schedule
 from .._client.transport import local_url
 from .._cluster.health import cluster_version
 from .._core.errors import ClientError, InvalidInput, QuorumError, Refused, ServerFailed
@@ -20,8 +21,8 @@ from .._core.model import ObservedProcess
 from .._core.settings.environment import redact
 from .._core.settings.unit import DIGEST
 from .._core.version import Version
+from .._deployment.data_locations import DataDirectories, original_directories
 from .._deployment.files import PreviousFiles
-from .._deployment.relocation import DataDirectories, original_directories
 from .._machine.process import effective_settings
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
@@ -262,3 +263,11 @@ class Unadoption:
 def _schemes(urls: str) -> set[str]:
     """Return the set of schemes in a comma-separated list of URLs."""
     return {url.strip().partition(":")[0] for url in urls.split(",") if url.strip()}
+
+
+def unadopt_server(context: Context, unadoption: Unadoption, schedule: Schedule, *, check_mode: bool) -> UpdateResult:
+    """Return the server to its previous unit, and remove the backup schedule."""
+    result = unadoption.run()
+    if result.changed or not context.files.is_managed():  # a killed run may have left the timer behind
+        result.actions += schedule.remove(check_mode=check_mode)
+    return result

@@ -12,8 +12,8 @@ import functools
 from .._core.errors import DataError
 from .._core.model import ObservedProcess, ObservedService, RunCommand, Supervisor
 from .._core.settings.flags import with_absolute_paths
+from .._deployment.data_locations import original_directories_during_adoption
 from .._deployment.files import Files
-from .._deployment.relocation import original_directories_during_adoption
 from .._deployment.service import Service
 from .._deployment.systemd import SystemdService
 from .._machine import process as _process

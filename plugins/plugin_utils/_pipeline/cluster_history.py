@@ -11,12 +11,11 @@ import math
 import typing as t
 
 from ...module_utils._backup.wal_archive.pieces import merge_spans
+from ...module_utils._core.branches import COPY, Position
 from ...module_utils._core.identity import Identity, peer_addresses
 from ...module_utils._core.lineage import (
-    COPY,
     Age,
     History,
-    Position,
     Restore,
     Trace,
     WantedCluster,

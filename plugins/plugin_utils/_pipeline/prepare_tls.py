@@ -14,8 +14,8 @@ import datetime as dt
 import typing as t
 
 from ...module_utils._core.address import bracketed, is_host
+from ...module_utils._core.branches import COPY
 from ...module_utils._core.identity import peer_addresses
-from ...module_utils._core.lineage import COPY
 from ...module_utils._core.model import Desired, fill
 from .._controller_state.ownership import claim, own_directory, snapshot_copy_directory, with_recorded_ids
 from .._controller_state.ownership_evidence import NamedCluster

@@ -20,18 +20,10 @@ from ...module_utils._backup.snapshot.files import Snapshot, snapshots
 from ...module_utils._backup.wal_archive.candidates import clusters_text
 from ...module_utils._backup.wal_archive.pieces import restorable_text
 from ...module_utils._backup.wal_archive.stored import list_cluster_backups
+from ...module_utils._core.branches import COPY, Position
 from ...module_utils._core.duration import duration_text, parse_duration, time_text
 from ...module_utils._core.identity import Identity
-from ...module_utils._core.lineage import (
-    CLOCK_SKEW_SECONDS,
-    COPY,
-    Age,
-    History,
-    Position,
-    Trace,
-    WantedCluster,
-    sort_newest_first,
-)
+from ...module_utils._core.lineage import CLOCK_SKEW_SECONDS, Age, History, Trace, WantedCluster, sort_newest_first
 from ...module_utils._core.model import ObservedBackup
 from ...module_utils._data_directory.datadir import is_staging_path
 from ...module_utils._instance.backups import backup_trace

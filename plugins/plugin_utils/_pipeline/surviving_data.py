@@ -10,7 +10,8 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import cluster_id
-from ...module_utils._core.lineage import History, Position
+from ...module_utils._core.branches import Position
+from ...module_utils._core.lineage import History
 from ...module_utils._core.model import ObservedData, ObservedHost, ObservedSalvage
 from .._desired.errors import fatal
 from .._desired.variables import ObservedHosts

@@ -10,8 +10,9 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import initial_cluster
+from ...module_utils._core.branches import Position
 from ...module_utils._core.identity import Identity
-from ...module_utils._core.lineage import Position, Restore, Trace, WantedCluster
+from ...module_utils._core.lineage import Restore, Trace, WantedCluster
 from ...module_utils._core.model import (
     Change,
     Desired,

@@ -13,7 +13,7 @@ import json
 import os
 import typing as t
 
-from ..._core.lineage import parse_branches
+from ..._core.branches import parse_branches
 from ..._machine.files import remove_file
 from ..._machine.owner_files import read_file
 from ..fetch import copy_for_fetch

@@ -11,9 +11,10 @@ import math
 import time
 import typing as t
 
+from ..._core.branches import Position
 from ..._core.duration import time_text, utc_text
 from ..._core.errors import InvalidInput, Refused
-from ..._core.lineage import CLOCK_SKEW_SECONDS, Position, is_in_future
+from ..._core.lineage import CLOCK_SKEW_SECONDS, is_in_future
 from ..._core.model import RunCommand
 from ..formats.convert import convert
 from ..point_in_time import snapshot_from_archive, snapshot_from_repository

@@ -57,7 +57,7 @@ class Snapshot:
     * ``proven``: whether the snapshot is verified, because the members had the same hash. If not, ``problem`` says why.
     * ``former_ids``: the IDs that the cluster had before it was restored.
     * ``members``: the peer URLs of the members at that time, by name.
-    * ``branches``: the restores that led to the cluster, see ``lineage.Branch``.
+    * ``branches``: the restores that led to the cluster, see ``branches.Branch``.
 
     ``former_ids``, ``members`` and ``branches`` are empty in descriptions from earlier releases.
     """

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import contextlib
 
+from ..._core.branches import Position
 from ..._core.errors import DataError
-from ..._core.lineage import Position
 from ..._data_directory.bolt import Database
 from .files import Snapshot
 

@@ -28,9 +28,10 @@ import time
 import typing as t
 
 from ..._core.address import without_credentials
+from ..._core.branches import parse_branches
 from ..._core.duration import DAY_SECONDS, parse_time
 from ..._core.identity import Identity
-from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future, parse_branches
+from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future
 from ..._core.url_passwords import has_ambiguous_password, mask_password_in
 from ..._machine.progress import run
 from ..._machine.waiting import Waiting

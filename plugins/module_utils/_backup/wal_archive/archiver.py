@@ -32,14 +32,13 @@ import typing as t
 
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
-from ..._data_directory.wal_record import fields, number
+from ..._data_directory.wal_record import fields, is_whole_raft_snapshot, number
 from ..._data_directory.wal_tail import (
     Gap,
     NewRecords,
     Position,
     find_start_position,
     is_valid,
-    is_whole_raft_snapshot,
     newest_raft_snapshot,
     read_new_records,
 )

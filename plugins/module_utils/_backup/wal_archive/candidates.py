@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._core.branches import COPY, REPLACEMENT, parse_branches
 from ..._core.duration import duration_text
-from ..._core.lineage import COPY, REPLACEMENT, Trace, parse_branches
+from ..._core.lineage import Trace
 
 
 def describe_cluster(cluster: Trace, now: float) -> str:

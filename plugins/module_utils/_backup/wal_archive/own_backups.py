@@ -13,8 +13,9 @@ import tempfile
 import time
 import typing as t
 
+from ..._core.branches import Position
 from ..._core.identity import Identity
-from ..._core.lineage import Age, History, Position, Trace, WantedCluster, is_in_future, sort_newest_first
+from ..._core.lineage import Age, History, Trace, WantedCluster, is_in_future, sort_newest_first
 from ..._machine.files import verify_free
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
 from ..snapshot.files import Snapshot, SnapshotError, required_space, snapshots

@@ -29,15 +29,11 @@ from ..._data_directory.wal_record import (
     fields,
     filler_frame,
     frame,
+    is_whole_raft_snapshot,
     message,
     number,
 )
-from ..._data_directory.wal_tail import (
-    adapt_for_replay,
-    is_raft_snapshot_name,
-    is_whole_raft_snapshot,
-    newest_raft_snapshot,
-)
+from ..._data_directory.wal_tail import adapt_for_replay, is_raft_snapshot_name, newest_raft_snapshot
 from ..._machine.files import verify_free
 from ..._machine.owner_files import copy_stream, open_file, read_file
 from ..._machine.progress import IDLE_SERVER_WORK_PER_SECOND, STALL_TIMEOUT_SECONDS, Progress

@@ -16,8 +16,9 @@ import os
 import time
 import typing as t
 
+from ..._core.branches import Position
 from ..._core.duration import parse_time
-from ..._core.lineage import Age, History, Position, is_in_future, sort_newest_first
+from ..._core.lineage import Age, History, is_in_future, sort_newest_first
 from ..snapshot.files import SnapshotError
 from ..snapshot.restic import Entry, Restic, stored_numbers, tagged_cluster_ids
 from .pieces import Chain, read_content

@@ -14,7 +14,8 @@ import contextlib
 import time
 import typing as t
 
-from ..._core.lineage import CLOCK_SKEW_SECONDS, Position, is_in_future
+from ..._core.branches import Position
+from ..._core.lineage import CLOCK_SKEW_SECONDS, is_in_future
 from ..._data_directory import wal_tail
 from ..snapshot.files import SnapshotError
 from .pieces import Chain, read_content, revisions_at

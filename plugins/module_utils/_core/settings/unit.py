@@ -158,6 +158,11 @@ def is_stateless_unit(unit: str | None) -> bool:
     return f"Environment={DIGEST}=" in (unit or "")
 
 
+def has_fencing(unit: str | None, service: str) -> bool:
+    """Return whether the unit file text ``unit`` starts the fencing watcher, judging by ``--unit=SERVICE-fence``."""
+    return f"--unit={service}-fence " in (unit or "")
+
+
 def in_container(unit: str) -> bool:
     """Return whether the unit runs etcd in a container, judging by the engine's option ``--env-file``."""
     return "--env-file" in unit

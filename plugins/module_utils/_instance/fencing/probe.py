@@ -20,7 +20,7 @@ from ..._client.gateway import tls_context
 from ..._client.transport import Connection
 from ..._cluster.fencing_rules import Answer, LocalMember, Peer, is_suspicious
 from ..._core.address import parse_url
-from ..._core.lineage import CLUSTER_ID
+from ..._core.branches import CLUSTER_ID
 from ..._machine.waiting import call_with_timeout, start_in_thread
 
 _MEMBERS_PATH = "/members"

@@ -18,11 +18,6 @@ from ..._machine.systemd.properties import show_unit
 _START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILINE)
 
 
-def has_fencing(unit: str | None, service: str) -> bool:
-    """Return whether the unit file text ``unit`` starts the fencing watcher, judging by ``--unit=SERVICE-fence``."""
-    return f"--unit={service}-fence " in (unit or "")
-
-
 def observe_watcher(service: str, run: RunCommand) -> str:
     """Return the state of a running member's watcher, the unit ``SERVICE-fence.service``.
 

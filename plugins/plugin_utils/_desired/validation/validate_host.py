@@ -19,9 +19,9 @@ from ....module_utils._core.address import (
     unreachable_reason,
     url_host,
 )
+from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.image_name import ImageName
-from ....module_utils._core.lineage import COPY, REPLACEMENT
 from ....module_utils._core.model import ValidationError
 from ....module_utils._core.version import Version
 from ..backup import check_backup

@@ -10,8 +10,9 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
+from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput
-from ....module_utils._core.lineage import COPY, REPLACEMENT, Restore, WantedCluster, choose_token
+from ....module_utils._core.lineage import Restore, WantedCluster, choose_token
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import printable, variable_option
 from ....module_utils._core.version import Version

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.branches import Position
 from ....module_utils._core.identity import Identity
-from ....module_utils._core.lineage import History, Position, Trace
+from ....module_utils._core.lineage import History, Trace
 
 Log = t.Mapping[str, t.Any]
 

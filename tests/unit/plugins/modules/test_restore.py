@@ -32,10 +32,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import parse_time_or_none
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import COPY, Restore, Trace
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock

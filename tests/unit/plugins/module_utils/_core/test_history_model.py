@@ -10,19 +10,16 @@ import math
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import (
     COPY,
     REPLACEMENT,
     UNKNOWN,
     Branch,
-    History,
     Position,
-    Restore,
-    Trace,
-    WantedCluster,
     parse_branches,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import History, Restore, Trace, WantedCluster
 
 HOUR, DAY = 3600.0, 86400.0
 RESTORED_AT = 100 * DAY

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch, parse_branches
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch, parse_branches
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import (
     date_last_restore,

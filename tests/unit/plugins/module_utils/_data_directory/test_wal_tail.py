@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     fast_crc32c,
     fields,
     frame,
+    is_whole_raft_snapshot,
     number,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import (
@@ -37,7 +38,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_ta
     Position,
     find_start_position,
     is_valid,
-    is_whole_raft_snapshot,
     newest_raft_snapshot,
     read_new_records,
 )

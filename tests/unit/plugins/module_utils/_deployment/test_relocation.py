@@ -18,13 +18,16 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation as _relocation
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import (
     DataDirectories,
+    find_manual_move,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
     clean_up_moves,
     database_lock,
     describe_progress,
-    find_manual_move,
     mirror_data,
     plan_moves,
 )
@@ -221,7 +224,7 @@ def test_a_configured_mount_that_is_missing(machine: Machine, monkeypatch: pytes
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: (f"{machine.root}/ssd", f"{machine.root}/x"))
     assert machine.problems(machine.places("old", "ssd/wal")) == [f"no file system is mounted at {machine.root}/ssd"]
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: None)
-    assert machine.problems(machine.places("old", "ssd/wal")) == [_relocation._MOUNTS_UNREADABLE], "it may be missing"
+    assert machine.problems(machine.places("old", "ssd/wal")) == [data_locations.MOUNTS_UNREADABLE], "it may be missing"
 
 
 def test_too_little_space(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -289,14 +292,14 @@ def test_data_is_found_where_it_was_moved(
         (machine.root / target).parent.mkdir(parents=True, exist_ok=True)
         (machine.root / source).rename(machine.root / target)
     where = find_manual_move(machine.before, machine.places(data, wal), running=False)
-    assert where == (_relocation.ManualMove(machine.places(*found)) if found else None)
+    assert where == (data_locations.ManualMove(machine.places(*found)) if found else None)
 
 
 @pytest.mark.parametrize("missing", [("/old",), None])
 def test_what_is_not_mounted_may_have_newer_data(
     machine: Machine, monkeypatch: pytest.MonkeyPatch, missing: tuple[str, ...] | None
 ) -> None:
-    monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: missing)
+    monkeypatch.setattr(data_locations, "missing_mounts", lambda _paths: missing)
     (machine.root / "old").rename(machine.root / "new")
     found = find_manual_move(machine.before, machine.places("new"), running=False)
     assert found is not None

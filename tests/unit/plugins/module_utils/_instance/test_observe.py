@@ -36,7 +36,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     encode,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation as _relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
@@ -351,7 +351,7 @@ def test_the_data_of_an_adoption_that_was_interrupted(instance: Instance, tmp_pa
     (volume / "member/wal").mkdir(parents=True)
     (volume / "member/wal/0.wal").touch()
     files.save_previous(unit=None, unmanaged=True, keeper=Supervisor("docker", "kv"))
-    _relocation.record_original_directories(files, _relocation.DataDirectories.of(str(volume)))
+    data_locations.record_original_directories(files, data_locations.DataDirectories.of(str(volume)))
     observed = observe(instance, run=no_command, connect=no_server)
     assert (observed.data.path, observed.data.initialised) == (str(volume), True)
     assert observed.files.previous, "and so it is no member that is yet to be adopted"
@@ -411,7 +411,7 @@ def test_data_that_a_person_has_moved(instance: Instance, tmp_path: Path, monkey
 
     assert (data().path, data().initialised, data().moves) == (instance.data_dir, True, ())
     assert data("").path == f"{tmp_path}/former", "nobody has said where it should be"
-    monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: (f"{tmp_path}/former",))
+    monkeypatch.setattr(data_locations, "missing_mounts", lambda _paths: (f"{tmp_path}/former",))
     (move,) = data().moves
     assert (data().initialised, move.path, move.target) == (False, f"{tmp_path}/former", instance.data_dir)
     assert "should be mounted" in move.problem

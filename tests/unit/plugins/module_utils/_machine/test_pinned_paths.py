@@ -16,8 +16,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
-    DataDirectories,
     clean_up_moves,
     database_lock,
     mirror_data,

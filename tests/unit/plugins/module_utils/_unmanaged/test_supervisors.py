@@ -20,11 +20,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Supervisor,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Engine
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import (
     DataDirectories,
     record_original_directories,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import host_path_candidates, parse_mountinfo

@@ -12,18 +12,16 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import (
     COPY,
     REPLACEMENT,
-    STEP,
     UNKNOWN,
     Branch,
-    is_related,
-    is_successor,
     parse_branches,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import STEP, is_related, is_successor
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedBackup, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE

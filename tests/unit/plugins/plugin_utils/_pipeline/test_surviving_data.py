@@ -10,8 +10,8 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster_history import build_history
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source

@@ -12,7 +12,8 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Position, WantedCluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import Position
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import make_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, take_turn

@@ -18,9 +18,10 @@ from types import MappingProxyType
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT
 from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import ObservedClient, ObservedClients
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import COPY, REPLACEMENT, Restore, Trace
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     DataMove,

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     snapshots,
     verify,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import REPLACEMENT, Branch
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
 

@@ -36,12 +36,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import store_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import (
-    REPLACEMENT,
-    Branch,
-    Position,
-    WantedCluster,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch, Position
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import has_fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import watcher
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watcher import (
-    has_fencing,
     observe_watcher,
     repair_watcher,
 )

@@ -63,14 +63,8 @@
       vars:
         __dnsmasq_domains: "{{ groups['etcd'] | quorum.etcd.dns_domains(hostvars) }}"
         __dnsmasq_nameservers: >-
-          {{ hostvars[inventory_hostname].dnsmasq_nameservers | default(__site_placed + __site_named)
-          | quorum.etcd.typed('list') }}
-        # The address of each DNS host: ansible_host, or the inventory name if that is an address.
-        __site_servers: "{{ query('quorum.etcd.dns_hosts') | map('extract', hostvars) }}"
-        __site_placed: >-
-          {{ __site_servers | selectattr('ansible_host', 'defined') | map(attribute='ansible_host') | list }}
-        __site_named: >-
-          {{ __site_servers | rejectattr('ansible_host', 'defined') | map(attribute='inventory_hostname') | list }}
+          {{ hostvars[inventory_hostname].dnsmasq_nameservers
+          | default(query('quorum.etcd.dns_hosts') | quorum.etcd.nameservers(hostvars)) | quorum.etcd.typed('list') }}
       when: dnsmasq_manage_resolv_conf | default(false) | bool
 
 - name: Manage discovery services

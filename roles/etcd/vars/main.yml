@@ -106,16 +106,7 @@ __etcd_desired_address: "{{ etcd_address | default(__etcd_addresses[__etcd_boots
 # as its nameserver. C libraries support at most three nameservers.
 __etcd_container_nameservers:
   bridge: "{{ (__etcd_dns_addresses if __etcd_bootstrap == 'dns' else [])[:3] }}"
-__etcd_dns_own: "{{ __etcd_dns_hosts | select('eq', inventory_hostname) | list }}"
-__etcd_dns_other: "{{ __etcd_dns_hosts | reject('eq', inventory_hostname) | list }}"
-__etcd_dns_servers: "{{ (__etcd_dns_own + __etcd_dns_other) | map('extract', hostvars) }}"
-__etcd_dns_placed: >-
-  {{ __etcd_dns_servers | selectattr('ansible_host', 'defined') | map(attribute='ansible_host') | list }}
-__etcd_dns_named: >-
-  {{ __etcd_dns_servers | rejectattr('ansible_host', 'defined') | map(attribute='inventory_hostname') | list }}
-__etcd_dns_addresses: >-
-  {{ (__etcd_dns_placed + __etcd_dns_named)
-  | select('match', '^[0-9.]+$|.*:') | reject('match', '^127[.]|^::1$') | unique | list }}
+__etcd_dns_addresses: "{{ __etcd_dns_hosts | quorum.etcd.nameservers(hostvars, container_on=inventory_hostname) }}"
 __etcd_made_plans: >-
   {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
 # The files in tasks/carry_out that a host runs next. A host with nothing to do is not in __etcd_plans.hosts.

@@ -1,0 +1,70 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: nameservers
+short_description: List the addresses of the hosts that serve DNS records
+version_added: 1.2.0
+description:
+  - Returns C(ansible_host) of each host that sets it, followed by the inventory names of the other hosts.
+positional: hostvars
+options:
+  _input:
+    description: Names of inventory hosts.
+    type: list
+    elements: str
+    required: true
+  hostvars:
+    description: The variable C(hostvars).
+    type: dict
+    required: true
+  container_on:
+    description:
+      - The inventory host of a container that uses the nameservers. If that host serves the records, it comes first.
+      - The result then has no host names and no loopback addresses, which a container with its own network cannot use.
+    type: str
+author:
+  - The quorum.etcd authors (@quorum-etcd)
+"""
+
+EXAMPLES = r"""
+- name: Show the addresses of the DNS hosts
+  ansible.builtin.debug:
+    msg: "{{ query('quorum.etcd.dns_hosts') | quorum.etcd.nameservers(hostvars) }}"
+"""
+
+RETURN = r"""
+_value:
+  description: The addresses.
+  type: list
+  elements: str
+  sample: [192.0.2.11, 192.0.2.12]
+"""
+
+import typing as t
+
+
+def nameservers(
+    hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], container_on: str = ""
+) -> list[str]:
+    """Return the addresses of the given DNS hosts."""
+    # Imported late: Ansible loads all filters of a collection as soon as one is used.
+    from ..module_utils._core.address import is_loopback, parse_ip
+
+    variables_by_host = {host: hostvars[host] for host in sorted(hosts, key=lambda host: host != container_on)}
+    addresses = [variables["ansible_host"] for variables in variables_by_host.values() if "ansible_host" in variables]
+    addresses += [host for host, variables in variables_by_host.items() if "ansible_host" not in variables]
+    if not container_on:
+        return addresses
+    return [address for address in dict.fromkeys(map(str, addresses)) if parse_ip(address) and not is_loopback(address)]
+
+
+class FilterModule:
+    """The filters of this file."""
+
+    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+        """Return a mapping with the only filter, ``nameservers``."""
+        return {"nameservers": nameservers}

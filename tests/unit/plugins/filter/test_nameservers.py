@@ -1,0 +1,24 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+from ansible_collections.quorum.etcd.plugins.filter.nameservers import nameservers
+
+HOSTVARS: dict[str, dict[str, str]] = {
+    "2001:db8::53": {},
+    "ns1": {"ansible_host": "192.0.2.1"},
+    "ns2": {"ansible_host": "192.0.2.2"},
+    "same-machine": {"ansible_host": "192.0.2.1"},
+    "local": {"ansible_host": "127.0.0.1"},
+    "ns.example.com": {},
+}
+
+
+def test_a_host_without_ansible_host_is_reached_at_its_name() -> None:
+    assert nameservers(["2001:db8::53", "ns1", "local"], HOSTVARS) == ["192.0.2.1", "127.0.0.1", "2001:db8::53"]
+
+
+def test_a_container_gets_its_own_host_first_and_only_addresses_that_it_can_reach() -> None:
+    assert nameservers(list(HOSTVARS), HOSTVARS, container_on="ns2") == ["192.0.2.2", "192.0.2.1", "2001:db8::53"]

@@ -123,6 +123,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._client.client import connect
 from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._cluster.lock import Lock
+from ..module_utils._core.defragmentation import MIN_FREE_PERCENT, MIN_SIZE_BYTES
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.model import fill
 from ..module_utils._deployment.files import note_change
@@ -180,8 +181,8 @@ def main() -> None:
     own = {
         "data_dir": {"type": "path", "default": "/var/lib/etcd"},
         "config_dir": {"type": "path"},
-        "min_size": {"type": "int", "default": 100 << 20},
-        "min_free": {"type": "int", "default": 45},
+        "min_size": {"type": "int", "default": MIN_SIZE_BYTES},
+        "min_free": {"type": "int", "default": MIN_FREE_PERCENT},
         "compact": {"type": "bool", "default": False},
         "disarm": {"type": "bool", "default": False},
         "transfer_to": {"type": "list", "elements": "str", "default": []},

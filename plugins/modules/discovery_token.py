@@ -197,7 +197,8 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.transport import Connection
-from ..module_utils._discovery.protocols import PROTOCOLS, environment, open_discovery_service
+from ..module_utils._core.choices import DISCOVERY_PROTOCOLS
+from ..module_utils._discovery.protocols import environment, open_discovery_service
 from ..module_utils._discovery.tokens import DiscoveryService, ObservedToken, make, remove
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
@@ -259,7 +260,7 @@ def act(module: AnsibleModule) -> Result:
 def main() -> None:
     """Parse the options, create, resize or remove the discovery token, and exit with the result."""
     own = {
-        "protocol": {"type": "str", "choices": list(PROTOCOLS), "default": "v3"},
+        "protocol": {"type": "str", "choices": list(DISCOVERY_PROTOCOLS), "default": "v3"},
         "token": {"type": "str", "no_log": False},
         "size": {"type": "int"},
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},

@@ -127,7 +127,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._discovery.protocols import PROTOCOLS, open_discovery_service
+from ..module_utils._core.choices import DISCOVERY_PROTOCOLS
+from ..module_utils._discovery.protocols import open_discovery_service
 from ..module_utils._discovery.tokens import facts, observe
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
@@ -142,7 +143,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 def main() -> None:
     """Parse the options, read the discovery token's size and registrations, and exit with the result."""
     own = {
-        "protocol": {"type": "str", "choices": list(PROTOCOLS), "default": "v3"},
+        "protocol": {"type": "str", "choices": list(DISCOVERY_PROTOCOLS), "default": "v3"},
         "token": {"type": "str", "required": True, "no_log": False},
     }
     run_module(act, ArgumentSpec(own, connection_spec()))

@@ -165,7 +165,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._deployment.containers import ENGINES, Engine
+from ..module_utils._core.choices import CONTAINER_ENGINES
+from ..module_utils._deployment.containers import Engine
 from ..module_utils._deployment.releases.download import UrlFetcher
 from ..module_utils._deployment.releases.image import DesiredImage, InstallResult, desired_image, ensure
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
@@ -204,7 +205,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 def main() -> None:
     """Parse the options, pull the etcd image unless the container engine has it, and exit with the result."""
     own = {
-        "engine": {"type": "str", "choices": list(ENGINES), "required": True},
+        "engine": {"type": "str", "choices": list(CONTAINER_ENGINES), "required": True},
         "name": {"type": "str", "required": True},
         "sources": {"type": "list", "elements": "str", "default": []},
         "registries": {"type": "dict", "default": {}},

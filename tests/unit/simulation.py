@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
     quorum,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import next_change
+from ansible_collections.quorum.etcd.plugins.module_utils._core.choices import CANCEL_DOWNGRADE
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Desired,
@@ -67,7 +68,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     find_restart_changes,
     plan,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.versions import CANCEL
 
 Environment = t.Dict[str, str]
 RELEASES = ("3.5.18", "3.5.19", "3.5.35", "3.6.14", "3.6.16", "3.7.3")
@@ -1175,7 +1175,7 @@ class Run:
         if host.data is None or not (acts or step.downgrade):
             return
         cluster = host.data.cluster
-        if step.downgrade == CANCEL:
+        if step.downgrade == CANCEL_DOWNGRADE:
             if world.targets.get(cluster):
                 self._effect()
                 world.targets.pop(cluster)

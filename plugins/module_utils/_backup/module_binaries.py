@@ -11,9 +11,10 @@ import shutil
 import typing as t
 
 from .._client.transport import Connection
+from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import InvalidInput
 from .._core.model import RunCommand
-from .._deployment.containers import ENGINES, Engine
+from .._deployment.containers import Engine
 from .._module_support.argspec import connection_from_params
 from .snapshot.binaries import Binaries, copy_image_binaries, instance_binaries
 from .snapshot.unprivileged import Ids
@@ -76,5 +77,5 @@ def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids 
     """
     if release.startswith("/"):
         return Binaries(release, owner=owner)
-    ids = (Engine(name, run).image_id(release) for name in ENGINES)
+    ids = (Engine(name, run).image_id(release) for name in CONTAINER_ENGINES)
     return Binaries(copy_image_binaries(next(filter(None, ids), release), config_dir), image=release, owner=owner)

@@ -15,13 +15,10 @@ import typing as t
 
 from .._core.errors import InvalidInput, Refused
 from .._core.model import Member, fill
-from .._core.version import Version
+from .._core.version import MIN_VERSION_FOR_PROMOTION, Version, keeps_promotions
 from .._module_support.argspec import parse_id
 from .health import ClusterHealth, MemberHealth, choose_leader
 from .quorum import gate, quorum
-
-# Older versions record a promotion in only one of etcd's two stores: after an upgrade the voter is a learner again.
-MIN_PROMOTION_VERSION = Version(3, 5, 20)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -151,9 +148,9 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
 
 
 def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ...]:
-    """Return the members whose version is known and below ``MIN_PROMOTION_VERSION``, so that promotions are unsafe."""
+    """Return the members whose version is known and forgets the promotion of a learner."""
     versions = ((row, Version.parse_or_none(row.version)) for row in rows)
-    return tuple(row for row, version in versions if version is not None and version < MIN_PROMOTION_VERSION)
+    return tuple(row for row, version in versions if version is not None and not keeps_promotions(version))
 
 
 def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
@@ -204,8 +201,8 @@ def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> Membe
     if old:
         raise Refused(
             f"These versions cannot promote learners safely, as they may lose the promotion: {versions_text(old)}.",
-            remedy=f"Upgrade every member to {MIN_PROMOTION_VERSION} or newer first, or remove {row.label} and add it "
-            "as a voter.",
+            remedy=f"Upgrade every member to {MIN_VERSION_FOR_PROMOTION} or newer first, or remove {row.label} and "
+            "add it as a voter.",
         )
     if confirmed:
         return MemberChange("promote", row.id)

@@ -116,7 +116,7 @@ class Alarm:
 # While this alarm is raised, etcd rejects all writes that need space.
 NOSPACE = "NOSPACE"
 
-_DEFAULT_QUOTA_BYTES = 2 * 2**30
+DEFAULT_QUOTA_BYTES = 2 * 2**30
 _MAX_REQUEST_BYTES = 3 * 2**19  # etcd's default for max-request-bytes
 
 
@@ -141,7 +141,7 @@ class Space:
     @property
     def limit(self) -> int:
         """The quota in bytes, or etcd's default quota if ``quota`` is 0. A negative value means no limit."""
-        return self.quota or _DEFAULT_QUOTA_BYTES
+        return self.quota or DEFAULT_QUOTA_BYTES
 
     @property
     def least_quota(self) -> int:

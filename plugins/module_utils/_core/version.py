@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parse and compare etcd versions."""
+"""Parse and compare etcd versions, and tell which versions can promote a learner."""
 
 from __future__ import annotations
 
@@ -46,3 +46,12 @@ class Version(t.NamedTuple):
     def __str__(self) -> str:
         """Format the version as ``3.6.16``, without a leading ``v``."""
         return f"{self.major}.{self.minor}.{self.patch}"
+
+
+# Older releases record a promotion in only one of etcd's two stores: after an upgrade, the voter is a learner again.
+MIN_VERSION_FOR_PROMOTION = Version(3, 5, 20)
+
+
+def keeps_promotions(version: Version) -> bool:
+    """Return whether a member with this version permanently records the promotion of a learner."""
+    return version >= MIN_VERSION_FOR_PROMOTION

@@ -22,7 +22,6 @@ from .._core.model import RunCommand
 from .._core.settings.container_mappings import container_labels
 from .._machine.trust import privilege_drop_for
 
-ENGINES = ("docker", "podman")
 LABEL = "quorum.etcd.service"
 STOP_GRACE_SECONDS = 30  # how long etcd may take to stop before it is killed
 CALL_TIMEOUT_SECONDS = 30.0

@@ -13,6 +13,7 @@ import shutil
 import string
 import typing as t
 
+from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import ServiceError
 from .._core.model import ObservedProcess, ObservedService, RunCommand
 from .._core.settings.envfile import parse
@@ -198,7 +199,7 @@ class SystemdService(Service):
         start = next(
             (number for number, name in enumerate(programs) if _process.ETCD_BINARY_NAME.match(name)), len(command)
         )
-        is_contained = not {*programs}.isdisjoint(_containers.ENGINES)  # paths in a container differ from the host's
+        is_contained = not {*programs}.isdisjoint(CONTAINER_ENGINES)  # paths in a container differ from the host's
         return _process.effective_settings(variables, () if is_contained else command[start + 1 :], "/")
 
     def unit(self) -> str | None:

@@ -84,8 +84,6 @@ class V3DiscoveryService(DiscoveryService):
 
 # --- Choose the discovery service for a protocol, and the settings with which members use it ---
 
-PROTOCOLS = ("v3", "v2", "public")
-
 
 def environment(
     observed: ObservedToken, protocol: str, endpoints: t.Sequence[str], connection: Connection

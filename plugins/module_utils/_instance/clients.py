@@ -13,10 +13,11 @@ import os
 import typing as t
 
 from .._core.address import http_parts, is_host_name, is_loopback, url_host
+from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClient, ObservedClients
 from .._core.errors import ServiceError
 from .._core.model import Member, ObservedProcess, RunCommand
-from .._deployment.containers import ENGINES, Engine
+from .._deployment.containers import Engine
 from .._machine import process as _process
 from .._machine.connections import Socket, SocketOwner, find_owners, read_all_sockets, read_network_namespace
 
@@ -225,7 +226,7 @@ def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]
     An engine is asked only while one of the ``ids`` has no name. An engine that fails or hangs is skipped.
     """
     names: dict[str, str] = {}
-    for engine in (Engine(name, run) for name in ENGINES):
+    for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
         if ids - names.keys():
             with contextlib.suppress(ServiceError):
                 listed = engine.call("ps", "--no-trunc", "--format={{.ID}} {{.Names}}", timeout=_ENGINE_TIMEOUT_SECONDS)

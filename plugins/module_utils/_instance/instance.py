@@ -13,6 +13,7 @@ import typing as t
 from .._client.client import Client
 from .._client.client import connect as connect_to
 from .._client.transport import Connection
+from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import DataError, InvalidInput, ServiceError
 from .._core.model import ObservedProcess, RunCommand, Supervisor, fill
 from .._core.settings.etcdctl_wrapper import Command
@@ -117,7 +118,7 @@ def build_service(instance: Instance, run: RunCommand) -> Service:
 
 def build_engine(instance: Instance, run: RunCommand) -> _containers.Engine | None:
     """Return the container engine of the instance, or ``None`` if it does not run in a container."""
-    return _containers.Engine(instance.deployment, run) if instance.deployment in _containers.ENGINES else None
+    return _containers.Engine(instance.deployment, run) if instance.deployment in CONTAINER_ENGINES else None
 
 
 def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = None, dry: bool = False) -> Files:
@@ -156,7 +157,7 @@ def _build_etcdctl_wrapper(instance: Instance) -> Command:
     instance's current release.
     """
     link = "/usr/local/bin/etcdctl" + ("" if instance.service == "etcd" else f"-{instance.service}")
-    if instance.deployment in _containers.ENGINES:
+    if instance.deployment in CONTAINER_ENGINES:
         return Command(link, (f"/usr/bin/{instance.deployment}", "exec", "--interactive"), instance.service)
     return Command(link, (f"{instance.config_dir}/{RELEASE}/etcdctl",))
 

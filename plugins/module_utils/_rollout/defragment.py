@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from .._client.cluster import request_from_any
 from .._cluster.lock import TTL_SECONDS
+from .._core.defragmentation import is_worth_defragmenting
 from .._core.errors import ClientError, InvalidInput
 from .._core.model import NOSPACE, Status, size_text
 from .._machine.files import reporting_os_errors, verify_free
@@ -42,12 +43,6 @@ class DefragmentRequest(GateRequest):
     disarm: bool = False
 
 
-def is_worth_defragmenting(status: Status, min_size: int, min_free: int) -> bool:
-    """Return whether the database has at least ``min_size`` bytes, of which ``min_free`` percent or more are free."""
-    free = status.db_size - status.db_size_in_use
-    return status.db_size >= min_size and 100 * free >= min_free * status.db_size
-
-
 def _is_full(status: Status) -> bool:
     """Return whether the status reports the NOSPACE alarm."""
     return any(NOSPACE in error for error in status.errors)
@@ -75,7 +70,10 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
         if not check_mode:
             client.compact(status.revision, timeout=_TIMEOUT_SECONDS)
             status = client.status()
-    if full or is_worth_defragmenting(status, request.min_size, request.min_free):
+    free = status.db_size - status.db_size_in_use
+    if full or is_worth_defragmenting(
+        status.db_size, free, min_size_bytes=request.min_size, min_free_percent=request.min_free
+    ):
         _refuse_without_space(request.database, status, check_mode=check_mode)
         name = _member_name(status.member_id, servers, request)
         result.actions.append(f"defragment {name} ({size_text(status.db_size)})")

@@ -20,6 +20,7 @@ import typing as t
 
 from .._client.transport import local_url
 from .._cluster.version import VersionChange
+from .._core.choices import CANCEL_DOWNGRADE
 from .._core.duration import time_text
 from .._core.errors import ClientError, InvalidInput, QuorumError, Refused
 from .._core.model import Change, ObservedData, ObservedFiles, ObservedProcess, ObservedService, Supervisor
@@ -38,8 +39,6 @@ from .raft_snapshot import RaftSnapshot
 from .relocate import Relocation
 from .rollback import Rollback
 from .wait import ExpectedProcess, NotHealthy, StillWaiting, Wait
-
-CANCEL = "cancel"
 
 
 def _parent_directory(path: str) -> str:
@@ -403,7 +402,7 @@ class ServerUpdate:
         own_urls = [local_url(host.process.environment)] if host.process is not None else []
         clients = self._servers.known(dict.fromkeys([*own_urls, *request.peers]))
         change = VersionChange(clients, self._context.check_endpoints, self._context.clock, request.gate_timeout)
-        if request.downgrade == CANCEL:
+        if request.downgrade == CANCEL_DOWNGRADE:
             for action in ["cancel the downgrade"] if self._check_mode else change.cancel_downgrade():
                 self._record(action)
         elif request.downgrade and starts:

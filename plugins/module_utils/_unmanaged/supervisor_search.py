@@ -11,6 +11,7 @@ import os
 import re
 import typing as t
 
+from .._core.choices import CONTAINER_ENGINES
 from .._core.model import RunCommand, Supervisor
 from .._core.settings.container_mappings import (
     container_labels,
@@ -22,7 +23,7 @@ from .._core.settings.container_mappings import (
     restart_policy,
     shares_network,
 )
-from .._deployment.containers import ENGINES, Engine
+from .._deployment.containers import Engine
 from .._deployment.service import Service
 from .._machine import process as _process
 from .._machine.mounts import host_path, is_below
@@ -161,7 +162,7 @@ def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:
     host's network.
     """
     ancestors = {pid, *_process.ancestors(pid)}
-    for engine in (Engine(name, run) for name in ENGINES):
+    for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
         for container in engine.unmanaged():
             if container["State"]["Pid"] in ancestors:
                 keeper = _container_supervisor(engine, container)
@@ -206,7 +207,7 @@ def _find_container_by_data_dir(data_dir: str, run: RunCommand) -> Supervisor | 
     container is chosen.
     """
     path = os.path.realpath(data_dir)
-    for engine in (Engine(name, run) for name in ENGINES):
+    for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
         containers = [
             container
             for container in engine.unmanaged(stopped=True)

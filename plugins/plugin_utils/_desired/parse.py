@@ -13,8 +13,9 @@ import typing as t
 import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.model import ValidationError
-from .variables import CONTAINERS, MemberSpec, normalize_host_name
+from .variables import MemberSpec, normalize_host_name
 
 # --- Conversion of values, which may come from YAML, an INI file, ``-e`` or a vault ---
 
@@ -106,7 +107,7 @@ def read(
     for field in dataclasses.fields(MemberSpec):
         if field.name not in _FIELD_READERS:
             continue
-        image = field.name == "release" and variables.get("deployment") in CONTAINERS
+        image = field.name == "release" and variables.get("deployment") in CONTAINER_ENGINES
         variable = f"{host}: etcd_{'image' if image else _VARIABLE_NAMES.get(field.name, field.name)}"
         value = _none_if_blank(field.name, variables.get(field.name))
         needed = field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING

@@ -13,12 +13,11 @@ import typing as t
 import urllib.parse
 
 from ...module_utils._core.address import bracketed, is_host, is_loopback, parse_ip
+from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.version import Version
 from .settings import settings
-
-CONTAINERS = ("docker", "podman")
 
 READS_NEWER_DATA = "next-cluster-version-compatible"
 """The setting that lets etcd 3.4 start with the data of 3.5."""
@@ -186,7 +185,7 @@ class MemberSpec:
     @property
     def contained(self) -> bool:
         """Whether the server runs in a container, in which case ``release`` is the name of an image."""
-        return self.deployment in CONTAINERS
+        return self.deployment in CONTAINER_ENGINES
 
     @property
     def managed_release(self) -> bool:

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._core.choices import CONTAINER_ENGINES
 from .._desired.backup import digest, render_schedule_files, timer_environment, timer_options
 from .._desired.restore_setting import asks_for_survivors, moment_to_observe
-from .._desired.variables import CONTAINERS, connect_options
+from .._desired.variables import connect_options
 
 # The spec fields that are passed to the module under the same name, and all fields that its options depend on.
 _PASSED_FIELDS = (
@@ -52,7 +53,7 @@ def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -
       compare
     """
     settings, client = spec.get("settings") or {}, spec.get("python_client")
-    contained = spec.get("deployment") in CONTAINERS
+    contained = spec.get("deployment") in CONTAINER_ENGINES
     options = {
         **{name: spec.get(name) for name in _PASSED_FIELDS},
         **connect_options(spec),

@@ -227,7 +227,7 @@ class Step:
     :ivar promote: whether to promote the learner to a voter.
     :ivar token: the discovery token to create for the turn.
     :ivar downgrade: the minor version for which the cluster's downgrade must be enabled before the server stops, or
-        ``CANCEL``.
+        ``CANCEL_DOWNGRADE``.
     :ivar snapshot: the raft index that a snapshot of the previous release must cover before the desired release starts;
         0 if no snapshot is needed.
     :ivar disarm: whether to disarm the NOSPACE alarm once the server is healthy.

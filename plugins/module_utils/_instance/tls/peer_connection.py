@@ -9,8 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._client.transport import Connection
-
-_TRUE = ("1", "t", "true")  # as Go parses booleans
+from ..._core.settings.environment import is_enabled
 
 
 def peer_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection:
@@ -25,5 +24,5 @@ def peer_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str],
     names = ("ETCD_PEER_TRUSTED_CA_FILE", f"{prefix}CERT_FILE", f"{prefix}KEY_FILE")
     ca_path, certificate, key = (on_host(environment[name]) if environment.get(name) else None for name in names)
     # With peer-auto-tls, each member signs its own certificate, and etcd does not verify certificates.
-    is_self_signed = environment.get("ETCD_PEER_AUTO_TLS", "").lower() in _TRUE and not (ca_path or certificate)
+    is_self_signed = is_enabled(environment, "ETCD_PEER_AUTO_TLS") and not (ca_path or certificate)
     return Connection(ca_path, certificate, key, validate_certs=not is_self_signed)

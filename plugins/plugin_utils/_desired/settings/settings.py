@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ....module_utils._core.model import DEFAULT_QUOTA_BYTES
 from ....module_utils._core.version import Version
 from . import settings_table as table
 from .settings_table import SETTINGS
@@ -164,7 +165,6 @@ NAMES = {environment_variable(name): name for name in SETTINGS}
 _HIDDEN_DEFAULTS = {"enable-grpc-gateway": "true"}
 # The spellings that Go accepts.
 _BOOLEANS = {**dict.fromkeys(("1", "t", "true"), "true"), **dict.fromkeys(("0", "f", "false"), "false")}
-_DEFAULT_QUOTA_BYTES = str(2 * 2**30)
 _DURATION_PART = re.compile(r"([0-9]*\.?[0-9]+)(ns|us|µs|μs|ms|s|m|h)")
 _NANOSECONDS_PER_UNIT = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6, "us": 10**3, "ns": 1}
 _SECONDS_PER_UNIT = {
@@ -196,7 +196,7 @@ def effective_value(name: str, text: str | None, version: Version) -> str:
     if name == "auto-compaction-retention":
         # A number of revisions is converted too, which is harmless because both sides of a comparison are.
         return _normalize_duration(f"{value}h" if value.isdigit() else value)
-    if name == "quota-backend-bytes" and value == _DEFAULT_QUOTA_BYTES:
+    if name == "quota-backend-bytes" and value == str(DEFAULT_QUOTA_BYTES):
         return "0"
     return value
 

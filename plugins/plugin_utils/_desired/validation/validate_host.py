@@ -20,6 +20,7 @@ from ....module_utils._core.address import (
     url_host,
 )
 from ....module_utils._core.branches import COPY, REPLACEMENT
+from ....module_utils._core.choices import DISCOVERY_PROTOCOLS
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.image_name import ImageName
 from ....module_utils._core.model import ValidationError
@@ -32,7 +33,6 @@ from ..tls import check_tls
 from ..unit import hidden_directory
 from ..variables import MemberSpec, peer_url, role_settings, str_list
 
-PROTOCOLS = ("v3", "v2", "public")
 DEPLOYMENTS = ("systemd", "docker", "podman", "procfile")
 NETWORKS = ("host", "bridge")
 INSTALLS = ("release", "package", "existing")
@@ -121,7 +121,7 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
             yield invalid("etcd_version/no-tls", version=version)
     if spec.bootstrap != "discovery":
         return
-    if spec.protocol not in PROTOCOLS:
+    if spec.protocol not in DISCOVERY_PROTOCOLS:
         yield invalid("etcd_discovery_protocol/invalid", protocol=spec.protocol)
     elif version is not None and spec.protocol == "v3" and version < (3, 6, 0):
         yield invalid("etcd_discovery_protocol/too-new", version=version)

@@ -12,9 +12,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.model import Desired, ObservedHost
+from ....module_utils._core.settings.environment import is_enabled
 from ..refusals import Refusal
-
-_TRUE = ("1", "t", "true")  # what etcd accepts, in lowercase
 
 
 def describe_omitted_v2_keys(observed: t.Mapping[str, ObservedHost], desired: t.Iterable[Desired] = ()) -> list[str]:
@@ -49,4 +48,4 @@ def _has_v2_data(observed: ObservedHost) -> bool:
 
 def _enables_v2(environment: t.Mapping[str, str] | None) -> bool:
     """Return whether a server with these variables serves the v2 API."""
-    return (environment or {}).get("ETCD_ENABLE_V2", "").lower() in _TRUE
+    return is_enabled(environment or {}, "ETCD_ENABLE_V2")

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.version import MIN_VERSION_FOR_PROMOTION
 from ..draft import make_first_start_step, make_step, warn_of_incomplete_data
 from ..hosts.adoption import find_adoption_obstacles, list_stranded_containers
 from ..hosts.data_directory import check_data_move
@@ -18,7 +19,6 @@ from ..messages import Message, PlanWarning
 from ..plan import Step, condition, find_file_changes
 from ..refusals import Refusal
 from ..upgrades.version_checks import find_cluster_version, forgets_promotions
-from ..upgrades.versions import MIN_VERSION_FOR_PROMOTION
 from ..view import ClusterView
 from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
 from .lost_data import LostMembers, find_lost_data, refuse_lost_data

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.address import is_loopback, unreachable_reason, url_host
+from ....module_utils._core.choices import CONTAINER_ENGINES
 from ....module_utils._core.model import Change, Desired, Member, ObservedHost, Supervisor
 from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.settings.environment import BOOTSTRAP
@@ -19,7 +20,6 @@ from ....module_utils._core.version import Version
 from ..._desired.settings.settings import NAMES, effective_value
 from ..._desired.tls import USER_TLS_SETTINGS
 from ..._desired.unit import hidden_directory
-from ..._desired.variables import CONTAINERS
 
 # --- What an adoption changes ---
 
@@ -119,7 +119,7 @@ def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[
     if process.proxy:
         yield Change("proxy", process.proxy, "members reach each other directly")
     keeper = process.keeper
-    if keeper is not None and keeper.kind in CONTAINERS and not keeper.unit:
+    if keeper is not None and keeper.kind in CONTAINER_ENGINES and not keeper.unit:
         yield Change("log", f"{keeper.kind} logs {keeper.name}", f"journalctl --unit={desired.service}")
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils._core.defragmentation import is_worth_defragmenting
 from ....module_utils._core.model import NOSPACE, size_text
 from ..draft import Draft
 from ..hosts.data_directory import move_aside_hint
@@ -18,19 +19,12 @@ from ..refusals import Refusal
 from ..step_options import DefragmentOptions
 from ..view import ClusterView
 
-# A database is defragmented if it has at least this size, and at least this share of it is free.
-MIN_SIZE_BYTES = 100 << 20
-MIN_FREE_PERCENT = 45
-
 
 def draft_defragmentation(view: ClusterView) -> Draft:
     """Draft the defragmentation of one healthy voter at a time, with the leader last.
 
-    A member with an alarm other than NOSPACE counts as corrupt, and is always skipped with a warning. Other voters are
-    defragmented if their database has at least ``MIN_SIZE_BYTES``, of which at least ``MIN_FREE_PERCENT`` is free.
-
-    While NOSPACE is raised, these limits do not apply: each step also compacts the history, and the last step disarms
-    the alarm. Without any step, the draft has the kind ``nothing``.
+    While NOSPACE is raised, every voter is defragmented, however little is free. A member with any other alarm counts
+    as corrupt, and is skipped with a warning.
 
     :raises PlanRefused: the cluster has no quorum.
     """
@@ -50,7 +44,7 @@ def draft_defragmentation(view: ClusterView) -> Draft:
                 f"{replace_option(view, desired)}"
             )
             messages.append(warning)
-        elif is_full or (status.db_size >= MIN_SIZE_BYTES and 100 * free >= MIN_FREE_PERCENT * status.db_size):
+        elif is_full or is_worth_defragmenting(status.db_size, free):
             reason = f"{size_text(free)} of {size_text(status.db_size)} is free"
             options = DefragmentOptions(compact=is_full)
             steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id, options=options))

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.choices import CANCEL_DOWNGRADE
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.version import Version
 from ..draft import amend_step, make_step
@@ -15,7 +16,6 @@ from ..messages import Message, PlanNote
 from ..plan import Turn
 from ..view import ClusterView
 from .version_checks import find_agreed_versions
-from .versions import CANCEL
 
 
 def cancel_downgrade(
@@ -38,10 +38,12 @@ def cancel_downgrade(
     note = PlanNote(f"the downgrade to {target.line} is cancelled")
     for step in (step for turn in turns for step in turn.steps):
         if step.action in ("start", "restart", "sync_files"):
-            return amend_step(turns, step, downgrade=CANCEL), [note]
+            return amend_step(turns, step, downgrade=CANCEL_DOWNGRADE), [note]
     desired = next((desired for desired in staying if view.is_healthy(desired.host)), None)
     if desired is None:
         return list(turns), [note]
     member_id = listed[desired.host].id
-    step = make_step(view, desired, "sync_files", "cancels the downgrade", member_id=member_id, downgrade=CANCEL)
+    step = make_step(
+        view, desired, "sync_files", "cancels the downgrade", member_id=member_id, downgrade=CANCEL_DOWNGRADE
+    )
     return [*turns, Turn((step,), "no healthy server is stopped")], [note]

@@ -11,13 +11,12 @@ import typing as t
 
 from ....module_utils._core.model import Desired, ObservedData, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
-from ....module_utils._core.version import Version
+from ....module_utils._core.version import Version, keeps_promotions
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import condition
 from ..refusals import Refusal
 from ..view import ClusterView
 from .versions import (
-    MIN_VERSION_FOR_PROMOTION,
     MIN_VERSION_FOR_REMOVAL,
     MINOR_WITHOUT_V2_KEYS,
     MINOR_WITHOUT_V2_REQUESTS,
@@ -55,11 +54,8 @@ def find_cluster_version(view: ClusterView) -> Version | None:
 
 
 def forgets_promotions(view: ClusterView) -> bool:
-    """Return whether a healthy member runs a version that forgets the promotion of a learner.
-
-    These are the versions before ``MIN_VERSION_FOR_PROMOTION``.
-    """
-    return any(version < MIN_VERSION_FOR_PROMOTION for version in _list_healthy_versions(view))
+    """Return whether a healthy member runs a version that forgets the promotion of a learner."""
+    return not all(map(keeps_promotions, _list_healthy_versions(view)))
 
 
 def check_version_changes(

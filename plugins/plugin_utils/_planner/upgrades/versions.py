@@ -19,9 +19,6 @@ from ..._desired.member import MIN_DOWNGRADE_TARGET
 # The oldest release that may be upgraded to each minor version.
 VERSION_FLOORS = {"3.6": Version(3, 5, 26), "3.7": Version(3, 6, 11)}
 
-# Older releases record a promotion in only one of their two stores and forget it, so members join them as voters.
-MIN_VERSION_FOR_PROMOTION = Version(3, 5, 20)
-
 # Earlier releases of 3.6 may not start once a member that was promoted has been removed (etcd-io/etcd issue 20340).
 MIN_VERSION_FOR_REMOVAL = Version(3, 6, 4)
 
@@ -32,9 +29,6 @@ MINOR_WITHOUT_V2_KEYS, MINOR_WITHOUT_V2_REQUESTS = (3, 6), (3, 7)
 
 # The cluster version that etcd reports until its members have agreed on a version.
 UNDECIDED_CLUSTER_VERSION = (3, 0)
-
-# In place of a minor version: cancel the downgrade.
-CANCEL = "cancel"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -9,11 +9,11 @@ from __future__ import annotations
 import datetime as dt
 import typing as t
 
+from ....module_utils._core.defragmentation import is_worth_defragmenting
 from ....module_utils._core.duration import duration_text, time_text
 from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
-from ..._planner.maintenance.defragment import MIN_FREE_PERCENT, MIN_SIZE_BYTES
 from .rows import HIDDEN, Row
 from .status import ClusterChange, ClusterStatus
 
@@ -201,13 +201,9 @@ def _never_stored(status: ClusterStatus) -> str:
 
 
 def _space_text(status: ClusterStatus) -> t.Iterator[str]:
-    """Yield a line about the fullest database if it uses at least 80 % of its quota or is worth defragmenting.
-
-    A database is worth defragmenting if it has at least ``MIN_SIZE_BYTES``, of which at least ``MIN_FREE_PERCENT`` is
-    free.
-    """
+    """Yield a line about the fullest database if it uses at least 80 % of its quota or is worth defragmenting."""
     space = status.fullest
-    is_loose = space is not None and space.size >= MIN_SIZE_BYTES and 100 * status.free >= MIN_FREE_PERCENT * space.size
+    is_loose = space is not None and is_worth_defragmenting(space.size, status.free)
     if space is not None and (space.percent >= _QUOTA_WARNING_PERCENT or is_loose):
         free = size_text(status.free)
         yield f"  space: {space.percent} % of {size_text(space.limit)} used, defragmenting frees {free}"

@@ -144,6 +144,8 @@ class Url:
     netloc: str
     host: str
     path: str
+    query: str
+    fragment: str
 
     @property
     def port(self) -> int | None:
@@ -162,7 +164,7 @@ def parse_url(url: str) -> Url:
     :raises ValueError: the host is malformed, such as an IPv6 address without its closing bracket.
     """
     parts = urlsplit(url)
-    return Url(parts.scheme, parts.netloc, parts.hostname or "", unquote(parts.path))
+    return Url(parts.scheme, parts.netloc, parts.hostname or "", unquote(parts.path), parts.query, parts.fragment)
 
 
 def url_host(url: str) -> str:

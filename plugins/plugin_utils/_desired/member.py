@@ -9,9 +9,8 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import typing as t
-import urllib.parse
 
-from ...module_utils._core.address import is_loopback, parse_ip
+from ...module_utils._core.address import is_loopback, parse_ip, parse_url
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, fill
 from ...module_utils._core.settings.unit import DIGEST, digest
@@ -54,7 +53,7 @@ def _current_member_address(observed: ObservedHost) -> str:
     environment = (process.environment if process is not None else None) or files.environment or {}
     for url in environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(","):
         with contextlib.suppress(ValueError):  # an unmanaged file may have invalid URLs
-            address = str(parse_ip(urllib.parse.urlsplit(url).hostname or ""))
+            address = str(parse_ip(parse_url(url).host))
             if address in observed.system.addresses:
                 return address
     return ""

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import collections
 import typing as t
-import urllib.parse
 
-from ...module_utils._core.address import bracketed, is_loopback
+from ...module_utils._core.address import bracketed, is_loopback, parse_url
 from ...module_utils._core.errors import InvalidInput
 from .parse import tls_mode, to_dict
 from .tls import NONE, OPTIONAL, TLS
@@ -76,8 +75,8 @@ def _metrics_scheme_and_port(variables: t.Mapping[str, t.Any], address: str) -> 
     settings = to_dict(variables.get("etcd_settings") or {})
     for setting in ("listen-metrics-urls", "advertise-client-urls", "listen-client-urls"):
         for url in str_list(settings.get(setting)):
-            parts = urllib.parse.urlsplit(url.strip())
-            if parts.port and not is_loopback(parts.hostname or ""):
+            parts = parse_url(url.strip())
+            if parts.port and not is_loopback(parts.host):
                 return parts.scheme, parts.port
     local = is_loopback(address) or is_loopback(str(variables.get("etcd_listen_address") or address))
     plain = (tls_mode(variables.get("etcd_tls")) or (NONE if local else TLS)) in (NONE, OPTIONAL)

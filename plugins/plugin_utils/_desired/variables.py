@@ -10,9 +10,8 @@ import collections
 import contextlib
 import dataclasses
 import typing as t
-import urllib.parse
 
-from ...module_utils._core.address import bracketed, is_host, is_loopback, parse_ip
+from ...module_utils._core.address import bracketed, is_host, is_loopback, parse_ip, parse_url
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
@@ -400,9 +399,9 @@ def parse_listeners(spec: MemberSpec, name: str) -> list[DesiredListener]:
     listeners = []
     for url in str_list(member_settings(spec).get(name)):
         with contextlib.suppress(ValueError):
-            parts = urllib.parse.urlsplit(url.strip())
-            if parts.hostname and parts.port:
-                listeners.append(DesiredListener(parts.scheme, parts.hostname, parts.port))
+            parts = parse_url(url.strip())
+            if parts.host and parts.port:
+                listeners.append(DesiredListener(parts.scheme, parts.host, parts.port))
     return listeners
 
 

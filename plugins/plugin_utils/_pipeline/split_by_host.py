@@ -9,10 +9,9 @@ from __future__ import annotations
 import dataclasses
 import posixpath
 import typing as t
-import urllib.parse
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.address import unreachable_reason, url_host
+from ...module_utils._core.address import parse_url, unreachable_reason, url_host
 from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
 from ...module_utils._core.settings.unit import path_on_host
 from ...module_utils._core.version import Version
@@ -199,7 +198,7 @@ def host_plan(
                 "name": spec.name,
                 "host": spec.address,
                 "port": spec.peer_port,
-                "scheme": urllib.parse.urlsplit(members.peer_url(spec.host)).scheme,
+                "scheme": parse_url(members.peer_url(spec.host)).scheme,
                 "addresses": list(spec.expected_addresses),
             }
             for spec in staying
@@ -589,7 +588,7 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
     stands_by = STANDS_BY in desired.environment
     own = desired.environment["ETCD_LISTEN_CLIENT_URLS"] if stands_by else ",".join(desired.client_urls)
     names = {"ca_path": "ETCDCTL_CACERT", "client_cert": "ETCDCTL_CERT", "client_key": "ETCDCTL_KEY"}
-    hosts = {urllib.parse.urlsplit(url).hostname or "" for url in (*desired.client_urls, *others)}
+    hosts = {parse_url(url).host for url in (*desired.client_urls, *others)}
     variables = {"ETCDCTL_ENDPOINTS": own, "NO_PROXY": ",".join(sorted(hosts))}
     if desired.environment.get("ETCD_AUTO_TLS") == "true" and "ca_path" not in login:
         # The server's certificate is self-signed.

@@ -14,9 +14,8 @@ from __future__ import annotations
 import difflib
 import re
 import typing as t
-import urllib.parse
 
-from ....module_utils._core.address import parse_ip
+from ....module_utils._core.address import parse_ip, parse_url
 from ....module_utils._core.model import ValidationError
 from ....module_utils._core.settings.envfile import too_large, unprintable
 from ....module_utils._core.version import Version
@@ -278,8 +277,8 @@ def _check_url(url: str, *, listening: bool) -> _Problem:
     :param listening: whether etcd listens on the URL, which requires an IP address or ``localhost``.
     """
     try:
-        parts = urllib.parse.urlsplit(url)
-        host, port = parts.hostname or "", parts.port
+        parts = parse_url(url)
+        host, port = parts.host, parts.port
     except ValueError:
         return f"{url!r} is not a valid URL.", "Use the form http://10.0.0.1:2379."
     if parts.scheme in ("unix", "unixs"):
@@ -288,7 +287,7 @@ def _check_url(url: str, *, listening: bool) -> _Problem:
         return f"{url!r} does not begin with http:// or https://.", "Use the form http://10.0.0.1:2379."
     if port is None or port == 0:
         return f"{url!r} has no port.", "Use the form http://10.0.0.1:2379."
-    if parts.path or parts.query or parts.fragment or parts.username is not None:
+    if parts.path or parts.query or parts.fragment or "@" in parts.netloc:
         return (
             f"{url!r} has more than a scheme, a host and a port.",
             "Use the form http://10.0.0.1:2379, without a trailing slash.",

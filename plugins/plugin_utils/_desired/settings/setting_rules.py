@@ -7,8 +7,8 @@
 from __future__ import annotations
 
 import typing as t
-import urllib.parse
 
+from ....module_utils._core.address import parse_url
 from ....module_utils._core.model import ValidationError
 from ....module_utils._core.version import Version
 from ..errors import invalid
@@ -251,7 +251,7 @@ def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """
     allowed = {item.strip() for item in (merged.values.get("host-whitelist") or "*").split(",")}
     advertised = merged.values.get("advertise-client-urls", "").split(",")
-    hosts = [urllib.parse.urlsplit(url.strip()).hostname for url in advertised if url.strip().startswith("http://")]
+    hosts = [parse_url(url.strip()).host for url in advertised if url.strip().startswith("http://")]
     missing = [host for host in dict.fromkeys(hosts) if host and host not in allowed]
     if hosts and "127.0.0.1" not in [*allowed, *missing]:
         missing.append("127.0.0.1")

@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 import typing as t
-import urllib.parse
 
 from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.address import parse_url
 from ....module_utils._core.model import Desired, ObservedFirewall, ObservedHost
 from ....module_utils._core.text import variable_option
 from ..draft import Draft
@@ -105,8 +105,8 @@ def _warn_of_open_ports(view: ClusterView) -> t.Iterator[Message]:
 
 def _closing_command(desired: Desired, firewall: ObservedFirewall) -> str:
     """Return the command that removes the firewall rules for a member's open ports, or an empty string."""
-    urls = [urllib.parse.urlsplit(url) for url in (*desired.client_urls, *desired.peer_urls)]
-    zone = next((zone for zone in firewall.zones if any(url.hostname in zone.addresses for url in urls)), None)
+    urls = [parse_url(url) for url in (*desired.client_urls, *desired.peer_urls)]
+    zone = next((zone for zone in firewall.zones if any(url.host in zone.addresses for url in urls)), None)
     ports = [
         str(port) for port in dict.fromkeys(url.port for url in urls) if port and port not in (zone or firewall).closed
     ]

@@ -249,7 +249,7 @@ class ServerUpdate:
         if starts and other_files:
             raise Refused(
                 f"The new data would share a directory with {other_files[0]}, which does not belong to etcd.",
-                remedy="Choose a directory of its own for the data, or move the other files away.",
+                remedy="Move the other files away, or choose another directory.",
             )
         if starts:
             self._relocation.validate(data)

@@ -154,7 +154,11 @@ def test_create_user_with_sysusers(
 def test_an_existing_sysusers_file_stays(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "etcd.conf").write_text("g backup -\n")
     monkeypatch.setattr(Owner, "missing", lambda _self: False)
-    Owner("etcd", "etcd").create(lambda _args, **_options: (0, "", ""), home="/x", sysusers_dir=str(tmp_path))
+
+    def run(args: list[str], **options: t.Any) -> tuple[int, str, str]:
+        return 0, "", ""
+
+    Owner("etcd", "etcd").create(run, home="/x", sysusers_dir=str(tmp_path))
     assert {path.read_text() for path in tmp_path.iterdir()} == {"g backup -\n", 'u etcd - "etcd" /x\n'}
 
 

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 def test_first_start_writes_and_removes_bootstrap_env(host: Host) -> None:
@@ -73,6 +74,17 @@ def test_a_directory_with_other_files_is_not_taken(host: Host) -> None:
     with pytest.raises(Refused):
         update(host, first_start(host))
     assert (host.calls, other.parent.stat().st_mode & 0o777) == ([], 0o755)
+
+    def move_other_files() -> None:
+        other.rename(Path(host.root, "postgresql"))
+        update(host, first_start(host))
+
+    tried(
+        "module_utils/_rollout/update.py",
+        "Move the other files away, or choose another directory.",
+        lambda: update(host, first_start(host)),
+        move_other_files,
+    )
 
 
 def test_changed_bootstrap_settings_restart_a_waiting_server(host: Host) -> None:

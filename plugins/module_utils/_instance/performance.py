@@ -16,7 +16,7 @@ import typing as t
 from .._client.client import Client, connect
 from .._client.gateway import GatewayTransport
 from .._client.transport import Connection
-from .._core.duration import find_json_time
+from .._core.duration import HOUR_SECONDS, find_json_time
 from .._core.errors import ClientError, InvalidInput, QuorumError, Unauthenticated
 from .._core.finding import LEADER_CHANGES_PER_HOUR, Metrics, ObservedPeer, ObservedPerformance
 from .._core.model import Member, ObservedHost
@@ -226,7 +226,6 @@ _SERIES = re.compile(
 )
 _START_TIME_SERIES = "process_start_time_seconds"
 _LEADER_CHANGE = re.compile(r"raft\.node: \w+ (?:elected|changed) leader")
-_HOUR_SECONDS = 3600
 _MAX_LOG_LINES = 20_000
 
 
@@ -289,7 +288,7 @@ def _leader_changes(metrics: Metrics, service: Service) -> int:
     if the server has run for at most an hour. Otherwise the changes of the last hour are counted in the server's log.
     """
     ever = int(metrics.series.get("etcd_server_leader_changes_seen_total", 0)) - 1  # the first election is not a change
-    if ever <= LEADER_CHANGES_PER_HOUR or metrics.time - metrics.series[_START_TIME_SERIES] <= _HOUR_SECONDS:
+    if ever <= LEADER_CHANGES_PER_HOUR or metrics.time - metrics.series[_START_TIME_SERIES] <= HOUR_SECONDS:
         return max(ever, 0)
-    lines = service.log(since=metrics.time - _HOUR_SECONDS, lines=_MAX_LOG_LINES)
+    lines = service.log(since=metrics.time - HOUR_SECONDS, lines=_MAX_LOG_LINES)
     return sum(_LEADER_CHANGE.search(line) is not None for line in lines)

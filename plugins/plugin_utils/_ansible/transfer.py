@@ -26,6 +26,7 @@ import urllib.parse
 
 from ...module_utils._backup.formats.recognize import list_member_files
 from ...module_utils._backup.snapshot.files import required_space
+from ...module_utils._core.address import parse_url
 from ...module_utils._core.duration import duration_text
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import size_text
@@ -210,7 +211,7 @@ class CopyingAction(_RemoteDirectoryAction):
                 position = _position_of_wanted(wanted, remaining)
                 next_source, remaining = remaining[position].rstrip("/"), remaining[position + 1 :]
                 names = _archive_names(wanted, options)
-                path = _find_file(urllib.parse.unquote(urllib.parse.urlsplit(next_source).path), names)
+                path = _find_file(parse_url(next_source).path, names)
                 if path and self._task.check_mode:
                     return {"changed": True, "source": next_source}
                 if path:

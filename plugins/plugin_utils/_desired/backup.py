@@ -13,7 +13,7 @@ import posixpath
 import re
 import typing as t
 
-from ...module_utils._core.duration import parse_duration
+from ...module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, parse_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings.envfile import render_quoted
 from .errors import invalid
@@ -21,7 +21,6 @@ from .parse import is_off
 from .unit import is_temporary, unit_text
 from .variables import MemberSpec
 
-_HOUR_SECONDS, _DAY_SECONDS = 3600, 86400
 _MAX_OFFSET_SECONDS = 600  # The longest delay of a cluster's snapshots after the start of a period.
 # restic needs one variable from each of these groups.
 _RESTIC_REQUIRED_VARIABLES = (
@@ -110,12 +109,12 @@ def calendar_expression(every: int, offset: int = 0) -> str:
     divides an hour, or is a number of hours that divides a day.
     """
     minutes, seconds = divmod(offset, 60)
-    if every < _HOUR_SECONDS and _HOUR_SECONDS % every == 0:
+    if every < HOUR_SECONDS and HOUR_SECONDS % every == 0:
         return f"*-*-* *:{minutes:02}/{every // 60}:{seconds:02} UTC"
-    if every == _DAY_SECONDS:
+    if every == DAY_SECONDS:
         return f"*-*-* 00:{minutes:02}:{seconds:02} UTC"
-    if _HOUR_SECONDS <= every < _DAY_SECONDS and every % _HOUR_SECONDS == 0 and _DAY_SECONDS % every == 0:
-        return f"*-*-* 00/{every // _HOUR_SECONDS}:{minutes:02}:{seconds:02} UTC"
+    if HOUR_SECONDS <= every < DAY_SECONDS and every % HOUR_SECONDS == 0 and DAY_SECONDS % every == 0:
+        return f"*-*-* 00/{every // HOUR_SECONDS}:{minutes:02}:{seconds:02} UTC"
     return ""
 
 

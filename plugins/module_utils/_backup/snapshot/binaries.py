@@ -22,6 +22,7 @@ import tempfile
 import time
 import typing as t
 
+from ..._core.duration import DAY_SECONDS
 from ..._core.errors import Refused
 from ..._core.settings.envfile import parse
 from ..._machine.files import move_atomically, read_text, sync
@@ -35,7 +36,7 @@ _REVISION_OPTIONS = ("--bump-revision", "--mark-compacted")
 _LOGIN = ("ETCDCTL_USER", "ETCDCTL_PASSWORD")
 _COMMAND_TIMEOUT_OPTION = "--command-timeout=15s"  # a busy host must not make a backup fail; etcdctl's default is 5 s
 _ENGINE_STALL_SECONDS = 60.0  # a container engine answers much sooner, unless it hangs
-_MAX_UNUSED_SECONDS = 86400.0  # copied binaries that were not used for this long are removed
+_MAX_UNUSED_SECONDS = DAY_SECONDS  # copied binaries that were not used for this long are removed
 _VERSION_LINE = re.compile(r"etcd Version: (\S+)")
 _SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)

@@ -34,7 +34,7 @@ import time
 import typing as t
 import zlib
 
-from ..._core.duration import time_text
+from ..._core.duration import DAY_SECONDS, time_text
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, replacing
@@ -45,7 +45,7 @@ _ARCHIVE_SUFFIX = ".log"
 _TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 _CHAIN = re.compile(r"(\d{8}T\d{6}Z)-([0-9a-f]+)-([0-9a-f]+)\Z")
 _PIECE = re.compile(r"(\d{8})-(\d{8}T\d{6}Z)-([0-9a-f]+)(?:-([0-9a-f]+))?\.gz\Z")
-_CHAIN_IDLE_SECONDS = 86400.0  # a chain without a new piece for this long has ended
+_CHAIN_IDLE_SECONDS = DAY_SECONDS  # a chain without a new piece for this long has ended
 _HOUR_PREFIX_LENGTH = len("20261221T14")
 _MAX_UNCOMMITTED_SECONDS = 120.0  # a leader without a quorum accepts entries for one election timeout, at most 50 s
 

@@ -289,9 +289,11 @@ def move_aside(path: str, *, now: float) -> str | None:
     stamp = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(now))
     path = path.rstrip("/") or "/"
     with reporting_os_errors(path, "moved aside", DataError):
-        if not os.path.lexists(path) or (os.path.isdir(path) and not _list_own_content(path)):
+        if not os.path.lexists(path) or (os.path.isdir(path) and not _list_content(path)):
             return None
         refuse_non_root_link(path)
+        if os.path.isdir(path) and not _list_own_content(path):
+            return None
         parent_path, name = os.path.split(path)
         if not _must_stay(path):
             target = _unused_path(f"{path}{ASIDE}{stamp}")

@@ -292,8 +292,10 @@ def move_aside(path: str, *, now: float) -> str | None:
         if not os.path.lexists(path) or (os.path.isdir(path) and not _list_content(path)):
             return None
         refuse_non_root_link(path)
-        if os.path.isdir(path) and not _list_own_content(path):
-            return None
+        if os.path.isdir(path):
+            with pinned_directory(path) as directory:
+                if not _list_own_content(directory):
+                    return None
         parent_path, name = os.path.split(path)
         if not _must_stay(path):
             target = _unused_path(f"{path}{ASIDE}{stamp}")

@@ -26,6 +26,11 @@ os.environ["PYTHONPATH"] = str(_CACHE)  # for processes that tests start
 if AnsibleCollectionConfig.collection_finder is None:
     init_plugin_loader([str(_CACHE)])  # templates of roles use filters of the collection
 
+from ansible_collections.quorum.etcd.tests.lab.startup import fast_controller
+
+fast_controller.cache_collection_bytecode()
+fast_controller.collect_garbage_rarely()
+
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 

@@ -11,6 +11,7 @@ more examples, which differ in each run.
 from __future__ import annotations
 
 import contextlib
+import gc
 import os
 import sys
 import typing as t
@@ -31,6 +32,13 @@ if (_CACHE / "ansible_collections").is_dir():
     if AnsibleCollectionConfig.collection_finder is None:
         init_plugin_loader([str(_CACHE)])  # templates of roles use filters of the collection
     configuration.set_hypothesis_home_dir(_CACHE / "hypothesis")
+
+    from ansible_collections.quorum.etcd.tests.lab.startup.fast_controller import cache_collection_bytecode
+
+    cache_collection_bytecode()
+
+# The tests create many objects and few reference cycles. Python's default is 700 allocations.
+gc.set_threshold(100_000)
 
 yaml.SafeLoader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # type: ignore[misc]
 
@@ -56,9 +64,13 @@ def _compile_templates_once() -> None:
 with contextlib.suppress(ImportError):  # the tests of host-side code may run without Jinja
     _compile_templates_once()
 
-settings.register_profile("repeatable", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])
+# No profile limits time, because a busy machine must not fail a test.
+settings.register_profile("untimed", deadline=None, suppress_health_check=[HealthCheck.too_slow])
+settings.register_profile("repeatable", settings.get_profile("untimed"), derandomize=True)
 settings.register_profile("quick", settings.get_profile("repeatable"), max_examples=20)
-settings.register_profile("search", deadline=None, max_examples=1000, database=None)
+settings.register_profile(
+    "search", settings.get_profile("untimed"), derandomize=False, max_examples=1000, database=None
+)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "repeatable"))
 
 

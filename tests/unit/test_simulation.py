@@ -13,7 +13,7 @@ import random
 import typing as t
 
 import pytest
-from hypothesis import HealthCheck, event, given, settings
+from hypothesis import event, given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
@@ -370,7 +370,7 @@ def generate(seed: int) -> tuple[int, list[tuple[str, int, int]]]:
 
 
 @pytest.mark.long
-@settings(max_examples=300, suppress_health_check=[HealthCheck.too_slow])
+@settings(max_examples=300)
 @given(
     size=st.sampled_from(SIZES),
     seed=st.integers(0, 2**32),

@@ -1063,7 +1063,15 @@ def played(tmp_path: Path, plays: str, extra: t.Mapping[str, t.Any], **environme
     (tmp_path / "inventory.json").write_text(json.dumps(inventory))
     (tmp_path / "play.yml").write_text(plays)
     done = subprocess.run(
-        [playbook(), "-i", "inventory.json", "-e", "@vars.json", "play.yml"],
+        [
+            sys.executable,
+            CHECKOUT / "tests/lab/bin/ansible-playbook",
+            "-i",
+            "inventory.json",
+            "-e",
+            "@vars.json",
+            "play.yml",
+        ],
         cwd=tmp_path,
         env={
             **os.environ,

@@ -1,0 +1,1 @@
+../usercustomize.py

@@ -10,7 +10,6 @@ import itertools
 import socket
 import subprocess
 import threading
-import time
 import typing as t
 from pathlib import Path
 
@@ -149,15 +148,15 @@ def test_a_proxy_without_its_container_is_silence(scheme: str) -> None:
 
 
 def test_a_name_server_that_hangs_does_not_extend_the_wait(monkeypatch: pytest.MonkeyPatch) -> None:
-    is_over = threading.Event()
+    is_over, has_answered = threading.Event(), threading.Event()
 
     def hang(*_arguments: object) -> None:
         is_over.wait(TIMEOUT_SECONDS)
+        has_answered.set()
         raise socket.gaierror
 
     monkeypatch.setattr(socket, "getaddrinfo", hang)
-    began = time.monotonic()
     assert not ask("http://ams1.invalid:2380", {}, seconds=0.1).cluster_id
-    assert time.monotonic() - began < TIMEOUT_SECONDS / 2
+    assert not has_answered.is_set()
     is_over.set()
     assert ask("http://ams1.invalid:2380", {}).is_unresolved

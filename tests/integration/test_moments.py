@@ -35,8 +35,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     verify,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.journal import Journal
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
+    archive_directory,
     chains,
     last_index_at,
     restorable,
@@ -152,10 +154,33 @@ class Archiver:
         """How much of the log the member had then. A restore takes the one that had most."""
         return max(last_index_at(chain.pieces, moment) for chain in chains(str(self.backups), "etcd"))
 
+    def has_read_after(self, moment: float) -> bool:
+        """Return whether a piece or the time journal records a read of the WAL after a point in time."""
+        directory = archive_directory(str(self.backups), "etcd")
+        found = chains(str(self.backups), "etcd")
+        reads = [chain.pieces[-1].until for chain in found]
+        reads += [read.time for chain in found for read in Journal(directory, chain.member_id).read()]
+        return max(reads, default=0.0) > moment
+
+    @property
+    def is_archiving(self) -> bool:
+        return self._server.running and self._process is not None and self._process.poll() is None
+
     def wait(self, moment: float | None = None) -> None:
         """Wait until a moment is archived, now by default."""
         expected = time.time() if moment is None else moment
         eventually(lambda: self.until() > expected, why=(self.config_dir / "log").read_text()[-2000:])
+
+
+_started_archivers: list[Archiver] = []
+
+
+def wait_for_archivers_to_read() -> None:
+    """Wait until each running archiver has read everything that is in its member's WAL now."""
+    now = time.time()
+    for archiver in _started_archivers:
+        if archiver.is_archiving:
+            eventually(functools.partial(archiver.has_read_after, now), why="a read of the WAL")
 
 
 class Moments:
@@ -189,11 +214,11 @@ class Moments:
         return len(indexes) == 1
 
     def note(self) -> None:
-        """Nothing is written shortly before and after a moment, and no member is behind."""
+        """Record the current values, at a time at which every archive has all earlier writes and no later write."""
         eventually(self._is_everywhere, why="all members have the same log")
-        time.sleep(0.15)
+        wait_for_archivers_to_read()
         self.noted.append((time.time(), dict(self.values)))
-        time.sleep(0.7)  # a busy machine does not look at the log ten times a second
+        wait_for_archivers_to_read()  # a write is dated to the last read before the write
 
 
 def content(snapshot: str) -> dict[bytes, bytes]:
@@ -209,15 +234,13 @@ def content(snapshot: str) -> dict[bytes, bytes]:
 
 @pytest.fixture
 def archivers() -> t.Iterator[t.Callable[..., Archiver]]:
-    running: list[Archiver] = []
-
     def start(server: Server, directory: Path, **options: t.Any) -> Archiver:
-        running.append(Archiver(server, directory, **options))
-        return running[-1]
+        _started_archivers.append(Archiver(server, directory, **options))
+        return _started_archivers[-1]
 
     yield start
-    for archiver in running:
-        archiver.stop(signal.SIGKILL)
+    while _started_archivers:
+        _started_archivers.pop().stop(signal.SIGKILL)
 
 
 def restored(

@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import chains, read_content
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import (
     Archiver,
@@ -144,7 +145,7 @@ def test_the_repository_is_enough_after_a_restore(
     """It needs a snapshot of the restored cluster, too, which has other IDs."""
     cluster = clusters("3.6.16").bootstrap(1)
     programs = os.pathsep.join([os.path.dirname(debian_program("restic")), os.environ["PATH"]])
-    restic = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "secret", "PATH": programs}
+    restic = {**create_repository(tmp_path / "repository", "secret"), "PATH": programs}
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", restic=restic)
     logs = archiver.backups / "etcd.log"
 

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import parse_log
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import newest_raft_snapshot
+from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_history import history
 from ansible_collections.quorum.etcd.tests.integration.test_moments import (
@@ -94,7 +95,7 @@ def test_a_new_archive_in_a_repository_reaches_past_its_first_snapshot(
 ) -> None:
     cluster, moments = cluster_with_raft_snapshot(clusters)
     programs = os.pathsep.join([os.path.dirname(debian_program("restic")), os.environ["PATH"]])
-    restic = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "secret", "PATH": programs}
+    restic = {**create_repository(tmp_path / "repository", "secret"), "PATH": programs}
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", restic=restic, every=PERIOD_SECONDS)
     eventually(lambda: any(archiver.backups.glob("etcd.log/stored-*")), why="the first upload")
     (snapshot,), (chain,) = snapshots(str(archiver.backups)), chains(str(archiver.backups), "etcd")

@@ -28,15 +28,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.resti
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
+from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
 
 @pytest.fixture
 def where(tmp_path: Path) -> dict[str, str]:
-    variables = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "a $secret"}
-    run(variables, "init")
-    return variables
+    return create_repository(tmp_path / "repository", "a $secret")
 
 
 def run(where: dict[str, str], *words: str) -> str:

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, stored_numbers
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
+from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 
 DAY = 86400.0
@@ -42,8 +43,8 @@ def where(tmp_path: Path) -> dict[str, str]:
 
 @pytest.fixture
 def repository(where: dict[str, str]) -> OwnBackups:
-    """One that exists."""
-    subprocess.run([debian_program("restic"), "init"], env={**os.environ, **where}, check=True)
+    """Return an existing, empty repository."""
+    create_repository(Path(where["RESTIC_REPOSITORY"]), where["RESTIC_PASSWORD"])
     return OwnBackups(OWN, "etcd", where, debian_program("restic"), patience=60)
 
 
@@ -188,7 +189,5 @@ def test_a_cluster_waits_for_one_that_has_locked_the_repository(
 def test_what_a_killed_restic_has_locked_is_free_at_once(tmp_path: Path, repository: OwnBackups) -> None:
     """That of another host with the same name is not, see the test before: restic would take it for its own."""
     own = lock({"RESTIC_REPOSITORY": repository.place}, lambda: repository._call("check"))
-    began = time.monotonic()
-    repository.store(snapshot_of(tmp_path, "etcd", time.time()), 0)
+    repository.store(snapshot_of(tmp_path, "etcd", time.time()), 0)  # fails if it waits for the lock in vain
     assert not own.exists()
-    assert time.monotonic() < began + 50, "it was not waited for"

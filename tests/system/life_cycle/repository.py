@@ -6,25 +6,19 @@
 
 from __future__ import annotations
 
-import base64
 import gzip
-import hashlib
 import io
-import json
 import os
 import shutil
 import subprocess
 import tarfile
 from pathlib import Path
 
-from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
-from cryptography.hazmat.primitives.poly1305 import Poly1305
-
+from ...integration.restic_repository import create_repository
 from ...integration.support import debian_program
 
 _MOUNT_POINT = "/srv/restic"
 _PASSWORD = "secret"
-_SCRYPT_COST = 2
 
 
 class Repository:
@@ -41,8 +35,7 @@ class Repository:
         self._directory = directory
         self._seen_entries: set[str] = set()
         self._archived: set[bytes] = set()
-        self._restic("init").check_returncode()
-        self._weaken_key()
+        create_repository(directory, _PASSWORD)
 
     def has_archived(self, value: str) -> bool:
         """Return whether a value has been uploaded in a compressed file, as the files of a WAL archive are.
@@ -64,29 +57,6 @@ class Repository:
                 file = archive.extractfile(member) if member.name.endswith(".gz") else None
                 if file is not None:
                     self._archived.add(gzip.decompress(file.read()))
-
-    def _weaken_key(self) -> None:
-        """Replace the key file with a key file that is cheap to open.
-
-        restic calibrates scrypt to cost half a second of CPU time in every call, and has no option to change that.
-        """
-        salt, nonce = os.urandom(64), os.urandom(16)
-        derived = hashlib.scrypt(_PASSWORD.encode(), salt=salt, n=_SCRYPT_COST, r=1, p=1, dklen=64)
-        encryption_key, mac_aes_key, mac_multiplier = derived[:32], derived[32:48], derived[48:]
-
-        # restic encrypts with AES-256-CTR, and authenticates with Poly1305-AES.
-        master_key = self._restic("cat", "masterkey").stdout
-        ciphertext = Cipher(algorithms.AES(encryption_key), modes.CTR(nonce)).encryptor().update(master_key)
-        encrypted_nonce = Cipher(algorithms.AES(mac_aes_key), modes.ECB()).encryptor().update(nonce)
-        tag = Poly1305.generate_tag(mac_multiplier + encrypted_nonce, ciphertext)
-
-        (key_file,) = (self._directory / "keys").iterdir()
-        key = json.loads(key_file.read_text())
-        key.update(N=_SCRYPT_COST, r=1, p=1)
-        key.update(salt=base64.b64encode(salt).decode(), data=base64.b64encode(nonce + ciphertext + tag).decode())
-        content = json.dumps(key).encode()
-        key_file.with_name(hashlib.sha256(content).hexdigest()).write_bytes(content)
-        key_file.unlink()
 
     def _restic(self, *arguments: str) -> subprocess.CompletedProcess[bytes]:
         command = [self._binary, "--no-cache", f"--repo={self._directory}", *arguments]

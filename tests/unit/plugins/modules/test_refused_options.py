@@ -46,14 +46,16 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
     ],
 )
 def test_an_empty_list_is_refused_at_once(
-    module: types.ModuleType, options: dict[str, t.Any], capfd: pytest.CaptureFixture[str]
+    module: types.ModuleType,
+    options: dict[str, t.Any],
+    capfd: pytest.CaptureFixture[str],
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    begun = time.monotonic()
+    monkeypatch.setattr(time, "sleep", lambda _seconds: pytest.fail("the module waits before it tries again"))
     with patch_module_args({"endpoints": [], **options}), pytest.raises(SystemExit):
         module.main()
     answer = json.loads(capfd.readouterr().out)
     assert (answer["msg"], answer["remedy"]) == ("endpoints is empty. Set endpoints.", "Set endpoints.")
-    assert time.monotonic() - begun < 5
 
 
 def test_information_on_no_endpoint_is_empty(capfd: pytest.CaptureFixture[str]) -> None:

@@ -377,19 +377,19 @@ def test_old_pieces_are_looked_for_once_an_hour(
     monkeypatch.setattr("time.time", lambda: now[0])
 
     def wait(_seconds: float) -> bool:
-        now[0] += 10
+        now[0] += 100
         return now[0] > 1000 + 3 * 3600
 
     monkeypatch.setattr(stopping, "wait", wait)
-    archive(config(member, tmp_path), stopping)
+    archive(config(member, tmp_path, log_every=600), stopping)
     assert helpers.call_count == 3
 
 
-def config(member: Member, directory: Path) -> Config:
+def config(member: Member, directory: Path, log_every: int = 60) -> Config:
     (directory / "etcd.env").write_text(f'ETCD_DATA_DIR="{directory}"\nETCD_WAL_DIR="{member.log}"\n')
     (directory / "member").mkdir()
     (directory / "member" / "snap").symlink_to(member.raft)
-    values = {"cluster": "etcd", "directory": str(member.backups), "log_every": 60, "offset": 7}
+    values = {"cluster": "etcd", "directory": str(member.backups), "log_every": log_every, "offset": 7}
     values["metrics"] = str(directory)
     (directory / "backup.json").write_text(json.dumps(values))
     return Config(str(directory / "backup.json"), values)

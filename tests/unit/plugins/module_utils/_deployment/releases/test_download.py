@@ -21,8 +21,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 )
 
 PATIENCE = 0.4
-# Far less than what would pass if the time-out counted per address, per read or not at all.
-SOON = 5.0
 NEVER = 300.0  # a timeout that even a busy machine does not reach
 
 
@@ -68,7 +66,7 @@ def sends(*parts: bytes, pause: float = 0.0, hangs: bool = False) -> t.Callable[
             if pause:
                 over.wait(pause)
         if hangs:
-            over.wait(60)
+            over.wait(NEVER)
 
     return answer
 
@@ -117,26 +115,31 @@ def test_slow_download_may_exceed_the_timeout() -> None:
     ids=["says nothing", "ends within the headers", "trickles headers", "stalls", "stalls with no length"],
 )
 def test_hanging_download_times_out(answer: t.Callable[[socket.socket, threading.Event], None]) -> None:
-    with server(answer) as url:
-        start = time.monotonic()
+    has_finished = threading.Event()
+
+    def answer_and_finish(connection: socket.socket, over: threading.Event) -> None:
+        answer(connection, over)
+        has_finished.set()
+
+    with server(answer_and_finish) as url:
         with pytest.raises(ReleaseError, match=r"timed out after 0\.4 s"):
             UrlFetcher(PATIENCE).read(url, limit=10)
-        assert time.monotonic() - start < SOON
+        assert not has_finished.is_set(), "the download waited for the server"
 
 
 def test_slow_name_resolution_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
-    over = threading.Event()
+    over, has_finished = threading.Event(), threading.Event()
 
     def resolve(*_args: t.Any, **_kwargs: t.Any) -> t.Any:
-        over.wait(60)
+        over.wait(NEVER)
+        has_finished.set()
         raise OSError("too late")
 
     with monkeypatch.context() as patch:
         patch.setattr(socket, "getaddrinfo", resolve)
-        start = time.monotonic()
         with pytest.raises(ReleaseError, match="timed out"):
             UrlFetcher(PATIENCE).read("http://mirror.example.com/x", limit=10)
-        assert time.monotonic() - start < SOON
+        assert not has_finished.is_set(), "the download waited for the name server"
         over.set()
 
 

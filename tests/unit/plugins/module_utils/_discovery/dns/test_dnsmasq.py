@@ -312,6 +312,7 @@ def test_a_run_killed_anywhere_is_finished_by_the_next(
     previous = "txt-record=example.com,previous\n"
     for allowed in range(100):
         host = Host(tmp_path / str(allowed))
+        monkeypatch.setattr(_dnsmasq, "time", host)
         host.serve()
         host.dnsmasq().add(previous)
         with monkeypatch.context() as patch:

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Any Python from 3.9 on can run the tools; they look for those that the tests need themselves.
+# The tools run with Python 3.9 or newer, and find the interpreters that the tests need.
 PYTHON ?= python3
 STAGES = $(PYTHON) -m tests.tools.stages
+SOAK_PARTS = $(PYTHON) -m tests.tools.soak
 DEMO = $(PYTHON) -m tests.tools.demo
 
 .DEFAULT_GOAL := help
@@ -12,8 +13,10 @@ DEMO = $(PYTHON) -m tests.tools.demo
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
+	@printf '\nParts of the soak test, as in "make soak PART=backups":\n'
+	@$(SOAK_PARTS) --list
 
-setup: ## make .venv, .cache and the collection's link; every other target does so itself
+setup: ## create .venv and .cache; the other targets do this when they need to
 	@$(STAGES) $@
 
 quick: ## linters and unit tests, within a minute
@@ -37,7 +40,7 @@ sanity: ## ansible-test sanity, ansible-core 2.16 and 2.22
 integration: ## modules and plans against real etcd on loopback
 	@$(STAGES) releases $@
 
-system: ## clusters on test hosts, asked from Python (root; installs podman)
+system: ## whole clusters on test hosts (root; installs podman)
 	@$(STAGES) releases lab $@
 
 machines: ## a first rollout on a real kernel, with SELinux and simulated power cuts (root)
@@ -46,16 +49,15 @@ machines: ## a first rollout on a real kernel, with SELinux and simulated power 
 molecule: ## all scenarios on test hosts (root; installs podman)
 	@$(STAGES) releases lab $@
 
-bench: ## roll-outs beside the smallest script that does the same
+bench: ## measure rollouts, backups and restores (root)
 	@$(STAGES) releases lab
 	@$(STAGES) $@
 
-test: ## everything, with a table of times
+test: ## all tests that this machine can run, except the soak test
 	@$(STAGES) $@
 
-soak: ## all versions of ansible-core, more kills, failures and histories, for hours: before a release
-	@$(STAGES) releases lab
-	@$(STAGES) $@
+soak: ## the tests before a release, which take hours; resumes after an interruption
+	@$(SOAK_PARTS) $(PART)
 
 demo: ## a three-member cluster on this machine
 	@$(DEMO) start
@@ -63,5 +65,5 @@ demo: ## a three-member cluster on this machine
 demo-stop: ## stop the demo's members; their data stays
 	@$(DEMO) stop
 
-clean: demo-stop ## stop the demo, and remove all that was made in the checkout
+clean: demo-stop ## stop the demo, and remove all generated files
 	rm -rf .venv .cache .ansible .hypothesis .ruff_cache

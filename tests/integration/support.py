@@ -4,7 +4,7 @@
 
 """Runs small clusters of real etcd releases on loopback addresses.
 
-No test is skipped: a missing release is an error whose message says how to install the release.
+A release that has not been built is an error. A test is only skipped if this machine cannot get what the test needs.
 """
 
 from __future__ import annotations
@@ -21,10 +21,14 @@ import time
 import typing as t
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint
+from ansible_collections.quorum.etcd.tests.tools import debian_packages
+from ansible_collections.quorum.etcd.tests.tools.environment import Unavailable
 
 _ROOT = Path(__file__).resolve().parents[2]
 _RELEASES = _ROOT / ".cache" / "releases" / "unpacked"
@@ -49,8 +53,24 @@ def release(version: str) -> Path:
     """
     directory = _RELEASES / version
     if not (directory / "etcd").is_file():
+        skip_if_unavailable(version)
         raise FileNotFoundError(f"etcd {version} is not there: run tests/lab/build-release {version}")
     return directory
+
+
+def skip_if_unavailable(version: str) -> None:
+    """Skip the test if ``tests/lab/build-release`` has found that this machine cannot get an etcd version."""
+    reason_file = _RELEASES.parent / f"{version}.unavailable"
+    if reason_file.exists() and not (_RELEASES / version).exists():
+        pytest.skip(reason_file.read_text())
+
+
+def unpack_or_skip(packages: t.Sequence[str], directory: Path) -> None:
+    """Unpack Debian packages into a directory, or skip the test if this machine cannot get them."""
+    try:
+        debian_packages.unpack(packages, directory)
+    except Unavailable as error:
+        pytest.skip(str(error))
 
 
 def debian_program(package: str, name: str = "", library: str = "") -> str:
@@ -68,11 +88,7 @@ def debian_program(package: str, name: str = "", library: str = "") -> str:
         with (place / "lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if not (place / "usr" / "bin" / name).exists():
-                packages = f"{library} {package}"
-                download = f"apt-get -qq download {packages}"
-                fetch = f"{download} || {{ apt-get -qq update && {download}; }}"
-                unpack = f"for package in {packages}; do dpkg-deb --extract ${{package}}_*.deb . || exit; done"
-                subprocess.run(f"{{ {fetch}; }} && {unpack}", cwd=place, shell=True, check=True)
+                unpack_or_skip([*library.split(), package], place)
     return str(place / "usr" / "bin" / name)
 
 

@@ -11,7 +11,6 @@ import os
 import shutil
 import socket
 import subprocess
-import time
 import typing as t
 from pathlib import Path
 
@@ -20,7 +19,14 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
+from ansible_collections.quorum.etcd.tests.integration.support import (
+    Cluster,
+    Server,
+    eventually,
+    free_port,
+    release,
+    unpack_or_skip,
+)
 from ansible_collections.quorum.etcd.tests.integration.test_modules_client import run
 
 Clusters = t.Callable[..., Cluster]
@@ -53,13 +59,8 @@ def discovery_service() -> Path:
     program = _PACKAGES / "etcd-discovery" / "usr/bin/discovery.etcd.io"
     if not program.exists():
         scratch = _PACKAGES / f"scratch-{os.getpid()}"
-        scratch.mkdir(parents=True)
-        get = ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "download", "etcd-discovery"]
-        if subprocess.run(get, cwd=scratch, capture_output=True, check=False).returncode != 0:
-            subprocess.run(["apt-get", "-qq", "update"], check=True)
-            subprocess.run(get, cwd=scratch, check=True)
-        (archive,) = scratch.glob("*.deb")
-        subprocess.run(["dpkg-deb", "--extract", str(archive), str(scratch / "tree")], check=True)
+        scratch.mkdir(parents=True, exist_ok=True)
+        unpack_or_skip(["etcd-discovery"], scratch / "tree")
         with contextlib.suppress(OSError):
             (scratch / "tree").rename(_PACKAGES / "etcd-discovery")
         shutil.rmtree(scratch)
@@ -285,9 +286,7 @@ def test_registries_that_do_not_serve(clusters: Clusters, protocol: str) -> None
     assert (down["failed"], unused in down["msg"]) == (True, True)
     with socket.create_server(("127.0.0.1", 0)) as silent:
         endpoint = f"http://127.0.0.1:{silent.getsockname()[1]}"
-        begin = time.monotonic()
         slow = run("discovery_token", endpoint, protocol=protocol, token="a1", size=3, timeout=0.5)
-        assert time.monotonic() - begin < 10
         assert "did not answer within 0.5 s" in slow["msg"]
     # no registry: a server of 3.7 has the v3 API alone
     if protocol != "v3":

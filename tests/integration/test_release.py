@@ -51,8 +51,7 @@ class Handler(http.server.SimpleHTTPRequestHandler):
 
 @pytest.fixture(scope="module")
 def mirror() -> Path:
-    for version in ("3.4.23", "3.5.35", VERSION, "3.7.3"):
-        release(version)
+    release(VERSION)
     return CACHE / "mirror"
 
 
@@ -76,6 +75,7 @@ def silent() -> t.Iterator[str]:
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.5.35", VERSION, "3.7.3"])
 def test_from_a_server_after_one_that_is_silent(tmp_path: Path, served: str, silent: str, version: str) -> None:
+    release(version)
     dest = tmp_path / "opt" / version
     params = {"version": version, "dest": str(dest), "sources": [silent, served], "timeout": 3}
     start = time.monotonic()

@@ -23,7 +23,8 @@ _ROOT = Path(__file__).resolve().parents[2]
 if str(_ROOT / ".cache") not in sys.path:
     sys.path.insert(0, str(_ROOT / ".cache"))
 
-from ansible_collections.quorum.etcd.tests.system.harness import LAB, Cluster, MakeCluster, Writer, lab
+from ansible_collections.quorum.etcd.tests.integration.support import skip_if_unavailable
+from ansible_collections.quorum.etcd.tests.system.harness import LAB, VERSION, Cluster, MakeCluster, Writer, lab
 
 _FAILED = pytest.StashKey[bool]()
 
@@ -59,6 +60,7 @@ def make_cluster(request: pytest.FixtureRequest) -> t.Iterator[MakeCluster]:
         def make(
             members: int = 3, spares: int = 0, *, rolled_out: bool = True, suite: str = "latest", **variables: t.Any
         ) -> Cluster:
+            skip_if_unavailable(variables.get("etcd_version", VERSION))
             names = [f"etcd{number}" for number in range(1, members + spares + 1)]
             hosts = stack.enter_context(lab(names, suite))
             cluster = Cluster(hosts, members, directory, variables)

@@ -1,0 +1,48 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Unpack Debian 12 packages that provide programs for the tests, without installing the packages."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import tempfile
+import typing as t
+from pathlib import Path
+
+from .environment import Unavailable
+
+_OS_RELEASE = Path("/etc/os-release")
+
+
+def unpack(packages: t.Sequence[str], directory: Path) -> None:
+    """Download packages, each given as ``NAME`` or ``NAME=VERSION``, and unpack them into a directory.
+
+    :raises Unavailable: the download failed, and this is not Debian 12 or the user is not root.
+    :raises subprocess.CalledProcessError: the download failed for root on Debian 12, where no test may be skipped.
+    """
+    if shutil.which("apt-get") is None:
+        raise Unavailable(f"needs {' and '.join(packages)} from Debian 12, and this machine has no apt-get")
+    with tempfile.TemporaryDirectory() as downloads:
+        try:
+            _download(packages, downloads)
+        except subprocess.CalledProcessError:
+            if os.geteuid() == 0 and _is_debian_12():
+                raise
+            raise Unavailable(f"needs {' and '.join(packages)} from Debian 12, which apt-get cannot download") from None
+        for archive in Path(downloads).glob("*.deb"):
+            subprocess.run(["dpkg-deb", "--extract", archive, directory], check=True)
+
+
+def _download(packages: t.Sequence[str], directory: str) -> None:
+    download = ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "download", *packages]
+    if subprocess.run(download, cwd=directory, capture_output=True, check=False).returncode != 0:
+        subprocess.run(["apt-get", "-qq", "update"], check=True)
+        subprocess.run(download, cwd=directory, check=True)
+
+
+def _is_debian_12() -> bool:
+    return _OS_RELEASE.exists() and "VERSION_CODENAME=bookworm" in _OS_RELEASE.read_text().splitlines()

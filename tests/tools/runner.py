@@ -1,0 +1,267 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run test stages in parallel, each with its own log, and report their outcomes.
+
+A stage that this machine cannot run is skipped, and the report gives the reason.
+"""
+
+from __future__ import annotations
+
+import collections
+import concurrent.futures
+import contextlib
+import dataclasses
+import os
+import re
+import signal
+import subprocess
+import sys
+import threading
+import time
+import typing as t
+from pathlib import Path
+
+from . import environment
+from .environment import CACHE, MAIN, ROOT, Environment
+
+LOG_DIRECTORY = CACHE / "logs"
+# A command that exits with this status skips its stage. The last line of its output is the reason.
+SKIPPED_EXIT_STATUS = 77
+PASSED, FAILED, SKIPPED = "ok", "FAILED", "skipped"
+
+_PARALLEL_STAGES = 3
+_SHOWN_LOG_LINES = 60
+_NAME_WIDTH = 19
+_SKIPPED_BY_PYTEST = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)$", re.MULTILINE)
+
+Command = t.Tuple[str, ...]
+
+
+@dataclasses.dataclass(frozen=True)
+class Stage:
+    """Commands that pass or fail together."""
+
+    name: str
+    commands: tuple[Command, ...]
+    needs: tuple[str, ...] = ()
+    """The stages that must pass first, if they are in the same run."""
+    environment: Environment = MAIN
+    error_prefixes: tuple[str, ...] = ()
+    """How the log lines begin that explain a failure. Without such lines, the end of the log is shown."""
+
+    @property
+    def log(self) -> Path:
+        return LOG_DIRECTORY / f"{self.name}.log"
+
+
+@dataclasses.dataclass(frozen=True)
+class Outcome:
+    """The result of a stage."""
+
+    status: str
+    seconds: float = 0.0
+    reason: str = ""
+    """Why the stage's commands did not run."""
+    cpu_seconds: float = 0.0
+    """The CPU time of the stage's processes, without the processes on test hosts."""
+    skipped_tests: t.Mapping[str, int] = dataclasses.field(default_factory=dict)
+    """The number of tests that pytest has skipped, by reason."""
+
+
+class Runner:
+    """Starts each stage as soon as the stages that it needs have passed, and fewer than three stages are running."""
+
+    def __init__(self, stages: t.Sequence[Stage], earlier_outcomes: t.Mapping[str, Outcome] | None = None) -> None:
+        """Prepare a run. Stages may also need the stages that have ``earlier_outcomes``."""
+        self._stages = stages
+        self._outcomes = dict(earlier_outcomes or {})
+        self._processes: set[subprocess.Popen[bytes]] = set()
+        self._lock = threading.Lock()
+        self._is_stopped = False
+
+    def run(self) -> dict[str, Outcome]:
+        """Run the stages, and return their outcomes and the earlier outcomes by name."""
+        LOG_DIRECTORY.mkdir(parents=True, exist_ok=True)
+        waiting = list(self._stages)
+        known_names = {*self._outcomes, *(stage.name for stage in self._stages)}
+        running: dict[concurrent.futures.Future[Outcome], Stage] = {}
+        with concurrent.futures.ThreadPoolExecutor(_PARALLEL_STAGES) as pool, self._terminating_processes():
+            while waiting or running:
+                for stage in list(waiting):
+                    needs = [name for name in stage.needs if name in known_names]
+                    if not all(name in self._outcomes for name in needs):
+                        continue
+                    blocked = self._outcome_if_blocked(needs)
+                    if blocked:
+                        waiting.remove(stage)
+                        self._record(stage, blocked)
+                    elif self._has_capacity(stage, running.values()):
+                        waiting.remove(stage)
+                        running[pool.submit(self._run_stage, stage)] = stage
+                if running:
+                    done, _pending = concurrent.futures.wait(running, return_when=concurrent.futures.FIRST_COMPLETED)
+                    for future in done:
+                        self._record(running.pop(future), future.result())
+        return self._outcomes
+
+    def _outcome_if_blocked(self, needs: t.Sequence[str]) -> Outcome | None:
+        """Return the outcome of a stage that cannot run, because a stage that it needs has failed or was skipped."""
+        for status in (FAILED, SKIPPED):
+            for name in needs:
+                if self._outcomes[name].status == status:
+                    reason = self._outcomes[name].reason or f"needs {name}, which has failed"
+                    return Outcome(status, reason=reason)
+        return None
+
+    @staticmethod
+    def _has_capacity(stage: Stage, running: t.Collection[Stage]) -> bool:
+        """Return whether a stage may start now.
+
+        Stages with clusters often wait, so one place is reserved for a stage that only computes.
+        """
+        stages_with_clusters = sum(bool(other.needs) for other in running)
+        return len(running) < _PARALLEL_STAGES and not (stage.needs and stages_with_clusters == _PARALLEL_STAGES - 1)
+
+    @contextlib.contextmanager
+    def _terminating_processes(self) -> t.Iterator[None]:
+        """Terminate the process groups of all running stages on exit."""
+        try:
+            yield
+        finally:
+            with self._lock:
+                self._is_stopped = True
+                for process in self._processes:
+                    if process.poll() is None:
+                        os.killpg(process.pid, signal.SIGTERM)
+
+    def _run_stage(self, stage: Stage) -> Outcome:
+        start = time.monotonic()
+        try:
+            environment.ensure(stage.environment)
+        except environment.Unavailable as error:
+            return Outcome(SKIPPED, reason=str(error))
+        has_failed, cpu_seconds = False, 0.0
+        with stage.log.open("wb") as log:
+            for command in stage.commands:
+                log.write(f"$ {' '.join(command)}\n".encode())
+                log.flush()
+                exit_status, command_cpu_seconds = self._run_command(command, log)
+                if exit_status == SKIPPED_EXIT_STATUS and not has_failed:
+                    return Outcome(SKIPPED, time.monotonic() - start, _read_log(stage).splitlines()[-1])
+                has_failed |= exit_status != 0
+                cpu_seconds += command_cpu_seconds
+        return Outcome(
+            FAILED if has_failed else PASSED,
+            time.monotonic() - start,
+            cpu_seconds=cpu_seconds,
+            skipped_tests=_count_skipped_tests(_read_log(stage)),
+        )
+
+    def _run_command(self, command: Command, log: t.BinaryIO) -> tuple[int, float]:
+        """Run a command in its own process group, and return its exit status and its CPU time in seconds."""
+        with self._lock:
+            if self._is_stopped:
+                return 1, 0.0
+            try:
+                process = subprocess.Popen(
+                    command,
+                    cwd=ROOT,
+                    env={**environment.variables(), "NO_COLOR": "1"},
+                    stdin=subprocess.DEVNULL,
+                    stdout=log,
+                    stderr=subprocess.STDOUT,
+                    start_new_session=True,
+                )
+            except OSError as error:
+                log.write(f"{error}\n".encode())
+                return 1, 0.0
+            self._processes.add(process)
+        _pid, wait_status, usage = os.wait4(process.pid, 0)
+        with self._lock:
+            process.returncode = os.waitstatus_to_exitcode(wait_status)
+            self._processes.discard(process)
+        return process.returncode, usage.ru_utime + usage.ru_stime
+
+    def _record(self, stage: Stage, outcome: Outcome) -> None:
+        """Store and print an outcome, with the relevant lines of the log if a command has failed."""
+        self._outcomes[stage.name] = outcome
+        line = f"{outcome.status:8}{stage.name:{_NAME_WIDTH}}{outcome.seconds:7.1f} s  {outcome.reason}"
+        print(line.rstrip(), flush=True)
+        if outcome.status == FAILED and not outcome.reason:
+            lines = _read_log(stage).splitlines()
+            lines = [line for line in lines if line.startswith(stage.error_prefixes)] or lines
+            shown = [*lines[-_SHOWN_LOG_LINES:], f"whole log: {stage.log}"]
+            print(*(f"    {line}" for line in shown), sep="\n", flush=True)
+
+
+def _read_log(stage: Stage) -> str:
+    return stage.log.read_text(errors="replace")
+
+
+def _count_skipped_tests(log: str) -> dict[str, int]:
+    counts: t.Counter[str] = collections.Counter()
+    for count, reason in _SKIPPED_BY_PYTEST.findall(log):
+        counts[reason] += int(count)
+    return dict(counts)
+
+
+def run_in_foreground(stage: Stage) -> int:
+    """Run one stage without a log, and return the exit status for this program."""
+    try:
+        environment.ensure(stage.environment)
+    except environment.Unavailable as error:
+        print(f"skipped {stage.name}: {error}")
+        return 0
+    has_failed = False
+    for command in stage.commands:
+        exit_status = subprocess.run(command, cwd=ROOT, env=environment.variables(), check=False).returncode
+        if exit_status == SKIPPED_EXIT_STATUS:
+            print(f"skipped {stage.name}")
+            break
+        has_failed |= exit_status != 0
+    return 1 if has_failed else 0
+
+
+def format_summary(outcomes: t.Mapping[str, Outcome], seconds: float) -> str:
+    """Return a table of the stages, the reasons for skipped tests, and a line with the totals."""
+    lines = ["", f"{'stage':{_NAME_WIDTH}}{'seconds':>9}{'processor':>11}  result"]
+    for name, outcome in sorted(outcomes.items(), key=lambda item: -item[1].seconds):
+        result = f"{outcome.status}: {outcome.reason}" if outcome.reason else outcome.status
+        lines.append(f"{name:{_NAME_WIDTH}}{outcome.seconds:9.1f}{outcome.cpu_seconds:11.1f}  {result}")
+    lines += [f"{'all':{_NAME_WIDTH}}{seconds:9.1f}", ""]
+
+    skipped_tests = [
+        f"{name:{_NAME_WIDTH}}{count:9}  {reason}"
+        for name, outcome in outcomes.items()
+        for reason, count in outcome.skipped_tests.items()
+    ]
+    if skipped_tests:
+        lines += [f"{'not run in':{_NAME_WIDTH}}{'tests':>9}  reason", *skipped_tests, ""]
+
+    counts = collections.Counter(outcome.status for outcome in outcomes.values())
+    skipped_stages = f", {counts[SKIPPED]} skipped" if counts[SKIPPED] else ""
+    lines.append(f"stages: {counts[PASSED]} passed, {counts[FAILED]} failed{skipped_stages}")
+    return "\n".join(lines)
+
+
+def report(target: str, outcomes: t.Mapping[str, Outcome], seconds: float) -> int:
+    """Print the summary of a ``make`` target, append the summary to ``times.txt``, and return the exit status."""
+    summary = format_summary(outcomes, seconds)
+    times = LOG_DIRECTORY / "times.txt"
+    with times.open("a") as file:
+        file.write(f"{time.strftime('%Y-%m-%d %H:%M')} make {target}\n{summary}\n\n")
+    print(f"{summary}\ntimes of earlier runs: {times}")
+    return 1 if any(outcome.status == FAILED for outcome in outcomes.values()) else 0
+
+
+def exit_with(main: t.Callable[[], int]) -> t.NoReturn:
+    """Exit with the status that ``main`` returns. SIGTERM raises an exception, so that running stages are stopped."""
+    signal.signal(signal.SIGTERM, lambda *_arguments: sys.exit(128 + signal.SIGTERM))
+    try:
+        sys.exit(main())
+    except (environment.SetupError, subprocess.CalledProcessError) as error:
+        sys.exit(f"setup: {error}")
+    except KeyboardInterrupt:
+        sys.exit(128 + signal.SIGINT)

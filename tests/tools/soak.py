@@ -1,0 +1,206 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run the parts of ``make soak`` one after another, and resume an earlier run of the same code.
+
+    python -m tests.tools.soak [PART...]    run these parts, or all parts
+    python -m tests.tools.soak --list       print the name and the subject of each part
+
+The progress is kept in ``.cache/soak``, separately for each commit and its uncommitted changes.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import subprocess
+import sys
+import time
+import typing as t
+from pathlib import Path
+
+from . import environment, runner
+from .environment import CACHE, MAIN, ROOT, RULEBOOK
+from .runner import PASSED, Command, Outcome, Stage
+from .stages import CORES_ONLY_IN_SOAK, PREPARE_MACHINES, PYTEST, TEST_HOSTS, select_stages
+
+PROGRESS_DIRECTORY = CACHE / "soak"
+# The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
+_RESULTS_FILE = "{results_file}"
+_DAMAGED_DATA = "tests/integration/test_damaged_data.py"
+
+
+@dataclasses.dataclass(frozen=True)
+class Part:
+    """Stages that run together."""
+
+    name: str
+    subject: str
+    stages: t.Sequence[Stage]
+
+
+def _pytest(*arguments: str, variables: t.Sequence[str] = ()) -> Command:
+    plugin = ("-p", "tests.tools.resume", f"--results-file={_RESULTS_FILE}")
+    return ("env", "SOAK=1", *variables, *PYTEST, *plugin, *arguments)
+
+
+def _part(name: str, subject: str, *commands: Command, **options: t.Any) -> Part:
+    """Return a part that consists of one stage."""
+    return Part(name, subject, [Stage(f"soak-{name}", commands, **options)])
+
+
+def _system_part(name: str, subject: str, files: str) -> Part:
+    """Return a part that runs system tests. In ``files``, the word ``users`` stands for ``test_users.py``."""
+    paths = [f"tests/system/test_{file}.py" for file in files.split()]
+    return _part(name, subject, _pytest("-n2", "--dist=loadfile", *paths), needs=TEST_HOSTS)
+
+
+def _sliced_parts(name: str, subject: str, count: int, path: str, needs: tuple[str, ...]) -> list[Part]:
+    """Return ``count`` parts that divide the tests of one file among them."""
+    return [
+        _part(
+            f"{name}-{number}",
+            f"{subject}, {number} of {count}",
+            _pytest("-n2", "--dist=worksteal", f"--slice={number}/{count}", path),
+            needs=needs,
+        )
+        for number in range(1, count + 1)
+    ]
+
+
+PARTS = (
+    Part("lint", "ansible-lint on all files, and two more examples", select_stages(["ansible-lint", "more-scenarios"])),
+    Part(
+        "sanity",
+        "ansible-test sanity with every Python, ansible-core 2.16 to 2.21",
+        select_stages(f"sanity-{core}" for core in ("2.16", "2.19", *CORES_ONLY_IN_SOAK)),
+    ),
+    Part(
+        "units",
+        "unit tests with the other versions of ansible-core",
+        select_stages(f"unit-{core}" for core in (*CORES_ONLY_IN_SOAK, "newest")),
+    ),
+    _part(
+        "simulation",
+        "the planner in simulated clusters",
+        _pytest("-n2", "tests/unit/test_simulation.py", variables=["HYPOTHESIS_PROFILE=search"]),
+    ),
+    _part(
+        "models",
+        "simulated failovers, restores and hidden machines",
+        _pytest(
+            "-n2",
+            "tests/unit/test_fencing_histories.py",
+            "tests/unit/test_hidden.py",
+            "tests/unit/test_history_sequences.py",
+            "tests/unit/plugins/plugin_utils/_planner/datacenters/test_failover.py",
+        ),
+    ),
+    _part(
+        "integration",
+        "modules against real servers",
+        _pytest("-n2", "--dist=worksteal", "tests/integration", f"--ignore={_DAMAGED_DATA}"),
+        needs=("releases",),
+    ),
+    *_sliced_parts("damage", "damaged data directories", 3, _DAMAGED_DATA, ("releases",)),
+    _system_part(
+        "adoption",
+        "clusters that other tools have set up",
+        "adopt adopt_clients adopt_standby former_tools not_adopted package takeover volume",
+    ),
+    _system_part(
+        "ansible", "other versions of ansible-core, ansible-runner, earlier releases", "ansible released runner"
+    ),
+    _system_part("backups", "backups, also to S3", "backup formats history new_machines s3 sandbox"),
+    _system_part("restores", "restores and lost data", "former_release lost_data moments restore v2_keys"),
+    _system_part("datacenters", "switchovers and failovers", "datacenters failover moved_house"),
+    _system_part("fencing", "a lost data center that returns", "split_brain"),
+    _system_part("discovery", "ways to create a cluster", "discovery dns dns_group dnsmasq firewall first_start proxy"),
+    _system_part("hosts", "containers, disks and addresses", "containers disks findings moved neighbours space"),
+    _system_part("clients", "applications that use the cluster", "clients operations patroni"),
+    _system_part("interruptions", "killed runs, random failures and reboots", "chaos interrupted linearizable reboot"),
+    _system_part(
+        "rollouts",
+        "changes, upgrades and membership",
+        "clusters concurrent destroy membership partial rollout upgrade upgrade_meanwhile",
+    ),
+    _system_part(
+        "security",
+        "TLS, users and compromised hosts",
+        "authority certificates client_certificate hostile_host tls unsafe_paths users",
+    ),
+    _part(
+        "alerts",
+        "repairs by Prometheus and ansible-rulebook",
+        _pytest("-s", "tests/system/test_alerts.py"),
+        needs=TEST_HOSTS,
+        environment=RULEBOOK,
+    ),
+    _part(
+        "machines",
+        "power cuts and failing disks on virtual machines",
+        PREPARE_MACHINES,
+        _pytest("tests/machines/test_failures.py"),
+        needs=TEST_HOSTS,
+    ),
+    *_sliced_parts("life-cycle", "sequences of the life-cycle test", 5, "tests/system/test_life_cycle.py", TEST_HOSTS),
+)
+
+
+def select_parts(names: t.Sequence[str]) -> list[Part]:
+    """Return the named parts, or all parts. The name ``damage`` stands for ``damage-1``, ``damage-2`` and so on."""
+    selected = []
+    for name in names:
+        matches = [part for part in PARTS if name in (part.name, part.name.rstrip("0123456789").removesuffix("-"))]
+        if not matches:
+            raise SystemExit(f"soak: no such part: {name}. Run make help for a list of the parts.")
+        selected += matches
+    return selected or list(PARTS)
+
+
+def identify_code(checkout: Path) -> str:
+    """Return the commit of a checkout, followed by a digest if tracked files have uncommitted changes."""
+    commit = subprocess.check_output(["git", "rev-parse", "--short=12", "HEAD"], cwd=checkout, text=True).strip()
+    changes = subprocess.check_output(["git", "diff", "--binary", "HEAD"], cwd=checkout)
+    return f"{commit}-{hashlib.sha256(changes).hexdigest()[:12]}" if changes else commit
+
+
+def run_parts(parts: t.Sequence[Part], progress: Path) -> dict[str, Outcome]:
+    """Run the stages that have not passed according to the directory ``progress``, and return all outcomes by name."""
+    progress.mkdir(parents=True, exist_ok=True)
+    outcomes: dict[str, Outcome] = {}
+    for part in parts:
+        remaining = []
+        for stage in part.stages:
+            if (progress / f"{stage.name}.passed").exists():
+                outcomes[stage.name] = Outcome(PASSED, reason="passed in an earlier run")
+            else:
+                remaining.append(_with_results_file(stage, progress / f"{stage.name}.results"))
+        preparations = select_stages(name for stage in remaining for name in stage.needs if name not in outcomes)
+        outcomes = runner.Runner([*preparations, *remaining], outcomes).run()
+        for stage in remaining:
+            if outcomes[stage.name].status == PASSED:
+                (progress / f"{stage.name}.passed").touch()
+    return outcomes
+
+
+def _with_results_file(stage: Stage, path: Path) -> Stage:
+    commands = tuple(tuple(word.replace(_RESULTS_FILE, str(path)) for word in command) for command in stage.commands)
+    return dataclasses.replace(stage, commands=commands)
+
+
+def main(arguments: t.Sequence[str]) -> int:
+    if list(arguments) == ["--list"]:
+        print(*(f"{part.name:16}{part.subject}" for part in PARTS), sep="\n")
+        return 0
+    start = time.monotonic()
+    parts = select_parts(arguments)
+    environment.ensure(MAIN)
+    environment.link_collection()
+    outcomes = run_parts(parts, PROGRESS_DIRECTORY / identify_code(ROOT))
+    return runner.report(" ".join(["soak", *arguments]), outcomes, time.monotonic() - start)
+
+
+if __name__ == "__main__":
+    runner.exit_with(lambda: main(sys.argv[1:]))

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Tests which stages the runner starts, and what it reports."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.tests.lab import machine_image
+from ansible_collections.quorum.etcd.tests.tools import debian_packages, environment, runner, stages
+from ansible_collections.quorum.etcd.tests.tools.runner import FAILED, PASSED, SKIPPED, Runner, Stage
+
+PASS, FAIL = ("true",), ("false",)
+SKIP = ("sh", "-c", f"echo details; echo no ptrace; exit {machine_image.SKIPPED_EXIT_STATUS}")
+
+
+@pytest.fixture(autouse=True)
+def _isolated(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(runner, "LOG_DIRECTORY", tmp_path / "logs")
+    monkeypatch.setattr(environment, "ensure", lambda _environment: None)
+    monkeypatch.setattr(environment, "link_collection", lambda: None)
+
+
+def run_stages(*given: Stage) -> dict[str, str]:
+    return {name: outcome.status for name, outcome in Runner(given).run().items()}
+
+
+def test_a_stage_starts_after_the_stages_that_it_needs(tmp_path: Path) -> None:
+    file = str(tmp_path / "built")
+    users = [Stage(f"user{number}", (("test", "-e", file),), needs=("build", "absent")) for number in range(4)]
+    statuses = run_stages(*users, Stage("build", (("touch", file),)))
+    assert list(statuses.values()) == [PASSED] * 5
+
+
+@pytest.mark.parametrize(
+    ("releases", "lab", "expected"), [(PASS, SKIP, SKIPPED), (PASS, FAIL, FAILED), (FAIL, SKIP, FAILED)]
+)
+def test_a_stage_shares_the_outcome_of_a_stage_that_it_needs(
+    releases: runner.Command, lab: runner.Command, expected: str
+) -> None:
+    system = Stage("system", (PASS,), needs=("releases", "lab"))
+    statuses = run_stages(Stage("releases", (releases,)), Stage("lab", (lab,)), system, Stage("unit", (PASS,)))
+    assert (statuses["system"], statuses["unit"]) == (expected, PASSED)
+
+
+@pytest.mark.parametrize(("command", "exit_status"), [(PASS, 0), (SKIP, 0), (FAIL, 1), (("no-such-program",), 1)])
+def test_only_a_failed_stage_fails_the_run(
+    monkeypatch: pytest.MonkeyPatch, command: runner.Command, exit_status: int
+) -> None:
+    monkeypatch.setattr(stages, "STAGES", (Stage("first", (command, PASS)), Stage("second", (PASS,))))
+    assert stages.main(["first", "second"]) == exit_status
+
+
+def test_the_summary_gives_the_reasons_for_skipped_stages_and_tests() -> None:
+    pytest_output = ("printf", r"SKIPPED [2] tests/a.py:7: needs root\nSKIPPED [3] tests/b.py: needs root\n")
+    given = [Stage("lab", (SKIP, FAIL)), Stage("system", (PASS,), needs=("lab",)), Stage("unit", (pytest_output,))]
+    summary = runner.format_summary(Runner(given).run(), 0)
+    assert summary.count("skipped: no ptrace") == 2
+    assert "5  needs root" in summary
+    assert summary.endswith("stages: 1 passed, 0 failed, 2 skipped")
+
+
+def test_a_stage_in_the_foreground_is_skipped(capfd: pytest.CaptureFixture[str]) -> None:
+    assert runner.run_in_foreground(Stage("machines", (SKIP, FAIL))) == 0
+    assert "no ptrace\nskipped machines" in capfd.readouterr().out
+
+
+def test_a_skip_does_not_hide_an_earlier_failure() -> None:
+    stage = Stage("machines", (FAIL, SKIP))
+    assert run_stages(stage) == {"machines": FAILED}
+    assert runner.run_in_foreground(stage) == 1
+
+
+@pytest.mark.parametrize("group", stages.GROUPS)
+def test_a_group_names_existing_stages(group: str) -> None:
+    assert sorted(stage.name for stage in stages.select_stages([group])) == sorted(stages.GROUPS[group])
+
+
+def test_a_kernel_that_does_not_boot_is_a_reason_to_skip(tmp_path: Path) -> None:
+    image = machine_image.Image(tmp_path)
+    image.kernel.write_text("#!/bin/sh\necho 'check_ptrace: Operation not permitted'; echo more; exit 1\n")
+    image.kernel.chmod(0o755)
+    with pytest.raises(machine_image.CannotBoot, match="check_ptrace: Operation not permitted"):
+        machine_image._check_kernel(image)
+
+
+@pytest.mark.parametrize(
+    ("user_id", "codename", "error"),
+    [
+        (0, "bookworm", subprocess.CalledProcessError),
+        (1000, "bookworm", environment.Unavailable),
+        (0, "noble", environment.Unavailable),
+    ],
+)
+def test_a_failed_download_is_an_error_only_for_root_on_debian_12(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, user_id: int, codename: str, error: type[Exception]
+) -> None:
+    (tmp_path / "apt-get").write_text("#!/bin/sh\nexit 100\n")
+    (tmp_path / "apt-get").chmod(0o755)
+    (tmp_path / "os-release").write_text(f"VERSION_CODENAME={codename}\n")
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(debian_packages, "_OS_RELEASE", tmp_path / "os-release")
+    monkeypatch.setattr("os.geteuid", lambda: user_id)
+    with pytest.raises(error):
+        debian_packages.unpack(["restic"], tmp_path)

@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Tests that the parts of the soak test are complete, and that an interrupted run resumes."""
+
+from __future__ import annotations
+
+import collections
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.tests.tools import environment, runner, soak, stages
+from ansible_collections.quorum.etcd.tests.tools.runner import FAILED, PASSED, SKIPPED, Stage
+
+ROOT = environment.ROOT
+
+
+@pytest.fixture(autouse=True)
+def _isolated(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(runner, "LOG_DIRECTORY", tmp_path / "logs")
+    monkeypatch.setattr(environment, "ensure", lambda _environment: None)
+
+
+def find_test_files(command: runner.Command) -> set[Path]:
+    """Return the test files that a pytest command selects."""
+    paths = [ROOT / word for word in command if word.startswith("tests/")]
+    files = {file for path in paths for file in (path.rglob("test_*.py") if path.is_dir() else [path])}
+    return files - {ROOT / word.partition("=")[2] for word in command if word.startswith("--ignore=")}
+
+
+def test_each_file_with_soak_tests_is_in_exactly_one_part() -> None:
+    """A file may also be divided into slices, of which each is in exactly one part."""
+    slices = collections.defaultdict(list)
+    for command in (command for part in soak.PARTS for stage in part.stages for command in stage.commands):
+        if "SOAK=1" in command:
+            for file in find_test_files(command):
+                slices[file].append(next((word for word in command if word.startswith("--slice=")), "--slice=1/1"))
+
+    expected = {*ROOT.glob("tests/system/test_*.py"), *ROOT.glob("tests/integration/test_*.py")}
+    expected |= {*ROOT.glob("tests/machines/test_*.py")} - {ROOT / "tests/machines/test_first_rollout.py"}
+    expected |= {
+        file for file in ROOT.glob("tests/unit/**/test_*.py") if re.search(r'"SOAK" in os\.', file.read_text())
+    }
+    assert set(slices) == expected, "Update PARTS in tests/tools/soak.py"
+    for file, found in slices.items():
+        assert found == [f"--slice={number}/{len(found)}" for number in range(1, len(found) + 1)], file
+
+
+def test_each_stage_belongs_to_a_target() -> None:
+    in_soak = [stage.name for part in soak.PARTS for stage in part.stages]
+    assert len(in_soak) == len(set(in_soak))
+    others = {stage.name for stage in stages.STAGES} - {*in_soak, *stages.GROUPS["test"], *stages.GROUPS["quick"]}
+    assert others == {"bench"}
+
+
+def test_parts_are_selected_by_name() -> None:
+    assert soak.select_parts([]) == list(soak.PARTS)
+    selected = soak.select_parts(["backups", "damage", "life-cycle-2"])
+    assert [part.name for part in selected] == ["backups", "damage-1", "damage-2", "damage-3", "life-cycle-2"]
+    with pytest.raises(SystemExit, match="no such part: back"):
+        soak.select_parts(["back"])
+
+
+def test_only_the_parts_that_have_not_passed_run_again(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    calls = tmp_path / "calls"
+
+    def make_stage(name: str, exit_status: int) -> Stage:
+        needs = () if name == "lab" else ("lab",)
+        return Stage(name, (("sh", "-c", f"echo {name} >>{calls}; exit {exit_status}"),), needs=needs)
+
+    monkeypatch.setattr(stages, "STAGES", (make_stage("lab", 0),))
+    exit_statuses = {"good": 0, "bad": 1, "impossible": runner.SKIPPED_EXIT_STATUS}
+    parts = [soak.Part(name, "", [make_stage(name, status)]) for name, status in exit_statuses.items()]
+    for expected_calls in ("lab good bad impossible", "lab bad impossible"):
+        calls.write_text("")
+        outcomes = soak.run_parts(parts, tmp_path / "progress")
+        assert calls.read_text().split() == expected_calls.split()
+        assert [outcomes[name].status for name in exit_statuses] == [PASSED, FAILED, SKIPPED]
+
+
+def test_a_commit_or_an_edit_starts_a_new_run(tmp_path: Path) -> None:
+    def commit() -> None:
+        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
+        for arguments in (["init"], ["add", "code"], [*identity, "commit", "--message=Change"]):
+            subprocess.run(["git", *arguments], cwd=tmp_path, check=True, capture_output=True)
+
+    (tmp_path / "code").write_text("first")
+    commit()
+    first = soak.identify_code(tmp_path)
+    assert soak.identify_code(tmp_path) == first
+    (tmp_path / "code").write_text("second")
+    edited = soak.identify_code(tmp_path)
+    commit()
+    assert len({first, edited, soak.identify_code(tmp_path)}) == 3
+
+
+SAMPLE_TESTS = """
+import os, pytest
+
+@pytest.fixture(scope="module")
+def make_cluster():
+    pass
+
+@pytest.fixture(autouse=True)
+def record(request):
+    name = request.node.name[5:]
+    with open("calls", "a") as calls:
+        calls.write(name + " ")
+    yield
+    assert name not in os.environ["FAILING"].split()
+
+def test_{0}1({1}): pass
+def test_{0}2({1}): pass
+"""
+
+
+def run_sample_tests(directory: Path, *options: str, failing: str = "") -> list[str]:
+    """Run two independent tests, and two tests that share a cluster. Return the names of the tests that have run."""
+    (directory / "test_alone.py").write_text(SAMPLE_TESTS.format("alone", ""))
+    (directory / "test_shared.py").write_text(SAMPLE_TESTS.format("shared", "make_cluster"))
+    (directory / "calls").write_text("")
+    result = subprocess.run(
+        [sys.executable, "-m", "pytest", "-p", "tests.tools.resume", "--results-file=results", *options],
+        cwd=directory,
+        env={**os.environ, "PYTHONPATH": str(ROOT), "FAILING": failing, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"},
+        check=False,
+    )
+    assert result.returncode == (1 if failing else 0)
+    return (directory / "calls").read_text().split()
+
+
+@pytest.mark.long
+def test_a_run_resumes_with_the_failed_tests_and_the_tests_that_share_their_cluster(tmp_path: Path) -> None:
+    assert len(run_sample_tests(tmp_path, "-p", "xdist.plugin", "-n1", failing="alone2 shared2")) == 4
+    assert run_sample_tests(tmp_path, failing="shared1") == ["alone2", "shared1", "shared2"]
+    assert run_sample_tests(tmp_path) == ["shared1", "shared2"]
+    assert run_sample_tests(tmp_path) == []
+
+
+@pytest.mark.long
+def test_a_slice_has_its_share_of_the_tests(tmp_path: Path) -> None:
+    assert run_sample_tests(tmp_path, "--slice=2/2") == ["alone2", "shared2"]

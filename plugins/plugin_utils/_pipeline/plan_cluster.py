@@ -30,7 +30,6 @@ from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_rest
 from .._desired.tls import next_change
 from .._desired.validation.validate_cluster import check_proxies, warnings
 from .._desired.variables import MemberSpec
-from .._planner.backups.v2_keys import describe_omitted_v2_keys
 from .._planner.plan import (
     BACKUP,
     CONVERGE,
@@ -45,6 +44,7 @@ from .._planner.plan import (
     Plan,
 )
 from .._planner.planner import members_text, plan, plan_text
+from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_complete, raise_if_invalid, read_spec
 from .plan_data import encode_host_plan

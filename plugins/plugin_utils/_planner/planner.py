@@ -18,9 +18,6 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.model import Desired, Member, ObservedHost
-from .backups.backup import append_version_backup, draft_backup
-from .backups.keys import draft_key_restore, draft_usage
-from .backups.restore import draft_restore
 from .changes.member_changes import find_member_changes
 from .changes.membership_checks import allow_for_unknown_members, check_foreign_cluster, check_learner_limit
 from .changes.order import order_changes
@@ -70,6 +67,9 @@ from .plan import (
     find_restart_changes,
     with_name,
 )
+from .snapshots.backup import append_version_backup, draft_backup
+from .snapshots.keys import draft_key_restore, draft_usage
+from .snapshots.restore import draft_restore
 from .startup.bootstrap import draft_bootstrap
 from .startup.cold_start import draft_cold_start
 from .text import members_text, plan_text, step_text

@@ -15,12 +15,12 @@ import typing as t
 from ....module_utils._core.model import Desired, FenceRecord, Member
 from ....module_utils._core.text import printable
 from ..._desired.datacenters import STANDS_BY
-from ..backups.restore import draft_restore
 from ..draft import Draft
 from ..hosts.matching import match_members
 from ..messages import Message, PlanWarning, raise_if_refused
 from ..plan import Step, Turn
 from ..refusals import Refusal
+from ..snapshots.restore import draft_restore
 from ..step_options import StopOptions
 from ..view import ClusterView
 from .lost_members import (

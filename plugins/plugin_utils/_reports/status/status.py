@@ -26,10 +26,10 @@ from ..._pipeline.cluster_history import (
     list_host_backups,
     select_backups,
 )
-from ..._planner.backups.v2_keys import describe_omitted_v2_keys
 from ..._planner.clients.connected import NameAddresses, name_no_addresses
 from ..._planner.datacenters.lost_members import describe_lost, describe_problems, find_lost_members
 from ..._planner.hosts.split import label_clusters
+from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from .clients import summarize_clients
 from .rows import Row, find_member, observed_row, unobserved_row, why_unobservable

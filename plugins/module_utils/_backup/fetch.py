@@ -18,13 +18,7 @@ _BLOCK_BYTES = 1 << 20
 
 
 def copy_for_fetch(paths: t.Iterable[str], directory: str) -> list[str]:
-    """Copy files to a directory of the connecting user, from which Ansible fetches them. Return the file names.
-
-    If this process runs as root, the copies belong to the directory's owner and have mode 0600. Otherwise they have
-    mode 0644.
-
-    :raises DataError: there is not enough disk space.
-    """
+    """Copy files to a directory of the connecting user, from which Ansible fetches them. Return the file names."""
     owner = os.stat(directory)
     names = []
     for path in paths:

@@ -76,10 +76,7 @@ class InstalledSchedule:
         return is_managed_unit(self._paths["timer"]) and os.path.exists(self._paths["config"])
 
     def foreign_units(self) -> list[str]:
-        """Return the paths of unit files that have the schedule's names, but that another tool has written.
-
-        An empty or unreadable file does not count.
-        """
+        """Return the paths of unit files that have the schedule's names, but that another tool has written."""
         return [path for path in self._unit_paths if read_text(path) and not is_managed_unit(path)]
 
     def digest(self) -> str:
@@ -95,17 +92,14 @@ class InstalledSchedule:
     def _is_outdated(self) -> bool:
         """Return whether any script of an earlier release still exists, or the units do not run the desired host tool.
 
-        The host tool is only checked if a tool was requested. The result is false if this user may not read the files.
+        The result is false if this user may not read the files.
         """
         with contextlib.suppress(PermissionError):
             return any(map(os.path.exists, self._former)) or (self._tool.is_requested and not self._runs_current_tool())
         return False
 
     def _runs_current_tool(self) -> bool:
-        """Return whether the units were started with the desired tool. Another module may have replaced the tool.
-
-        ``backup.pyz`` must be a trusted link to the current tool, and ``backup.sum`` must have that tool's checksum.
-        """
+        """Return whether the units were started with the desired tool. Another module may have replaced the tool."""
         is_linked = os.path.islink(self._tool_link) and os.readlink(self._tool_link) == self._tool.path
         if not is_linked or find_untrusted(self._tool_link) or not self._tool.is_current():
             return False
@@ -118,10 +112,7 @@ class InstalledSchedule:
 
     @property
     def _is_running(self) -> bool:
-        """Whether the timer and the WAL service, if installed, are enabled and active, and ``_has_python`` is true.
-
-        A unit that is activating counts as active. The result is false if the WAL service is enabled but not installed.
-        """
+        """Whether the timer and the WAL service, if installed, are enabled and active, and ``_has_python`` is true."""
         logs = os.path.exists(self._paths["log_service"])
         enabled = os.path.islink(self._enabled) and os.path.islink(self._log_enabled) == logs
         if not enabled or not self._has_python:

@@ -22,11 +22,7 @@ from .wal_archive.stored import list_cluster_backups
 def list_snapshots(path: str, cluster: str) -> list[dict[str, t.Any]]:
     """Return the metadata of the snapshots in the directory ``path``, newest first, or of the snapshot file ``path``.
 
-    In a directory, files without valid metadata are ignored, and a non-empty ``cluster`` selects the snapshots of that
-    cluster. For a data directory or a single file without metadata, only the path, size and modification time are
-    returned.
-
-    :raises InvalidInput: the path does not exist or cannot be read.
+    For a data directory or a single file without metadata, only the path, size and modification time are returned.
     """
     if is_backup_directory(path):
         return [dataclasses.asdict(snapshot) for snapshot in snapshots(path, cluster)]
@@ -53,8 +49,7 @@ def is_backup_directory(path: str) -> bool:
 def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
     """Return the time ranges that point-in-time recovery can restore, for each cluster with this name.
 
-    Each range has ``since`` and ``until`` in seconds since the epoch, and the ``cluster_id``. The list is empty if
-    ``cluster`` is empty or ``path`` is not a directory.
+    Each range has ``since`` and ``until`` in seconds since the epoch, and the ``cluster_id``.
     """
     return [
         {"since": since, "until": until, "cluster_id": kept.ids[0]}
@@ -83,10 +78,7 @@ def verify_backups(path: str, listed_snapshots: list[dict[str, t.Any]]) -> dict[
 
 
 def verify_single_backup(path: str, listed_snapshots: list[dict[str, t.Any]]) -> str:
-    """Verify a backup in any format, and return a note about what was verified.
-
-    :raises DataError: the backup is damaged, or cannot be unpacked. Only in the first case is it in ``damaged``.
-    """
+    """Verify a backup in any format, and return a note about what was verified."""
     try:
         with open_backup(path) as (_database, note):
             return note

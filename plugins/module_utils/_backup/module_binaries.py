@@ -21,11 +21,7 @@ from .snapshot.unprivileged import Ids
 
 
 def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
-    """Return the ``ETCDCTL_*`` environment variables for an endpoint and a connection, omitting empty values.
-
-    Without a key file, the certificate file is also the key. The password is only set with a user. TLS verification is
-    turned off if ``validate_certs`` is false.
-    """
+    """Return the ``ETCDCTL_*`` environment variables for an endpoint and a connection, omitting empty values."""
     variables = {
         "ETCDCTL_ENDPOINTS": endpoint,
         "ETCDCTL_CACERT": connection.ca_path,
@@ -44,10 +40,6 @@ def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     The binaries come from the option ``programs``, or else from the instance in ``config_dir``, or else from ``PATH``.
 
     With ``config_dir``, the connection is the instance's, and only the user and password come from the options.
-    Otherwise the connection options apply, with the first endpoint.
-
-    :raises InvalidInput: neither option is set, and etcdctl is not in ``PATH``.
-    :raises SnapshotError: no instance is installed in ``config_dir``, even if ``programs`` is set.
     """
     connection = connection_from_params(params)
     if params["config_dir"]:
@@ -73,7 +65,6 @@ def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids 
     the image.
 
     :param owner: the user ID and group ID with which etcd and etcdutl run; by default, see ``find_owner``.
-    :raises SnapshotError: no container engine has the image.
     """
     if release.startswith("/"):
         return Binaries(release, owner=owner)

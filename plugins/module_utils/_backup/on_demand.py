@@ -45,7 +45,6 @@ def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: st
     """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it.
 
     :param directory: the backup directory, which also contains the WAL archive. It is locked during the call.
-    :param cluster: the name of the cluster.
     :param moment: the point in time, in seconds since the epoch.
     :raises SnapshotError: the point in time cannot be restored.
     """

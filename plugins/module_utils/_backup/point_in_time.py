@@ -76,14 +76,10 @@ def snapshot_from_archive(
 ) -> Snapshot:
     """Write an ordinary snapshot of a point in time to ``file``, and return its description.
 
-    The snapshot is verified if ``members`` is given and the running members still have the history of its revision for
-    a comparison.
-
     :param backups: a backup directory with snapshots and the WAL archive.
     :param moment: the point in time in seconds since the epoch; by default the latest state.
     :param members: a function that observes the running cluster, for the verification.
     :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
-    :param cluster: the cluster's name.
     :raises SnapshotError: the point in time cannot be restored, a file is damaged, or at least half of the compared
         members have different data.
     :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
@@ -96,12 +92,7 @@ def _write_snapshot(
 ) -> Snapshot:
     """Replay the WAL with a temporary server, write the result to ``file``, and return its description.
 
-    The result is verified if ``members`` observes a cluster with the same hash. Otherwise its ``problem`` says why it
-    is not verified. Its ``cluster_id`` is empty, and the IDs of the base snapshot become its ``former_ids``. Its time
-    is the restored point in time. ``cluster`` is the cluster name to use if the base snapshot has none.
-
-    :raises SnapshotError: the replay failed, or the members had different data.
-    :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
+    ``cluster`` is the cluster name to use if the base snapshot has none.
     """
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
@@ -133,11 +124,9 @@ def _write_snapshot(
 def compatible_binaries(programs: Binaries, version: str) -> Binaries:
     """Return etcd binaries that can read a snapshot taken by etcd ``version``.
 
-    These are ``programs`` unless both versions can be parsed and the minor version of ``programs`` is older, as after a
-    downgrade. In that case, if ``programs`` are from a versioned container image, the binaries are copied from the
-    local image of ``version``. Otherwise, they are taken from the release directory of ``version`` on this host.
+    After a downgrade, ``programs`` may be too old for that snapshot.
 
-    :raises Refused: that release is not on this host. The detail ``needs`` says what to install.
+    :raises Refused: the required release is not on this host. The detail ``needs`` says what to install.
     """
     own, needed = Version.parse_or_none(programs.version), Version.parse_or_none(version)
     if own is None or needed is None or "/" in version or own[:2] >= needed[:2]:
@@ -157,10 +146,7 @@ def compatible_binaries(programs: Binaries, version: str) -> Binaries:
 
 
 def _release_location(programs: Binaries, version: str) -> str:
-    """Return where to expect another etcd version: an image of the same repository, or a sibling release directory.
-
-    If ``programs`` are neither from a versioned image nor in a release directory, the directory is below ``/opt/etcd``.
-    """
+    """Return where to expect another etcd version: an image of the same repository, or a sibling release directory."""
     image = ImageName.parse(programs.image) if programs.image else None
     if image is not None and image.version:
         return f"{image.repository}:{image.tag.replace(image.version, version)}"
@@ -172,7 +158,6 @@ def _release_location(programs: Binaries, version: str) -> str:
 def plan_replay(backups: str, cluster: str, moment: float | None, ids: t.Sequence[str]) -> Replay:
     """Choose an intact base snapshot and the pieces for a point in time, from the backup directory ``backups``.
 
-    :param cluster: the cluster's name.
     :param moment: seconds since the epoch, or ``None`` for the latest state.
     :param ids: IDs that the cluster has had; may be empty if no other cluster in the directory has that name.
     :raises SnapshotError: the point in time cannot be restored.
@@ -191,14 +176,11 @@ def snapshot_from_repository(
 ) -> Snapshot:
     """Write a snapshot of a point in time to ``file`` from a restic repository, and return its description.
 
-    The base snapshot and the WAL archives are downloaded to the directory of ``file``. The archives are tried in turn
-    until a replay succeeds, and each archive that fails is deleted again. A replayed snapshot is not verified against
-    the members. ``cluster`` is the cluster's name, and ``moment`` is in seconds since the epoch.
+    The base snapshot and the WAL archives are downloaded to the directory of ``file``. A replayed snapshot is not
+    verified against the members.
 
-    Without ``moment``, the latest state is restored, and a replay only counts if it does not end before the newest
-    snapshot. If no archive can be replayed, ``file`` is then the newest snapshot itself, and its ``problem`` says why.
-    With ``moment``, there is no such fallback.
-
+    :param moment: seconds since the epoch, or ``None`` for the latest state. Only the latest state falls back to
+        the newest snapshot if no archive can be replayed. The snapshot's ``problem`` then says why.
     :raises SnapshotError: no base snapshot can be fetched, or no archive can restore ``moment``.
     :raises Refused: there is too little space for a download, or the backup needs another release of etcd.
     """
@@ -238,14 +220,7 @@ def _stored_replay(
 ) -> Replay | None:
     """Plan the replay of a stored WAL archive to ``moment``, or return ``None`` if no base snapshot fits.
 
-    ``snapshot`` is tried first. If it does not fit, up to ``_MAX_OTHER_BASES`` other snapshots that may fit are fetched
-    into ``directory`` and tried in turn, and those that fail are deleted again.
-
-    Other snapshots are only tried if a chain with the cluster ID of ``snapshot`` covers the time. Without ``moment``
-    (for the latest state), such a chain must also contradict ``snapshot``, which then belongs to another timeline.
-
-    :raises SnapshotError: restic failed, a piece is damaged, or no archiver was reading the WAL at that time.
-    :raises Refused: there is too little disk space for another snapshot.
+    ``snapshot`` may belong to another timeline. If it does not fit, other snapshots are fetched into ``directory``.
     """
     replay = choose_intact_replay(chains, [snapshot], moment)
     position = read_position(snapshot)
@@ -269,11 +244,7 @@ def _stored_replay(
 
 
 def _may_begin_with(chain: Chain, listed: Listed) -> bool:
-    """Return whether a snapshot is worth fetching as the base of a chain.
-
-    The snapshot's raft index must not be after the chain's end, the chain must have the pieces to replay from that
-    index unless the index is 0 (unknown), and the chain must not contradict the snapshot (``contradicts_snapshot``).
-    """
+    """Return whether a snapshot is worth fetching as the base of a chain."""
     if listed.position.cluster_id != chain.cluster_id or listed.position.index > chain.pieces[-1].last:
         return False
     is_reached = not listed.position.index or bool(pieces_to_replay(chain.pieces, listed.position.index))
@@ -283,16 +254,13 @@ def _may_begin_with(chain: Chain, listed: Listed) -> bool:
 def _covers_time(chain: Chain, moment: float | None) -> bool:
     """Return whether ``moment`` is from the end of a chain's first piece to the end of its last piece.
 
-    The whole second in which the last piece ends counts. Every chain covers ``None``, the latest state.
+    Every chain covers ``None``, the latest state.
     """
     return moment is None or chain.pieces[0].until <= moment < chain.pieces[-1].until + 1
 
 
 def _compare_with_members(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
     """Compare a hash with the running members. Return why it is not verified, or an empty string if it matches.
-
-    The hash is not verified if ``members`` is ``None``, the cluster has no quorum, hashing would block the members for
-    too long, no member can compare it, or a minority of the members differs.
 
     :raises SnapshotError: at least half of the compared members had different data.
     """
@@ -310,8 +278,6 @@ def choose_intact_replay(
 ) -> Replay | None:
     """Return the result of ``choose_replay``, repeating the call without each base snapshot that is damaged.
 
-    The result is ``None`` if no intact base fits. A replay from the bootstrap has no snapshot file to check.
-
     :param moment: seconds since the epoch, or ``None`` for the latest state.
     :raises SnapshotError: a piece is damaged, or no archiver was reading the WAL at that time.
     """
@@ -325,15 +291,9 @@ def choose_intact_replay(
 def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
     """Plan a replay to the time ``moment`` on the newest snapshot that fits. Return ``None`` if no snapshot fits.
 
-    The chains that cover the time are tried from last to first. A snapshot fits a chain if it has the same cluster ID,
-    was not taken after ``moment``, does not contradict the chain, and the chain has the pieces to replay from it. A
-    snapshot whose raft index is beyond the chain's index at that time is only used if no other snapshot fits, and the
-    replay then ends at the snapshot's index. As its last choice, a chain that starts at the bootstrap needs no
-    snapshot. The base is then a placeholder with an empty path.
-
-    The chain with the newest raft state must come last. With ``moment``, the snapshots are tried by timestamp, the
-    latest first. If ``moment`` is ``None``, the latest state is chosen: ``taken`` must begin with the newest raft
-    state, timestamps are ignored, and only chains with the cluster ID of the first snapshot are tried.
+    The chain with the newest raft state must come last. If ``moment`` is ``None``, the latest state is chosen, and
+    ``taken`` must begin with the newest raft state. A chain that starts at the bootstrap needs no snapshot. The base is
+    then a placeholder with an empty path.
 
     :raises SnapshotError: a piece is damaged, or no archiver was reading the WAL at ``moment``.
     """

@@ -22,12 +22,9 @@ from .snapshot.repository import check_new_variables
 
 
 def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
-    """Return why backups cannot be stored in the repository with the environment variables in the desired ``files``.
+    """Return why backups cannot be stored in the repository that the desired ``files`` name, or an empty string.
 
-    Return an empty string without a test if ``files`` is empty or the installed schedule already has these variables.
-    Otherwise, return the result of ``check_new_variables``, which is empty if no problem is known. That test gets the
-    schedule's etcd binaries if they are installed, with the new etcd login. Outside check mode, it also writes to the
-    repository and records its outcome on the host.
+    Outside check mode, the test writes to the repository and records its outcome on the host.
 
     :param files: the content of the schedule's files by kind, such as ``config`` and ``environment``.
     :raises Unresponsive: the file system of the backup directory does not answer.

@@ -185,11 +185,7 @@ def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
 def _copy_member_data(data_dir: str, wal_dir: str, copy: str) -> None:
     """Replace the directory ``copy`` with a copy of a member's database and WAL, as far as they exist.
 
-    The copy only starts when the database has not changed for ``_IDLE_SECONDS``, and is repeated if the database
-    changes meanwhile. A server without quorum may keep running, because it only writes while it applies its last
-    entries.
-
-    :raises DataError: the database still changes after ``_COPY_TIMEOUT_SECONDS``, or the data cannot be copied.
+    A server without quorum may keep running, because it only writes while it applies its last entries.
     """
     database = os.path.join(data_dir, "member", "snap", "db")
     try:

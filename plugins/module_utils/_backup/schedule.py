@@ -29,19 +29,12 @@ _DIFF_FILES = ("timer", "config")
 
 
 def diff_text(files: t.Mapping[str, str]) -> str:
-    """Return the text of the timer unit and the configuration in ``files`` for a diff. Secrets are left out.
-
-    ``files`` has the content of the files by kind. The result joins ``timer`` and ``config``, if present.
-    """
+    """Return the text of the timer unit and the configuration in ``files`` for a diff. Secrets are left out."""
     return "".join(files.get(name, "") for name in _DIFF_FILES)
 
 
 def _reporting_settings(config: str) -> dict[str, str]:
-    """Extract the settings that determine the repository note and the metrics files from the text of ``backup.json``.
-
-    These are ``directory``, ``cluster``, ``config_dir``, ``metrics`` and ``service``. Missing settings are empty
-    strings, as are all settings if the text is not valid JSON.
-    """
+    """Extract the settings that determine the repository note and the metrics files from ``backup.json``."""
     with contextlib.suppress(ValueError):
         values = json.loads(config)
         return {name: values.get(name, "") for name in _REPORTING_SETTINGS}
@@ -71,11 +64,7 @@ def report_certificates(config_dir: str) -> None:
 def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, check_mode: bool) -> list[str]:
     """Give the backup directory to root if it belongs to the service user. Return the actions.
 
-    The directory is named in ``files["config"]``, the text of ``backup.json``. The result is empty if no directory is
-    named, or if only root can change it. Check mode only returns the actions.
-
     :raises Refused: another user can change the directory.
-    :raises Unresponsive: the file system of the directory does not answer.
     """
     directory = _reporting_settings(files.get("config", ""))["directory"]
     require_responsive([directory])
@@ -101,8 +90,7 @@ class Schedule(InstalledSchedule):
     def _install_tool(self, service_user: str) -> None:
         """Install the host tool and point the link ``backup.pyz`` to it, unless no tool is requested.
 
-        The configuration directory is first given to root if ``service_user`` owns it. The link is replaced atomically,
-        because running units can start the tool again at any time.
+        The link is replaced atomically, because running units can start the tool again at any time.
         """
         if not self._tool.is_requested:
             return
@@ -120,18 +108,12 @@ class Schedule(InstalledSchedule):
     def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
         """Install the host tool and the files that differ, and restart the units if needed. Return the actions.
 
-        A backup directory of ``service_user`` is always given to root. Nothing else happens unless a file differs or
-        has to be removed, a unit is not running, or the tool is outdated. In those cases, the tool and the files are
-        installed, and the timer and the WAL service, if any, are restarted and enabled. This also repairs the
-        interpreter link, and removes the scripts of earlier releases and metrics that no longer apply. Check mode only
-        returns the actions.
+        A backup directory of ``service_user`` is always given to root.
 
         :param files: the desired content by kind: ``config``, ``environment``, ``service``, ``timer`` and
             ``log_service``. A file whose kind is missing is removed.
         :raises Refused: another tool has units with the same names, or a directory belongs to a user other than root
             and ``service_user``.
-        :raises ServiceError: a ``systemctl`` command failed.
-        :raises Unresponsive: the file system of the backup directory does not answer.
         """
         foreign = self.foreign_units()
         if foreign:
@@ -174,11 +156,7 @@ class Schedule(InstalledSchedule):
     def remove(self, *, check_mode: bool = False) -> list[str]:
         """Stop the timer and the WAL archiver, and remove the schedule's files and metrics. Return the actions.
 
-        A backup in progress is not stopped. The backups are kept, as are unit files that another tool has written. If
-        none of the schedule's files in the configuration directory exists, nothing happens, even if unit files exist.
-        Check mode only returns the actions.
-
-        :raises ServiceError: a ``systemctl`` command failed.
+        A backup in progress is not stopped. The backups are kept, as are unit files that another tool has written.
         """
         units = [path for path in self._unit_paths if is_managed_unit(path)]
         own = [self._python, self._tool_link, self._started_checksum, *self._former]
@@ -199,8 +177,7 @@ class Schedule(InstalledSchedule):
     def flush_log(self) -> None:
         """Archive the WAL up to now by restarting the running archiver, which writes its buffer when it stops.
 
-        Nothing happens if the archiver is not installed or not running, and failures are ignored. If other systemd jobs
-        would block the restart, the archiver is stopped, and its start is only queued.
+        Nothing happens if the archiver is not installed or not running, and failures are ignored.
         """
         if not os.path.exists(self._paths["log_service"]):
             return
@@ -228,10 +205,7 @@ class Schedule(InstalledSchedule):
         remove_metrics(_reporting_settings(read_text(self._paths["config"])), *subjects)
 
     def _systemctl(self, *words: str) -> None:
-        """Run ``systemctl`` with these arguments.
-
-        :raises ServiceError: the command failed.
-        """
+        """Run ``systemctl`` with these arguments."""
         code, out, problem = self._run(["systemctl", *words])
         if code:
             raise ServiceError(

@@ -45,13 +45,7 @@ class AutoTransport:
         self._settled = not connection.validate_certs and endpoint.startswith("https:")
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
-        """Make a call. If the gateway cannot serve it, switch to gRPC for good and repeat the call.
-
-        The switch happens if the gateway is disabled or unusable, or if it loses the connection to its own server
-        during a read that is safe to repeat. Other errors are raised. The switch is only attempted once, and never for
-        an https endpoint whose certificate is not validated. If the gRPC libraries are missing, the gateway's error is
-        raised, with a remedy that mentions them.
-        """
+        """Make a call. If the gateway cannot serve it, switch to gRPC for good and repeat the call."""
         try:
             return self._transport.call(rpc, request, timeout=timeout)
         except ClientError as error:
@@ -77,11 +71,7 @@ class AutoTransport:
 
 
 def is_gateway_failure(error: ClientError) -> bool:
-    """Return whether an error means that the HTTP gateway is disabled or unusable, rather than that etcd failed.
-
-    The error's ``reason`` decides. For ``NotFound``, it must equal ``GATEWAY_OFF``. For any other error, it must
-    contain one of ``GATEWAY_ERRORS``.
-    """
+    """Return whether an error means that the HTTP gateway is disabled or unusable, rather than that etcd failed."""
     reason = str(error.details.get("reason", ""))
     if isinstance(error, NotFound):
         return reason == GATEWAY_OFF
@@ -91,9 +81,7 @@ def is_gateway_failure(error: ClientError) -> bool:
 def check_certificate(endpoint: str, connection: Connection, *, transport: str) -> None:
     """Check that a server will still accept the client certificate after authentication is enabled.
 
-    No request is sent. The check passes without a client certificate, with the ``transport`` ``grpc``, for an http
-    endpoint, and for a certificate without a common name. With the ``transport`` ``auto``, it also passes if a gRPC
-    transport can be created.
+    No request is sent.
 
     :raises Refused: the certificate has a common name, and only the gateway can be used.
     :raises InvalidInput: the certificate cannot be read.

@@ -99,10 +99,7 @@ class Client:
         self._transport.close()
 
     def verify_cluster(self, cluster_id: str) -> None:
-        """Check that ``cluster_id`` is the ID of the expected cluster, if the client expects a particular cluster.
-
-        :raises OtherCluster: the IDs differ.
-        """
+        """Check that ``cluster_id`` is the ID of the expected cluster, if the client expects a particular cluster."""
         if self._cluster_id and cluster_id != self._cluster_id:
             raise OtherCluster(
                 f"{self.endpoint} belongs to cluster {cluster_id}, not to {self._cluster_id}.",
@@ -120,7 +117,7 @@ class Client:
         """Check that the server belongs to the expected cluster, then make a modifying call and return the response.
 
         The check is a separate status request with its own ``timeout``, because etcd's API has no condition on the
-        cluster ID. The check is skipped if no particular cluster is expected.
+        cluster ID.
         """
         if self._cluster_id:
             self.verify_cluster(self.status(timeout=timeout).cluster_id)
@@ -356,8 +353,7 @@ class Client:
 
         ``b""`` matches all keys.
 
-        The keys are read in pages of bounded size, all at the same revision. If a compaction removes that revision, the
-        read starts again, for at most ``_MAX_READ_ATTEMPTS`` attempts in total.
+        The keys are read in pages of bounded size, all at the same revision.
 
         :raises InvalidInput: more than ``MAX_KEYS`` keys would be returned, or their values exceed ``MAX_VALUE_BYTES``.
         """
@@ -373,8 +369,6 @@ class Client:
         """Read the keys with a prefix, or the first ``limit`` (0: all), in pages at the revision of the first page.
 
         The result has all entries that were read, and the ``count`` of all keys with the prefix, even beyond ``limit``.
-
-        :raises InvalidInput: more than ``MAX_KEYS`` keys would be returned, or their values exceed ``MAX_VALUE_BYTES``.
         """
         keys = KeyRange.of_prefix(prefix)
         first = page = self.get_range(keys, limit=min(limit or _FIRST_PAGE_KEYS, _FIRST_PAGE_KEYS))
@@ -455,8 +449,6 @@ def connect(endpoint: str, connection: Connection, *, transport: str = "auto") -
     Like etcdctl, this accepts ``HOST:PORT``, which means https if a CA or client certificate is set, and otherwise
     http.
 
-    The client expects the cluster ``connection.cluster_id``, if that is set.
-
     :param transport: a key of ``TRANSPORTS``.
     :raises InvalidInput: the endpoint or a certificate file is not valid.
     """
@@ -521,7 +513,6 @@ def next_page_size(page: KeyPage) -> int:
     """Return how many keys to request for the page after ``page``, so that the response stays near ``_PAGE_BYTES``.
 
     The estimate assumes that neighboring keys have values as large as the largest in ``page``, which must not be empty.
-    The result is at least 1, and at most ten times the number of keys in ``page``.
     """
     largest = max(len(entry.value) for entry in page.entries)
     return max(1, min(10 * len(page.entries), _PAGE_BYTES // (largest + _KEY_OVERHEAD_BYTES)))

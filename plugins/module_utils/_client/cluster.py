@@ -44,14 +44,7 @@ class _EndpointReader:
         self.denied = False
 
     def read(self, request: t.Callable[[], _Read]) -> _Read | None:
-        """Return the result of ``request``, or ``None`` if it fails.
-
-        If the reader is ``silent``, no request is made.
-
-        A ``ClientError`` or a malformed answer is added to ``problems`` once, and rejected credentials set ``denied``.
-        ``silent`` is set if the server is unreachable or unavailable, or rejects the login. A learner's refusal sets
-        ``silent`` without adding a problem.
-        """
+        """Return the result of ``request``, or ``None`` if it fails."""
         if self.silent:
             return None
         try:
@@ -73,16 +66,12 @@ class _EndpointReader:
 def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False) -> ObservedEndpoint:
     """Read the health, versions, status, members and alarms of a server.
 
-    This takes up to six requests of ``timeout`` seconds each, and two more with ``peers``. After a successful health
-    check, the other requests have four times the timeout, because they need a login.
+    This takes up to six requests of ``timeout`` seconds each, and two more with ``peers``.
 
-    A ``ClientError`` is never raised. Failures are described in the result's ``problem``. If the health request itself
-    fails, or the server belongs to another cluster, the result is unhealthy and has no other data. A server of another
-    cluster also counts as ``denied``.
+    A ``ClientError`` is never raised. Failures are described in the result's ``problem``.
 
     A learner returns neither members nor alarms, and a server without a leader returns only its local copy of the
-    member list, in ``last_known``. A CORRUPT alarm makes the affected member unhealthy, and also every server whose
-    status or alarms are not read.
+    member list, in ``last_known``.
 
     :param peers: if the server is a healthy leader with other members, also find the members to which it has no
         connection.
@@ -163,10 +152,7 @@ class ClusterClient:
     """
 
     def __init__(self, endpoints: t.Sequence[str], client_of: t.Callable[[str], Client], *, whole: bool = True) -> None:
-        """Store the arguments, without duplicate endpoints. No connection is opened yet.
-
-        ``client_of`` creates the client for a URL. With ``whole``, members outside ``endpoints`` are observed too.
-        """
+        """Create the client without connecting."""
         self._endpoints = tuple(dict.fromkeys(endpoints))
         self._client_of = client_of
         self._whole = whole
@@ -185,16 +171,10 @@ class ClusterClient:
     def observe(self, *, timeout: float = 1.5) -> ObservedCluster:
         """Check the given endpoints in parallel and then, with ``whole``, the other members.
 
-        ``timeout`` is the timeout of ``check_endpoint``, in seconds. The result lists the given endpoints first.
+        The result lists the given endpoints first.
 
-        Another member is checked at its first client URL, unless it has already answered or one of its URLs is a given
-        endpoint.
-
-        ``members`` is the first member list that a server returns with a quorum, or else a voter's local copy, which is
-        marked as not linearizable. If no given endpoint returns a list, the members from the previous call are checked,
-        because the given server may have left the cluster since then.
-
-        :raises InvalidInput: one of the endpoints is not valid.
+        If no given endpoint returns a list, the members from the previous call are checked, because the given server
+        may have left the cluster since then.
         """
         initial_clients = [self.client(endpoint) for endpoint in self._endpoints]
         observed = check_endpoints(initial_clients, timeout=timeout)
@@ -236,10 +216,7 @@ class ClusterClient:
 
 
 def require_endpoints(endpoints: t.Collection[str]) -> None:
-    """Check that there is at least one endpoint.
-
-    :raises InvalidInput: ``endpoints`` is empty.
-    """
+    """Check that there is at least one endpoint."""
     if not endpoints:
         raise InvalidInput("endpoints is empty.", remedy="Set endpoints.")
 
@@ -247,10 +224,7 @@ def require_endpoints(endpoints: t.Collection[str]) -> None:
 def create_cluster_client(
     params: t.Mapping[str, t.Any], connection: Connection, *, whole: bool = True
 ) -> ClusterClient:
-    """Create a ``ClusterClient`` from a module's options ``endpoints`` and ``transport``.
-
-    With ``whole``, the client also observes the members that are not in ``endpoints``.
-    """
+    """Create a ``ClusterClient`` from a module's options ``endpoints`` and ``transport``."""
     transport = params["transport"]
     return ClusterClient(params["endpoints"], lambda url: connect(url, connection, transport=transport), whole=whole)
 
@@ -258,8 +232,7 @@ def create_cluster_client(
 def request_from_any(clients: t.Sequence[Client], request: t.Callable[[Client], _Read]) -> _Read:
     """Call ``request`` with one client after another, and return the first result. The request must be idempotent.
 
-    ``clients`` must not be empty. The next client is tried if a server is unreachable, unavailable, a learner or in
-    another cluster, or if it rejects the credentials. Any other error is raised at once.
+    ``clients`` must not be empty.
 
     :raises ClientError: a server rejected the request, or no server could serve it. In the second case, the error is
         the first authentication error, or else the last error.

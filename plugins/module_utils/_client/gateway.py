@@ -162,11 +162,7 @@ _TLS_ERRORS: dict[str, tuple[type[ClientError], str, str]] = {
 
 
 def gateway_path(rpc: str) -> str:
-    """Return the gateway path of a call, such as ``/v3/auth/role/grant`` for ``Auth/RoleGrantPermission``.
-
-    Calls in ``_OTHER_PATHS`` have a fixed path. Any other path is the service and the first two words of the call that
-    are not the service's name, in lower case.
-    """
+    """Return the gateway path of a call, such as ``/v3/auth/role/grant`` for ``Auth/RoleGrantPermission``."""
     service, _slash, call = rpc.partition("/")
     words = [word for word in re.findall("[A-Z][a-z]+", call) if word != service]
     return "/v3/" + (_OTHER_PATHS.get(rpc) or "/".join([service, *words[:2]]).lower())
@@ -174,10 +170,6 @@ def gateway_path(rpc: str) -> str:
 
 def response_error(endpoint: str, subject: str, status: int, body: str) -> ClientError:
     """Build the exception, with a remedy if one is known, for a response whose HTTP status is not 200.
-
-    The class and the remedy come from the first of ``_ERROR_RULES`` whose text is in the error message. Otherwise, the
-    gRPC code decides the class, or else the HTTP status. A ``NotFound`` without a gRPC code, or with the bare message
-    ``Not Found``, advises checking the URL and whether the gateway is enabled.
 
     :param subject: the call or the path that was requested.
     :param body: an error object of the gateway (etcd 3.4 to 3.7), the error object of a stream (nested in ``error``),
@@ -207,10 +199,7 @@ def response_error(endpoint: str, subject: str, status: int, body: str) -> Clien
 
 
 def error_class(status: int) -> type[ClientError]:
-    """Return the exception class for an HTTP error status.
-
-    A status that is not in ``_BY_STATUS`` means ``Unavailable`` from 500 on, and otherwise ``Rejected``.
-    """
+    """Return the exception class for an HTTP error status."""
     return _BY_STATUS.get(status) or (Unavailable if status >= http.client.INTERNAL_SERVER_ERROR else Rejected)
 
 
@@ -225,12 +214,7 @@ def not_etcd_error(endpoint: str, what: str, **details: str) -> NotFound:
 
 
 def _code_and_reason(body: str) -> tuple[int, str]:
-    """Return the gRPC code (0 if unknown) and the message in the body of an error response.
-
-    The fields are ``code`` or else ``grpc_code``, and ``message`` or else ``error``. If ``error`` is an object, as in a
-    stream, they are read from that object. If the body is not a JSON object, the message is its first 300 characters,
-    on one line.
-    """
+    """Return the gRPC code (0 if unknown) and the message in the body of an error response."""
     answer = json_object(body)
     if answer is None:
         return 0, " ".join(body.split())[:300]
@@ -291,9 +275,6 @@ class GatewayTransport:
 
         ``timeout`` is in seconds (``None``: the connection's timeout), and covers all requests that the call needs.
 
-        If a user is set and there is no token yet, log in first. If the token has become invalid, log in again and
-        repeat the call, at most ``_MAX_LOGIN_RETRIES`` times.
-
         :raises ClientError: the login or the call failed.
         """
         limit = self._limit(timeout)
@@ -328,12 +309,7 @@ class GatewayTransport:
         return Deadline(self._connection.timeout if timeout is None else timeout)
 
     def _authenticate(self, limit: Deadline) -> None:
-        """Log in and store the token.
-
-        If the password is wrong, try ``new_password``. The password that works is tried first from then on.
-
-        :raises ClientError: the login failed.
-        """
+        """Log in and store the token."""
         self._token = None
         try:
             self._token = self._log_in(self._passwords[0], limit)
@@ -354,12 +330,7 @@ class GatewayTransport:
             return ""
 
     def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Deadline) -> dict[str, t.Any]:
-        """Send one call with the current token, if any, and return the decoded response.
-
-        The header ``Grpc-Timeout`` gives the server a fraction of the time that remains until ``limit``.
-
-        :raises ClientError: no response arrived, its HTTP status is not 200, or its body is not a JSON object.
-        """
+        """Send one call with the current token, if any, and return the decoded response."""
         milliseconds = max(1, int(limit.remaining * 1000 * _SERVER_TIMEOUT_FRACTION))
         headers = {"Content-Type": "application/json", "Grpc-Timeout": f"{milliseconds}m"}
         if self._token:
@@ -376,10 +347,7 @@ class GatewayTransport:
     def _exchange(
         self, method: str, path: str, body: bytes | None, headers: dict[str, str], limit: Deadline
     ) -> tuple[int, str]:
-        """Send one HTTP request, and return the status and the body of the response.
-
-        :raises ClientError: no response arrived. The connection is closed in that case.
-        """
+        """Send one HTTP request, and return the status and the body of the response."""
         identified: bool | None = None
         try:
             self._connect(limit)
@@ -396,8 +364,6 @@ class GatewayTransport:
         """Connect unless the existing connection is still open, and set the socket's timeout to the remaining time.
 
         If the existing connection is readable before a request was sent, the server has closed it.
-
-        :raises OSError: the connection failed, or the deadline has already passed.
         """
         if self._http.sock is not None:
             with selectors.DefaultSelector() as selector:
@@ -444,10 +410,7 @@ def _enforce_deadline(sock: socket.socket, limit: Deadline) -> t.Iterator[None]:
 
 
 def _is_stale_token(error: Unauthenticated) -> bool:
-    """Return whether an authentication error may be due to an outdated token, rather than a password or certificate.
-
-    Any non-empty ``reason`` counts, unless it contains ``authentication failed`` or ``CommonName``.
-    """
+    """Return whether an authentication error may be due to an outdated token, rather than a password or certificate."""
     reason = error.details.get("reason", "")
     return "authentication failed" not in reason and "CommonName" not in reason and bool(reason)
 
@@ -458,11 +421,7 @@ class _Http(http.client.HTTPConnection):
 
 
 def _make_http(endpoint: str, connection: Connection) -> _Http:
-    """Create the HTTP or HTTPS connection object for an endpoint, without connecting. The default port is 2379.
-
-    :raises InvalidInput: the endpoint is not an http or https URL with a valid host and port, it has a path, a query or
-        a user name, or a certificate file for https is not valid.
-    """
+    """Create the HTTP or HTTPS connection object for an endpoint, without connecting."""
     invalid = InvalidInput(
         f"{without_credentials(endpoint)!r} is not a valid endpoint.",
         remedy="Use http://HOST:PORT or https://HOST:PORT.",
@@ -484,9 +443,6 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
 
 def tls_context(connection: Connection) -> ssl.SSLContext:
     """Build a TLS context that accepts the same certificates as etcd.
-
-    The context trusts ``ca_path`` or else the system's CAs, including an intermediate CA without its root. It presents
-    the client certificate, if any, and verifies nothing if ``validate_certs`` is false.
 
     :raises InvalidInput: a certificate or key file cannot be read.
     """
@@ -519,20 +475,13 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
 
 
 def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
-    """Build the exception for a failed TLS connection. ``problem`` is ``untrusted``, ``rejected`` or ``failed``.
-
-    The exception is ``Unreachable`` for ``failed``, and otherwise ``Unauthenticated``.
-    """
+    """Build the exception for a failed TLS connection. ``problem`` is ``untrusted``, ``rejected`` or ``failed``."""
     kind, text, remedy = _TLS_ERRORS[problem]
     return kind(text.format(endpoint=endpoint, reason=reason), endpoint=endpoint, remedy=remedy)
 
 
 def _connection_error(endpoint: str, error: Exception, seconds: float, *, identified: bool | None) -> ClientError:
     """Convert a socket, TLS or HTTP error to a ``ClientError`` that explains why no response arrived.
-
-    A server certificate that fails verification, or a TLS alert from the server, gives ``Unauthenticated``. All other
-    errors give ``Unreachable``. If the server closes the connection, the remedy suggests ``listen-client-http-urls``,
-    and also https for an http endpoint, or a client certificate if none is configured for https.
 
     :param seconds: the timeout of the call.
     :param identified: whether a client certificate is configured; ``None`` without TLS, or if the handshake did not

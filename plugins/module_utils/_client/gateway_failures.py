@@ -22,18 +22,10 @@ _DISCONNECTED = re.compile(
 
 
 def is_disconnected_read(rpc: str, message: str) -> bool:
-    """Return whether a read, which is safe to repeat, failed because the gateway lost the connection to its server.
-
-    ``rpc`` must be ``Cluster/MemberList``, ``KV/Range`` or ``Maintenance/Status``, and ``message``, the message of the
-    ``ClientError``, must be about an https endpoint.
-    """
+    """Return whether a read, which is safe to repeat, failed because the gateway lost the connection to its server."""
     return rpc in _READS and _DISCONNECTED.search(message) is not None
 
 
 def needs_grpc(problem: str) -> bool:
-    """Return whether the error message ``problem`` means that only gRPC can serve this client.
-
-    That is the case if the message says that the HTTP gateway is disabled, contains one of ``GATEWAY_ERRORS``, or says
-    that the gateway of an https endpoint has lost the connection to its own server.
-    """
+    """Return whether the error message ``problem`` means that only gRPC can serve this client."""
     return any(text in problem for text in (*GATEWAY_ERRORS, GATEWAY_OFF)) or _DISCONNECTED.search(problem) is not None

@@ -75,12 +75,7 @@ class GrpcTransport(GatewayTransport):
         self._close_channel()
 
     def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Deadline) -> dict[str, t.Any]:
-        """Send one call over gRPC with the current token, and return the response in the gateway's JSON format.
-
-        The channel is opened on first use, and is closed if the server is unreachable.
-
-        :raises ClientError: the call failed.
-        """
+        """Send one call over gRPC with the current token, and return the response in the gateway's JSON format."""
         method = self._messages.method(rpc)
         if self._channel is None:
             self._channel = self._make_channel()
@@ -104,13 +99,7 @@ class GrpcTransport(GatewayTransport):
             self._channel = None
 
     def _make_channel(self) -> t.Any:
-        """Create the gRPC channel, with the connection's certificates if the endpoint uses TLS.
-
-        Without ``ca_path``, the system's CAs are trusted. Without ``client_key``, the key is read from the certificate
-        file. The default port is 2379.
-
-        :raises InvalidInput: a certificate or key cannot be read.
-        """
+        """Create the gRPC channel, with the connection's certificates if the endpoint uses TLS."""
         url = parse_url(self.endpoint)
         target = f"dns:///{bracketed(url.host)}:{url.port or DEFAULT_PORT}"
         if url.scheme == "http":
@@ -128,16 +117,6 @@ class GrpcTransport(GatewayTransport):
 
 def grpc_error(endpoint: str, rpc: str, code: int, details: str, seconds: float) -> ClientError:
     """Build the exception for a failed gRPC call, with the same class as the gateway transport would raise.
-
-    The first of these rules applies:
-
-    1. An exceeded deadline that etcd did not report itself gives ``Unreachable``.
-    2. An answer in plain HTTP gives ``NotFound``.
-    3. A message from etcd, or a code other than cancelled, unknown, internal and unavailable, is classified by
-       ``response_error``.
-    4. A message about an untrusted server certificate, a rejected client certificate or a failed handshake gives the
-       matching TLS error.
-    5. Anything else gives ``Unreachable``.
 
     :param code: the gRPC code.
     :param details: the message from etcd or from the gRPC library.
@@ -189,8 +168,6 @@ def _add_venv_to_path() -> None:
 def _import_grpc() -> t.Any:
     """Import and return the ``grpc`` module.
 
-    First set defaults for the ``GRPC_*`` environment variables, and add the role's virtual environment to ``sys.path``.
-
     :raises LibraryMissing: this Python cannot import the module.
     """
     # Without these settings, gRPC logs lost connections to stderr, looks up its configuration in DNS, and hooks into
@@ -232,11 +209,7 @@ def _library_missing(error: Exception) -> LibraryMissing:
 
 
 def _read_system_cas() -> bytes | None:
-    """Return the CA certificates that Python trusts as PEM. By default, gRPC would use its own bundle.
-
-    The result is Python's default CA file if there is one, or else the joined certificates in its default CA directory,
-    or ``None`` if there are none.
-    """
+    """Return the CA certificates that Python trusts as PEM. By default, gRPC would use its own bundle."""
     paths = ssl.get_default_verify_paths()
     if paths.cafile:
         return read_bytes(paths.cafile)

@@ -112,10 +112,7 @@ class Messages:
         self._pool.AddSerializedFile(file.SerializeToString())
 
     def method(self, rpc: str) -> Method:
-        """Return the gRPC path and the converters for a call such as ``Cluster/MemberList``.
-
-        :raises KeyError: there is no such method.
-        """
+        """Return the gRPC path and the converters for a call such as ``Cluster/MemberList``."""
         service, name = rpc.split("/")
         described = self._pool.FindServiceByName(f"{PACKAGE}.{service}").methods_by_name[name]
         request, response = self._class(described.input_type), self._class(described.output_type)
@@ -143,8 +140,7 @@ class Messages:
 def _add_missing_definitions(file: t.Any) -> None:
     """Add the missing messages, fields, enums and methods to a ``FileDescriptorProto``, in place.
 
-    Each item is checked separately, because a newer ``etcd3`` may already have some of them. The fields whose declared
-    type has changed (``_TYPES``) are updated too.
+    Each item is checked separately, because a newer ``etcd3`` may already have some of them.
     """
     messages = {message.name: message for message in file.message_type}
     for name, fields in _FIELDS.items():

@@ -56,17 +56,13 @@ class KeyRange(t.NamedTuple):
         return {"key": key, "range_end": end}
 
     def covers(self, key: bytes) -> bool:
-        """Return whether ``key`` is in the range, which includes ``first`` and excludes ``end``.
-
-        An empty ``end`` means the single key ``first``, and a zero byte means that there is no upper limit.
-        """
+        """Return whether ``key`` is in the range, which includes ``first`` and excludes ``end``."""
         return self.first <= key and (self.end == _OPEN or key < self.end) if self.end else key == self.first
 
     def __str__(self) -> str:
         """Format the range in the notation that ``parse`` accepts: ``key``, ``*``, ``prefix*`` or ``[first, end)``.
 
-        An open end is left empty. A single key that ends with ``*`` or begins with ``[`` is written as a range, because
-        it would be ambiguous.
+        A single key that ends with ``*`` or begins with ``[`` is written as a range, because it would be ambiguous.
         """
         first, end = (part.decode("utf-8", "backslashreplace") for part in self)
         if not end and not first.endswith("*") and not first.startswith("["):
@@ -99,7 +95,7 @@ def to_bytes(value: t.Any) -> bytes:
 
 
 def from_base64(value: t.Any) -> bytes:
-    """Decode a Base64 value strictly. Other scalars, such as numbers, are converted to a string first.
+    """Decode a Base64 value strictly.
 
     :raises InvalidInput: the value is ``None``, a list or a dictionary, or is not valid Base64.
     """

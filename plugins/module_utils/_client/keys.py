@@ -24,8 +24,6 @@ FORMATS = ("text", "json", "base64")
 def connected(endpoints: t.Sequence[str], connection: Connection, transport: str) -> t.Iterator[list[Client]]:
     """Provide a client for each endpoint, and close all clients at the end of the ``with`` block.
 
-    ``transport`` is ``auto``, ``gateway`` or ``grpc``. Each client connects at its first request.
-
     :raises InvalidInput: there are no endpoints, or an endpoint or a certificate file is not valid.
     """
     require_endpoints(endpoints)

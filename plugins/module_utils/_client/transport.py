@@ -71,11 +71,8 @@ class Transport(t.Protocol):
 def local_url(environment: t.Mapping[str, str]) -> str:
     """Return the client URL at which a server with these ``ETCD_*`` variables is reachable from its own machine.
 
-    The candidates are ``listen-client-http-urls``, because only those serve the gateway if they are set, or else
-    ``listen-client-urls``, or else ``http://127.0.0.1:2379``. Wildcard addresses become loopback addresses.
-
-    Loopback without TLS is preferred, then an address that other hosts use, and last loopback with TLS, because
-    certificates seldom include loopback. The result is empty if the server only listens on Unix sockets.
+    If ``listen-client-http-urls`` are set, only those URLs serve the gateway. Loopback with TLS is the last choice,
+    because certificates seldom include loopback. The result is empty if the server only listens on Unix sockets.
     """
     listened = environment.get("ETCD_LISTEN_CLIENT_HTTP_URLS") or environment.get("ETCD_LISTEN_CLIENT_URLS")
     urls = [_connectable_url(url.strip()) for url in (listened or "http://127.0.0.1:2379").split(",")]
@@ -91,10 +88,7 @@ def _url_preference(url: str) -> int:
 
 
 def _connectable_url(url: str) -> str:
-    """Convert a listen URL to a URL to connect to. Return an empty string if it is not an HTTP or HTTPS URL.
-
-    A wildcard address or ``localhost`` is replaced with a loopback address.
-    """
+    """Convert a listen URL to a URL to connect to. Return an empty string if it is not an HTTP or HTTPS URL."""
     parts = http_parts(url)
     if parts is None:
         return ""
@@ -111,8 +105,6 @@ _COMMON_NAME = b"\x55\x04\x03"  # the object identifier 2.5.4.3
 
 def common_name(path: str) -> str:
     """Return the subject's common name in the first certificate of a PEM file, or an empty string if it has none.
-
-    Of several common names, the last is returned.
 
     :raises InvalidInput: the file has no readable certificate.
     """

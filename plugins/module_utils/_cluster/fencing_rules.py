@@ -111,12 +111,7 @@ def override_path(service: str) -> str:
 
 
 def is_suspicious(member: LocalMember, answer: Answer) -> bool:
-    """Return whether an answer could be a reason to fence the member.
-
-    An answer with the member's own cluster ID is never suspicious. An answer with a related cluster ID, from another
-    restore of the member's cluster, always is. Any other answer is suspicious if it comes from the address of a current
-    member, and has an unrelated cluster ID or a rejection. A peer that did not answer is not suspicious.
-    """
+    """Return whether an answer could be a reason to fence the member."""
     if answer.cluster_id == member.cluster_id:
         return False
     if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id):
@@ -125,10 +120,7 @@ def is_suspicious(member: LocalMember, answer: Answer) -> bool:
 
 
 def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
-    """Return a clause that says why the member must stop, or an empty string if it may run.
-
-    The only reason is an answer from a later restore of the member's cluster that has quorum.
-    """
+    """Return a clause that says why the member must stop, or an empty string if it may run."""
     for answer in answers:
         if answer.has_quorum and is_successor(member.cluster_id, answer.cluster_id):
             return _describe_takeover(answer)
@@ -136,17 +128,7 @@ def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
 
 
 def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str:
-    """Return why a voter must not start while its cluster is down, or an empty string if it may start.
-
-    The result is always empty for a learner, or if an answer shows that the member's own cluster has quorum. Otherwise,
-    answers with the member's own cluster ID or one of its ``former_ids`` are ignored, and the first answer that shows
-    one of the following is the reason:
-
-    * another restore of the cluster that has quorum
-    * a later restore of the cluster that has had quorum at some time
-    * an unrelated cluster or a rejection at a current member's address, but only if the member's cluster has ever had
-      quorum with the member's data
-    """
+    """Return why a voter must not start while its cluster is down, or an empty string if it may start."""
     own_cluster_serves = any(answer.has_quorum and answer.cluster_id == member.cluster_id for answer in answers)
     if own_cluster_serves or member.is_learner:
         return ""
@@ -201,11 +183,7 @@ def reason_to_keep_waiting(member: LocalMember, doubts: t.Iterable[Doubt], answe
 
 
 def find_problems(member: LocalMember, answers: t.Iterable[Answer]) -> t.Iterator[str]:
-    """Describe each answer that shows a split brain, or from which the member cannot tell whether there is one.
-
-    The cases are a server that cannot be identified, an unrelated cluster at a current member's address, an older
-    restore of the cluster that still has quorum, and a current member whose address cannot be resolved.
-    """
+    """Describe each answer that shows a split brain, or from which the member cannot tell whether there is one."""
     for answer in answers:
         is_unrelated = bool(answer.cluster_id) and not is_related(member.cluster_id, answer.cluster_id)
         if answer.rejection or (is_unrelated and answer.peer.is_listed):

@@ -94,11 +94,7 @@ class ServersView(t.NamedTuple):
 
 
 def combine_endpoints(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
-    """Combine the responses of a cluster's endpoints into the leader's ID, its raft index, and all distinct alarms.
-
-    ``reported_leader_id`` chooses the leader if the endpoints disagree. The raft index is ``None`` if the leader itself
-    has returned no status.
-    """
+    """Combine the responses of a cluster's endpoints into the leader's ID, its raft index, and all distinct alarms."""
     statuses = [endpoint.status for endpoint in observed if endpoint.status is not None]
     leader_id = reported_leader_id(statuses)
     return ServersView(
@@ -113,17 +109,11 @@ def assess_health(
 ) -> ClusterHealth:
     """Assess the health of a cluster from the responses of its endpoints, with a row for each member and the problems.
 
-    The first endpoint with a status determines the cluster ID. Endpoints of other clusters are left out of the rows.
-
-    * ``has_quorum`` needs a majority of healthy voters. If the member list is unknown, for example without credentials,
-      one healthy endpoint is enough, and if some voters were not checked, one healthy voter is enough, because a health
-      check is a linearizable read.
-    * ``healthy`` needs a quorum, no endpoint of another cluster, and no CORRUPT alarm.
-    * ``complete`` also needs every endpoint and every member to be healthy.
+    The first endpoint with a status determines the cluster ID. If the member list is unknown or some voters were not
+    checked, one healthy answer proves a quorum, because a health check is a linearizable read.
 
     :param members: the member list, or ``None`` if it is unknown.
-    :param linearizable: false if the member list is one server's own copy, which may be outdated. This only adds a
-        problem.
+    :param linearizable: false if the member list is one server's own copy, which may be outdated.
     """
     cluster_id = next((endpoint.status.cluster_id for endpoint in observed if endpoint.status is not None), "")
     others = [
@@ -173,10 +163,6 @@ def downgrade_target(observed: t.Iterable[ObservedEndpoint]) -> str:
 def choose_leader(now: ClusterHealth, *, to: str = "", away_from: str = "") -> MemberHealth | None:
     """Return the member to transfer leadership to, or ``None`` if no transfer is necessary.
 
-    A leader must be known in any case. No transfer is necessary if neither ``to`` nor ``away_from`` is set, if ``to``
-    is already the leader, or if ``away_from`` is set and is not the leader, even if ``to`` is set too. Otherwise, the
-    result is ``to``, or by default the healthy voter with the least lag other than the leader.
-
     :param to: the name or ID of the desired leader.
     :param away_from: the name or ID of a member that must not be the leader.
     :raises InvalidInput: a named member does not exist or is ambiguous, or the desired leader is a learner.
@@ -206,11 +192,7 @@ def choose_leader(now: ClusterHealth, *, to: str = "", away_from: str = "") -> M
 
 
 def switchover_obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
-    """Return the reasons why a switchover to the members with the IDs ``coming`` cannot start now, as clauses.
-
-    There is a reason for each alarm in the cluster, and for each of these members that is not in the member list, is
-    unhealthy, or is more than ``MAX_PROMOTION_LAG_ENTRIES`` behind. An unknown lag is not an obstacle.
-    """
+    """Return the reasons why a switchover to the members with the IDs ``coming`` cannot start now, as clauses."""
     rows = {row.id: row for row in now.rows}
     found = [
         f"{rows[alarm.member_id].label if alarm.member_id in rows else alarm.member_id} has the alarm {alarm.kind}"
@@ -229,12 +211,7 @@ def switchover_obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[
 
 
 def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
-    """Return the member with the name ``wanted`` or, if no member has that name, with that ID.
-
-    The ID may have upper-case letters and leading zeros.
-
-    :raises InvalidInput: no member matches, or several members do.
-    """
+    """Return the member with the name ``wanted`` or, if no member has that name, with that ID."""
     matching_rows = [row for row in now.rows if row.name == wanted] or [
         row for row in now.rows if row.id == wanted.lower().lstrip("0")
     ]
@@ -248,11 +225,7 @@ def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
 
 
 def _find_endpoint(member: Member, observed: t.Sequence[ObservedEndpoint]) -> ObservedEndpoint | None:
-    """Return the observed endpoint of a member, preferring a healthy endpoint, or ``None`` if there is no match.
-
-    Endpoints are matched by the member ID in their status. Only if none matches, the endpoints without a status are
-    matched by the member's client URLs.
-    """
+    """Return the observed endpoint of a member, preferring a healthy endpoint, or ``None`` if there is no match."""
     urls = {url.rstrip("/") for url in member.client_urls}
     own = [endpoint for endpoint in observed if endpoint.status is not None and endpoint.status.member_id == member.id]
     own = own or [endpoint for endpoint in observed if endpoint.status is None and endpoint.endpoint in urls]
@@ -261,9 +234,6 @@ def _find_endpoint(member: Member, observed: t.Sequence[ObservedEndpoint]) -> Ob
 
 def member_health(member: Member, endpoint: ObservedEndpoint | None, view: ServersView) -> MemberHealth:
     """Build the health entry of a member from the member list and its endpoint's responses.
-
-    The entry has the member's status, role, version, own alarms and problem. ``lag`` is how many raft entries the
-    member is behind the leader, at least 0, or ``None`` if either index is unknown.
 
     :param endpoint: ``None`` if the member was not checked. The member then counts as unhealthy, and only has a problem
         if it has never been started.
@@ -286,12 +256,7 @@ def member_health(member: Member, endpoint: ObservedEndpoint | None, view: Serve
 
 
 def _role(member: Member, endpoint: ObservedEndpoint | None, leader_id: str) -> str:
-    """Return the member's role.
-
-    If its endpoint has returned a status, the role is ``learner``, ``leader`` or ``follower``. Otherwise it is
-    ``unstarted`` if the member has never been started, ``unreachable`` if it was not checked or has returned no version
-    either, and else ``unknown``, as when access is denied.
-    """
+    """Return the member's role."""
     if endpoint is not None and endpoint.status is not None:
         if endpoint.status.is_learner:
             return "learner"
@@ -306,9 +271,7 @@ def _problems(
 ) -> t.Iterator[str]:
     """Yield a sentence for each problem of the cluster, with the most serious problem first.
 
-    The problems are endpoints of another cluster, a missing quorum, a member list that is not ``linearizable``, alarms,
-    members that were never started or not checked, and the errors of the endpoints. ``listed`` is whether the member
-    list is known.
+    ``listed`` is whether the member list is known.
     """
     for endpoint in observed:
         if endpoint.status is not None and endpoint.status.cluster_id != now.cluster_id:

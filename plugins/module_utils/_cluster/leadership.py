@@ -23,7 +23,7 @@ def transfer_leadership(
     """Transfer leadership, retrying for up to ``timeout`` seconds, and return the previous and the new leader.
 
     Both are the same member if no transfer is needed. The lack of a suitable member is retried too, because a member
-    may recover. With ``dry``, only predict the result, without retries.
+    may recover.
 
     :param to: the name or ID of the desired leader. If it is empty, the healthy voter with the least lag is chosen.
     :param away_from: the name or ID of a member that must not be the leader, or an empty string. If it is set and

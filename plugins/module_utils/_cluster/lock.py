@@ -34,7 +34,7 @@ class Lock:
     """
 
     def __init__(self, holder: str, monotonic: t.Callable[[], float]) -> None:
-        """Create a lock that is not held yet. ``holder`` becomes the value of the lock key."""
+        """Create a lock that is not held yet."""
         self._value = holder.encode()
         self._monotonic = monotonic
         self._clients: t.Sequence[Client] = ()
@@ -54,14 +54,13 @@ class Lock:
         """Do nothing. Call ``take`` inside the block to acquire the lock."""
 
     def __exit__(self, *_error: object) -> None:
-        """Release the lock if this run has acquired it. Exceptions are not suppressed."""
+        """Release the lock if this run has acquired it."""
         self.release()
 
     def take(self, clients: t.Sequence[Client]) -> str:
         """Try to acquire the lock, without waiting. Return an empty string on success, otherwise the current holder.
 
-        If the lock is already ``held``, no request is sent. Another run's lock is taken over once this object has seen
-        it unchanged for ``TTL_SECONDS``. Later renewals and the release use ``clients``.
+        Later renewals and the release use ``clients``.
 
         :raises Unauthenticated, PermissionDenied: the user may not write the key.
         :raises ClientError: no server could be reached, or etcd rejected the write, as with ``NoSpace``.
@@ -87,14 +86,7 @@ class Lock:
     def _claim(self) -> str:
         """Write the lock key if the lock is free, has expired, or belongs to this run.
 
-        A new lease is granted unless the last lease is younger than ``RENEW_INTERVAL_SECONDS``, and the previous lease
-        is revoked after a successful write. The write is conditional on the key's revision. If it fails, the key is
-        read, and the write is tried once more unless another run holds the lock.
-
-        Return an empty string on success. Otherwise return the other holder, after which this run no longer counts as
-        holding the lock, or ``an unknown run`` if both writes failed.
-
-        :raises ClientError: a request failed.
+        Return an empty string on success, otherwise the other holder.
         """
         self._tried = self._monotonic()
         if not self._leases or self._tried - self._granted >= RENEW_INTERVAL_SECONDS:

@@ -111,7 +111,7 @@ class _Reconciler:
     """The state between attempts: the first member list, whether a change was requested, and the failure count."""
 
     def __init__(self, cluster: ClusterClient, desired: DesiredMember, *, dry: bool, lock: Lock | None) -> None:
-        """Store the arguments without contacting the cluster. No change has been requested yet."""
+        """Store the arguments without contacting the cluster."""
         self._cluster = cluster
         self._desired = desired
         self._dry = dry
@@ -123,13 +123,8 @@ class _Reconciler:
     def attempt(self, call_timeout: float) -> MemberResult | QuorumError | None:
         """Observe the cluster, and request at most one change.
 
-        Return a ``MemberResult`` if the member already has the desired state, or has just been added. Return ``None``
-        if etcd has accepted any other change, so that another attempt must follow. Return an error for a temporary
-        obstacle: no member list, a change that has to wait, another run's lock, or a request that may succeed later.
-
-        Before a change, the cluster lock is acquired, if there is one, and the cluster is observed again. A dry run
-        returns the predicted result instead, and raises an obstacle that waiting may not remove, including a missing
-        member list.
+        Return the result once the member has its desired state, ``None`` after an accepted change that another attempt
+        must confirm, or the error of a temporary obstacle.
 
         :raises QuorumError: the obstacle is permanent.
         """
@@ -174,9 +169,6 @@ class _Reconciler:
         """Try to acquire the cluster lock through the healthy voters.
 
         Return ``None`` to proceed, or else the obstacle.
-
-        The obstacle is a ``Refused`` that names the other holder, or the error of a failed request. If the user cannot
-        log in or may not write the lock key, or the database is full, return ``None`` and use no lock from then on.
         """
         try:
             holder = lock.take([self._cluster.client(row.endpoint) for row in _healthy_voters(now)])
@@ -192,11 +184,7 @@ class _Reconciler:
     def _observe(self) -> tuple[ClusterHealth, tuple[Member, ...]]:
         """Return the cluster's health and its linearizable member list.
 
-        If the observation has no linearizable list, the healthy endpoints are asked for it again.
-
         :raises _NoMemberList: no member can return the list at present.
-        :raises Refused: the endpoints that have returned a member list belong to different clusters.
-        :raises ClientError: the user may not read the list.
         """
         observed_cluster = self._cluster.observe(timeout=CHECK_TIMEOUT_SECONDS)
         members = observed_cluster.members
@@ -218,7 +206,6 @@ class _Reconciler:
         """Request the member list again from the healthy endpoints, and return the first list.
 
         :raises _NoMemberList: no endpoint has returned the list. The message says why.
-        :raises ClientError: the user may not read the list.
         """
         problem: ClientError | None = None
         for endpoint in observed_cluster.observed:
@@ -236,10 +223,7 @@ class _Reconciler:
         raise _NoMemberList(problem.message, remedy=problem.remedy, **problem.details) from problem
 
     def _is_confirmed(self, now: ClusterHealth) -> bool:
-        """Return whether the desired member is a learner whose server is healthy and reports the member's ID.
-
-        If the server has returned no status as a learner, its ID is requested separately. A failed request gives false.
-        """
+        """Return whether the desired member is a learner whose server is healthy and reports the member's ID."""
         row = find(self._desired, now.rows)
         if row is None or not row.is_learner or not row.healthy or not row.endpoint:
             return False
@@ -252,13 +236,7 @@ class _Reconciler:
             return False
 
     def _server_for(self, now: ClusterHealth, step: MemberChange) -> MemberHealth:
-        """Choose the member to send a change to: the leader first, and the next healthy voter after each failure.
-
-        The affected member is left out unless it is the only healthy voter. A step with ``server_id``, which is a
-        leadership transfer, always goes to that member.
-
-        :raises Unavailable: the step has no ``server_id``, and no voter is healthy.
-        """
+        """Choose the member to send a change to: the leader first, and the next healthy voter after each failure."""
         if step.server_id:
             return next(row for row in now.rows if row.id == step.server_id)
         voters = _healthy_voters(now)
@@ -268,13 +246,7 @@ class _Reconciler:
         return voters[self._failures % len(voters)]
 
     def _obstacle(self, error: ClientError, now: ClusterHealth) -> QuorumError:
-        """Return the error to report if a temporary failure persists until the timeout, or raise a permanent failure.
-
-        A rejection that ``explain`` knows as temporary becomes a ``Refused`` with its explanation and remedy. Any other
-        ``Unavailable`` or ``Unreachable`` error is returned unchanged.
-
-        :raises ClientError: ``error`` itself, in all other cases.
-        """
+        """Return the error to report if a temporary failure outlasts the timeout, or raise a permanent failure."""
         explanation = explain(str(error.details.get("reason", "")), self._desired, now)
         if explanation is not None:
             return Refused(explanation[0], remedy=explanation[1], **error.details)
@@ -283,11 +255,7 @@ class _Reconciler:
         raise error
 
     def _result(self, now: ClusterHealth, before: tuple[Member, ...], after: tuple[Member, ...]) -> MemberResult:
-        """Build the result, which is ``changed`` only if this call has requested a change and the member differs.
-
-        ``before`` and ``after`` are member lists. The member's ID, peer URLs and learner flag are compared, and the
-        result includes the warnings about the member.
-        """
+        """Build the result, which is ``changed`` only if this call has requested a change and the member differs."""
         member = find(self._desired, after)
         return MemberResult(
             before=before,
@@ -303,10 +271,7 @@ class _NoMemberList(Refused):
 
 
 def _healthy_voters(now: ClusterHealth) -> list[MemberHealth]:
-    """Return the healthy voters that have an endpoint.
-
-    :raises Unavailable: no voter is healthy.
-    """
+    """Return the healthy voters that have an endpoint."""
     voters = [row for row in now.rows if row.healthy and not row.is_learner and row.endpoint]
     if not voters:
         raise Unavailable(" ".join(("No voter is healthy.", *now.problems)), remedy="Repair this, then run again.")
@@ -322,9 +287,6 @@ def _predict(
     desired: DesiredMember, now: ClusterHealth, members: tuple[Member, ...], step: MemberChange
 ) -> MemberResult:
     """Return the result that check mode reports: the member list once the member has its desired state.
-
-    The member is added without an ID or name, is removed, or gets its desired peer URLs and is promoted if it should be
-    a voter. The result is always marked as changed, and includes the warnings.
 
     :raises Refused: the step is a wait without a following step (``then``), so waiting may not remove the obstacle.
     """
@@ -346,11 +308,7 @@ def _predict(
 
 
 def _warnings(desired: DesiredMember, now: ClusterHealth, member: Member | None) -> t.Iterator[str]:
-    """Yield the warnings about a member's desired state, or none if ``member`` is ``None``.
-
-    A desired learner gets a warning if any member's version is too old to promote learners safely. A desired voter gets
-    a warning if it has never been started.
-    """
+    """Yield the warnings about a member's desired state, or none if ``member`` is ``None``."""
     if member is None:
         return
     old = too_old_to_promote(now.rows)

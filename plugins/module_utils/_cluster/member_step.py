@@ -66,9 +66,6 @@ DONE = MemberChange("done")
 def parse_desired_member(params: t.Mapping[str, t.Any]) -> DesiredMember:
     """Build the desired state from the options of the ``member`` module.
 
-    The ID is converted to lower case without leading zeros. The peer URLs lose trailing slashes, duplicates and empty
-    strings.
-
     :raises InvalidInput: the ID is not valid, a URL does not begin with ``http://`` or ``https://``, or neither an ID
         nor a URL is set.
     """
@@ -109,16 +106,6 @@ def find(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
 def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = False) -> MemberChange:
     """Return the next change that brings the member closer to its desired state, or ``done`` or ``wait``.
 
-    The first of these rules applies. Each change may be a ``wait`` instead, if it is not safe yet.
-
-    1. With the state ``absent``, the member is removed, after a leadership transfer if it is the leader. A missing
-       member is ``done``.
-    2. A missing member is added.
-    3. Desired peer URLs that differ from the member's are updated.
-    4. With the state ``voter``, a learner is promoted, and a voter is ``done``.
-    5. With the state ``learner``, a learner is ``done``. So is a voter if peer URLs are set, because a repeated run may
-       find the learner already promoted. A voter that is only specified by ID is refused.
-
     :param now: the cluster's health, based on its linearizable member list.
     :param confirmed: the member's server is healthy, and has just reported the member's ID.
     :raises Refused: the desired state cannot be reached, and waiting would not help. For example, a voter cannot be
@@ -156,10 +143,7 @@ def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ..
 def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
     """Return ``add`` for a missing member, or ``wait`` if too few voters are healthy for another voter.
 
-    A learner is always added. A voter is only added directly if a member's version is too old to promote learners
-    safely. The healthy voters must then be a quorum of the enlarged cluster, unless there is only one voter so far.
-
-    :raises Refused: the member was specified by ID, or is to be added as a voter although it could join as a learner.
+    A voter is only added directly if a member's version is too old to promote learners safely.
     """
     adds_voters = bool(too_old_to_promote(now.rows))
     if desired.id:
@@ -188,13 +172,7 @@ def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
 
 
 def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> MemberChange:
-    """Return ``done`` for a voter, ``promote`` for a ``confirmed`` learner, and ``wait`` for any other learner.
-
-    The wait has ``promote`` as its next step, and says whether the learner is unstarted, unidentified or unhealthy.
-
-    :raises Refused: the member is a learner, confirmed or not, and any member's version is too old to promote learners
-        safely.
-    """
+    """Return ``done`` for a voter, ``promote`` for a ``confirmed`` learner, and ``wait`` for any other learner."""
     if not row.is_learner:
         return DONE
     old = too_old_to_promote(now.rows)
@@ -225,12 +203,7 @@ def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> Membe
 
 
 def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) -> MemberChange:
-    """Return ``update`` to change the peer URLs, or ``wait`` until the cluster keeps its quorum without the member.
-
-    There is no wait with ``allow_downtime``, for a learner, for the only voter, or if no voter is healthy.
-
-    :raises Refused: another member has one of the URLs, or a bug in etcd would promote the learner.
-    """
+    """Return ``update`` to change the peer URLs, or ``wait`` until the cluster keeps its quorum without the member."""
     for row in now.rows:
         shared = set(desired.peer_urls) & set(row.peer_urls)
         if row.id != member.id and shared:
@@ -266,14 +239,7 @@ def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) ->
 
 
 def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
-    """Return the next step to remove a member: ``remove``, ``lead`` or ``wait``.
-
-    A learner is always removed at once. For a voter, the step is ``wait`` if the other voters would have no healthy
-    quorum among themselves. Otherwise, a healthy leader gets ``lead``, whose ``member_id`` is the next leader (the
-    healthy voter with the least lag), and any other voter gets ``remove``.
-
-    :raises Refused: the member is the only voter.
-    """
+    """Return the next step to remove a member: ``remove``, ``lead`` or ``wait``."""
     if member.is_learner:
         return MemberChange("remove", member.id)
     others = [row for row in now.rows if not row.is_learner and row.id != member.id]
@@ -305,9 +271,6 @@ def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
 
 def explain(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[str, str] | None:
     """Return an explanation and a remedy for a temporary rejection by etcd, or ``None`` for a permanent rejection.
-
-    The temporary rejections are an unhealthy cluster, too many learners, a learner that has not caught up, and a member
-    list or leader that has changed in the meantime.
 
     :param reason: etcd's own message.
     """
@@ -344,10 +307,7 @@ _STALE_VIEW_ERRORS = (
 
 
 def _update_promotes(row: MemberHealth) -> bool:
-    """Return whether the member's etcd version has the bug that promotes a learner whose peer URLs change.
-
-    The bug is in all versions before 3.5.31, and in 3.6 before 3.6.12. An unknown version gives false.
-    """
+    """Return whether the member's etcd version has the bug that promotes a learner whose peer URLs change."""
     version = Version.parse_or_none(row.version)
     if version is None:
         return False

@@ -35,8 +35,7 @@ def listed_members(observed: t.Iterable[ObservedHost], *, with_quorum: bool = Fa
     """Return the union of the member lists that the hosts' servers report, with one entry per member ID.
 
     The list of a server without quorum (``last_known``) may be outdated, so it only contributes members that no list of
-    a server with quorum has. With ``with_quorum``, such lists are ignored. Among lists of the same kind, the entry of
-    the last host wins.
+    a server with quorum has. With ``with_quorum``, such lists are ignored.
     """
     endpoints = [host.local for host in observed if host.local is not None]
     lists = [() if with_quorum else endpoint.last_known or () for endpoint in endpoints]
@@ -55,10 +54,7 @@ def member_id(peer_urls: t.Iterable[str], token: str) -> str:
 
 
 def cluster_id(member_ids: t.Iterable[str]) -> str:
-    """Compute the hexadecimal ID of a new cluster as etcd does, from its member IDs in any order.
-
-    :raises ValueError: an ID is not hexadecimal.
-    """
+    """Compute the hexadecimal ID of a new cluster as etcd does, from its member IDs in any order."""
     numbers = sorted(int(identifier, 16) for identifier in member_ids)
     return _first_8_bytes(b"".join(number.to_bytes(8, "big") for number in numbers))
 
@@ -75,24 +71,17 @@ def gate(
 ) -> GateDecision:
     """Decide whether a member may be stopped now, which requires that the cluster keeps its quorum without it.
 
-    The first rule that applies decides:
-
-    1. With ``everyone``, the member fails if any other voter is unhealthy, even with ``allow_downtime``.
-    2. An unlisted member or a learner passes.
-    3. The member passes if the other healthy voters are a majority of all voters, and satisfy ``reachable``.
-    4. The member passes if no voter is healthy, including the member itself. If another voter is healthy, the cluster
-       has a quorum, which may depend on this member even though it does not answer clients.
-    5. The only voter of a cluster passes with ``downtime``.
-    6. The member passes with ``downtime`` if ``allow_downtime`` is true, and fails otherwise.
+    An unhealthy member needs the same majority, unless no voter is healthy: if another voter is healthy, the cluster
+    has a quorum, which may depend on this member even though it does not answer clients.
 
     :param members: the linearizable member list.
     :param healthy: the IDs of the healthy members. This member's own ID is ignored.
-    :param self_healthy: whether this member is healthy.
-    :param reachable: the IDs of the members that accept connections at a peer URL, if known. At least one of the other
-        healthy voters must be among them: two voters that can only reach this member are healthy now, but lose their
-        quorum without it.
-    :param everyone: require all other voters to be healthy, for a member that may be down for a long time. Learners
-        need not be healthy: they may be standby members in another data center, which only their own hosts can query.
+    :param reachable: the IDs of the members that accept connections at a peer URL, if known. At least one of the
+        other healthy voters must be among them: two voters that can only reach this member are healthy now, but
+        lose their quorum without it.
+    :param everyone: require all other voters to be healthy, even with ``allow_downtime``, for a member that may be
+        down for a long time. Learners need not be healthy: they may be standby members in another data center,
+        which only their own hosts can query.
     """
     voters = [member for member in members if not member.is_learner]
     down = sorted(member.label for member in voters if member.id not in (member_id, *healthy))
@@ -144,10 +133,8 @@ def initial_cluster(members: t.Iterable[tuple[str, t.Sequence[str]]]) -> str:
 def initial_cluster_for_join(members: t.Sequence[Member], new: str, name: str) -> str:
     """Return ``ETCD_INITIAL_CLUSTER`` for the first start of the member with the ID ``new`` and the name ``name``.
 
-    The value has the peer URLs of all ``members``. The new member is listed under ``name``, and the other members under
-    their labels (the name, or the ID of a member without a name). etcd compares only the URLs of the other members, but
-    treats two entries with the same name as one member. Other members whose labels are not unique are therefore listed
-    under their IDs.
+    etcd compares only the URLs of the other members, but treats two entries with the same name as one member. Other
+    members whose labels are not unique are therefore listed under their IDs.
     """
     names = [(name if member.id == new else "") or member.label for member in members]
     return initial_cluster(

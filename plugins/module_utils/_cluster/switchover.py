@@ -48,15 +48,8 @@ def next_change(
 ) -> VoteChange | None:
     """Return the next step of a switchover, or ``None`` if the switchover is complete.
 
-    ``leader``, ``coming`` and ``leaving`` are member IDs. IDs that are not in ``members`` are ignored. The first step
-    that applies is returned:
-
-    1. ``promote`` the first coming member that is a learner.
-    2. ``remove`` the first leaving member that is not the leader.
-    3. If the leader is leaving, let the first coming member ``lead``. A later step then removes the previous leader,
-       when the new voters have a majority.
-
-    :raises IndexError: step 3 applies, but no coming member is in ``members``.
+    ``leader``, ``coming`` and ``leaving`` are member IDs. The previous leader is removed last, when the new voters have
+    a majority.
     """
     listed = {member.id: member for member in members}
     staying, going = ([listed[one] for one in side if one in listed] for side in (coming, leaving))
@@ -83,12 +76,6 @@ class Switchover:
 
     def run(self, *, timeout: float, dry: bool = False) -> list[str]:
         """Perform the switchover under the cluster lock, and return descriptions of the changes in order.
-
-        Wait until the coming members are healthy and caught up and the cluster has no alarm, and then for
-        ``MIN_CONNECTED_SECONDS``. Both waits are skipped once the leaving members have lost their majority and a coming
-        member votes. Then promote the coming learners, remove the leaving members, and transfer the leadership before a
-        leaving leader is removed. A change that etcd rejects or does not answer is retried, and counts as done once the
-        member list and the leader show it. If a leadership transfer fails, the next coming member is tried.
 
         ``timeout`` is in seconds, and applies once to the wait before the first change and once to all changes. With
         ``dry``, neither wait nor change anything, and return only the first change. The list is empty if nothing is
@@ -174,8 +161,6 @@ class Switchover:
         """Acquire the cluster lock, and request one change from the first of the ``servers`` that answers.
 
         The lock stays held, and is later released through ``servers``.
-
-        :raises Unavailable: another run holds the lock.
         """
         holder = self.lock.take(servers)
         if holder:
@@ -185,10 +170,7 @@ class Switchover:
         )
 
     def _in_order(self, clients: t.Mapping[str, Client], leader: str) -> list[Client]:
-        """Return the clients in the order to try: the leader, then the coming members, then the other members.
-
-        ``clients`` are keyed by member ID, and ``leader`` is a member ID.
-        """
+        """Return the clients in the order to try: the leader, then the coming members, then the other members."""
         return [clients[one] for one in sorted(clients, key=lambda one: (one != leader, one not in self.coming))]
 
     def _unfinished(self, change: VoteChange, problem: ClientError | None, timeout: float) -> Refused:

@@ -66,10 +66,8 @@ class VersionChange:
     def prepare_downgrade(self, line: str) -> list[str]:
         """Enable the downgrade to the minor version ``line``, such as ``3.6``, and wait until the data is converted.
 
-        The cluster is ready when its version is at most ``line``, and no endpoint reports a newer storage version. The
-        downgrade is enabled only while a member is healthy, the cluster version is not yet lowered, and no downgrade is
-        in progress: other runs may prepare the same downgrade concurrently. Return a list that describes the action if
-        this call has enabled the downgrade, otherwise ``[]``.
+        Other runs may prepare the same downgrade concurrently. Return a list that describes the action if this call has
+        enabled the downgrade, otherwise ``[]``.
 
         :raises Refused: etcd rejects the downgrade, or the cluster is not ready after ``limit`` seconds. After a
             timeout, try to cancel a downgrade that this call has enabled.
@@ -107,8 +105,6 @@ class VersionChange:
     def validate(self, line: str) -> None:
         """Check that etcd would accept a downgrade to the minor version ``line``, without changing anything.
 
-        The check is skipped if a downgrade is already in progress.
-
         :raises Refused: etcd rejects the downgrade.
         :raises ClientError: no member has answered.
         """
@@ -124,8 +120,7 @@ class VersionChange:
     def cancel_downgrade(self) -> list[str]:
         """Cancel the downgrade if an endpoint reports one in progress, and return ``["cancel the downgrade"]``.
 
-        Return ``[]`` without a downgrade. The request goes to the healthy members in turn, or to all members if none is
-        healthy. This method ignores check mode, so the caller must not call it in check mode.
+        Return ``[]`` without a downgrade. This method ignores check mode, so the caller must not call it in check mode.
 
         :raises ClientError: no member accepted the call.
         """
@@ -139,11 +134,7 @@ class VersionChange:
     def _enable(self, healthy: t.Sequence[Client], line: str, done: list[str]) -> str:
         """Validate and enable the downgrade to ``line``, and return why the cluster is not ready yet.
 
-        After a success, a description is appended to ``done`` if that list is empty, and the reason is that the
-        downgrade was just enabled. If another downgrade is in progress or no member is available, the reason is the
-        error message.
-
-        :raises Refused: etcd rejects the downgrade, for a reason other than a downgrade in progress.
+        The action is recorded in ``done``.
         """
         try:
             request_from_any(healthy, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS))

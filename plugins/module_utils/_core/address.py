@@ -50,8 +50,7 @@ def is_host(text: str) -> bool:
 def certificate_name(text: str) -> str:
     """Return a host name or IP address in the form for a certificate, or an empty string if it is neither.
 
-    An IP address gets its canonical form. ASCII names keep their case, internationalized names are converted to ASCII
-    (IDNA), and a trailing dot is removed. A name may start with the wildcard ``*.``.
+    A name may start with the wildcard ``*.``.
     """
     ip = parse_ip(text)
     if ip is not None:
@@ -96,8 +95,6 @@ def unreachable_reason(host: str, *, alone: bool = False) -> str:
 
     Only the string is examined: nothing is resolved or contacted.
 
-    The reasons are an invalid name, a wildcard, multicast or IPv6 link-local address, and a loopback address.
-
     :param alone: all members are on the same machine, so a loopback address is acceptable.
     """
     ip = parse_ip(host)
@@ -115,9 +112,7 @@ def unreachable_reason(host: str, *, alone: bool = False) -> str:
 def addresses_overlap(host: str, another: str) -> bool:
     """Return whether two listen addresses overlap, so that two servers cannot use the same port on them.
 
-    Names such as ``localhost`` count as ``127.0.0.1``. Any other host name overlaps only with the same string, not even
-    with a wildcard address. IP addresses overlap if they are equal, or if one is a wildcard address that includes the
-    other: ``0.0.0.0`` includes all IPv4 addresses, and ``::`` includes all addresses.
+    Host names are not resolved, but names such as ``localhost`` count as ``127.0.0.1``.
     """
     first, second = (
         parse_ip("127.0.0.1" if parse_ip(address) is None and is_loopback(address) else address)
@@ -190,11 +185,7 @@ def http_parts(url: str) -> SplitResult | None:
 
 
 def check_token(token: str) -> str:
-    """Validate a discovery token, and return it unchanged.
-
-    :raises InvalidInput: the token is not 1 to 128 letters, digits, dots, ``-`` and ``_``, beginning with a letter or
-        digit.
-    """
+    """Validate a discovery token, and return it unchanged."""
     if not _TOKEN.match(token):
         raise InvalidInput(
             f"{token!r} is not a valid discovery token.",
@@ -204,10 +195,7 @@ def check_token(token: str) -> str:
 
 
 def check_url(url: str) -> str:
-    """Validate the URL of a discovery token, and return it without trailing slashes.
-
-    :raises InvalidInput: the URL is not http or https, has no path, or has credentials, a query, a fragment or a space.
-    """
+    """Validate the URL of a discovery token, and return it without trailing slashes."""
     url = url.rstrip("/")
     parts = http_parts(url)
     if parts is None or not parts.path.strip("/") or parts.query or parts.fragment or "@" in parts.netloc or " " in url:

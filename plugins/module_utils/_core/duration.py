@@ -32,10 +32,7 @@ def parse_duration(text: str) -> int:
 
 
 def duration_text(seconds: float) -> str:
-    """Format a number of seconds as a rounded duration, such as ``42 min`` or ``3 days``.
-
-    The unit is the largest of days, hours and minutes that fits at least twice, or else seconds.
-    """
+    """Format a number of seconds as a rounded duration, such as ``42 min`` or ``3 days``."""
     for unit, length in (("days", DAY_SECONDS), ("h", HOUR_SECONDS), ("min", 60)):
         if seconds >= 2 * length:
             return f"{seconds / length:.0f} {unit}"

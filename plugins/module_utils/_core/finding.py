@@ -95,10 +95,7 @@ class Finding:
 
 
 def finding(code: str, subject: str, evidence: str) -> Finding:
-    """Build a finding whose reason is ``PROBLEM: EVIDENCE``. The problem and the remedy come from ``KINDS[code]``.
-
-    ``subject`` is the name of a member or cluster.
-    """
+    """Build a finding whose reason is ``PROBLEM: EVIDENCE``."""
     kind = KINDS[code]
     return Finding(code, subject, f"{kind.problem}: {evidence}", kind.remedy)
 
@@ -106,7 +103,7 @@ def finding(code: str, subject: str, evidence: str) -> Finding:
 def cpu_wait_share(ran: float, waited: float) -> float:
     """Return the fraction of its runnable time that a process has spent waiting for a CPU.
 
-    ``ran`` and ``waited`` are in seconds. A wait of up to 0.1 seconds returns 0.
+    ``ran`` and ``waited`` are in seconds.
     """
     return waited / (waited + ran) if waited > _IGNORED_CPU_WAIT_SECONDS else 0.0
 
@@ -122,8 +119,7 @@ def write_latency_limit(limit: float, share: float) -> float:
 def slow_writes_text(count: float, writes: str, seconds: float, limit: float) -> str:
     """Return a clause such as ``99 % of 200 WAL writes took up to 30 ms, and etcd needs less than 10 ms``.
 
-    ``writes`` names the kind of writes, ``seconds`` is their 99th percentile, and ``limit`` is in seconds too. If
-    ``count`` is below 100, ``99 % of`` is omitted.
+    ``writes`` names the kind of writes, ``seconds`` is their 99th percentile, and ``limit`` is in seconds too.
     """
     share = "99 % of " if count >= 100 else ""
     return (

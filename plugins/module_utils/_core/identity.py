@@ -40,14 +40,8 @@ class Identity:
     def is_same(self, other: Identity) -> bool | None:
         """Return whether both identities describe the same cluster, or ``None`` if that is unknown.
 
-        The first rule that applies decides:
-
-        1. If both have IDs, return whether they share an ID. IDs are missing before the first start and after all data
-           was lost.
-        2. If they share a peer address, return true.
-        3. If they share a member name, return ``None``, because new machines may have other addresses.
-        4. If both have addresses or both have member names, return false. Otherwise there is nothing to compare, so
-           return ``None``.
+        IDs are missing before the first start and after all data was lost. A shared member name alone leaves the answer
+        unknown, because new machines may have other addresses.
         """
         if self.ids and other.ids:
             return not set(self.ids).isdisjoint(other.ids)

@@ -189,10 +189,7 @@ class History:
         return periods
 
     def _end_of_parent(self, branch: Branch) -> float:
-        """Return the time until which the parent's backups belong to the history of the restored cluster.
-
-        If the restore has also replaced another cluster, the time is at most when that cluster's backups begin.
-        """
+        """Return the time until which the parent's backups belong to the history of the restored cluster."""
         replaced = [other.parent_id for other in self._to(branch.cluster_id) if other.kind == REPLACEMENT]
         if branch.kind == REPLACEMENT or not replaced:
             return branch.time

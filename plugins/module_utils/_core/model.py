@@ -443,10 +443,7 @@ class ObservedEndpoint:
 
     @property
     def may_be_healthy(self) -> bool:
-        """Whether the endpoint is healthy, or a certificate problem has prevented the health check.
-
-        A certificate problem means that access was ``denied`` before the endpoint reported its ``versions``.
-        """
+        """Whether the endpoint is healthy, or a certificate problem has prevented the health check."""
         return self.healthy or (self.denied and self.versions is None)
 
     @property
@@ -575,11 +572,7 @@ class ObservedHost:
 
     @property
     def unused(self) -> bool:
-        """Whether only a distribution package has started etcd here, and no client has written to it.
-
-        The data must be marked ``unused``, but not ``held`` open by a process. The host must have no ``etcd.env``,
-        ``bootstrap.env`` or unfinished update.
-        """
+        """Whether only a distribution package has started etcd here, and no client has written to it."""
         ours = self.files.environment is not None or self.files.bootstrap is not None or self.files.previous
         return self.data.unused and not self.data.held and not ours
 
@@ -613,8 +606,7 @@ def server_version(
 ) -> t.Optional[Version]:
     """Return the etcd version that is running, or that would start. Return ``None`` if the version is unknown.
 
-    The version comes from the server's response, else from the observed release that runs or is linked, else from the
-    name of that release's directory. A server that reports a pre-release gives ``None``.
+    A server that reports a pre-release gives ``None``.
     """
     if local is not None and local.versions is not None:
         return Version.parse_or_none(local.versions.server)
@@ -756,7 +748,6 @@ def _decode_value(hint: t.Any, value: t.Any) -> t.Any:
     """Convert a plain value to the type ``hint``, including nested tuples, dictionaries and dataclasses.
 
     A union is decoded as its first type, unless the value is ``None``. All items of a tuple get the tuple's first type.
-    A scalar is cast, as in ``int(value)``.
     """
     if hint is t.Any:
         return value

@@ -18,7 +18,7 @@ _PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # values that need no quotes for a shell
 
 
 def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
-    """Format rows as the lines of a table with left-aligned columns. Two spaces precede each column.
+    """Format rows as the lines of a table with left-aligned columns.
 
     Unprintable characters are escaped, and widths are measured in terminal columns. Every row is cut to the number of
     cells in the shortest row.
@@ -58,11 +58,7 @@ def literal(text: str) -> str:
 
 
 def variable_option(name: str, value: str | t.Sequence[str]) -> str:
-    """Return the ``-e`` option that passes a string or list to a playbook.
-
-    If all strings consist of characters that need no quoting, the option is ``-e name=a,b``. Otherwise it is the
-    shell-quoted YAML mapping ``{name: value}``.
-    """
+    """Return the ``-e`` option that passes a string or list to a playbook."""
     texts = [value] if isinstance(value, str) else value
     if all(map(_PLAIN.match, texts)):
         return f"-e {name}={','.join(texts)}"

@@ -41,8 +41,7 @@ def with_password(url: str, known_urls: t.Iterable[object]) -> str:
 
     The paths may differ, because they may contain the version.
 
-    A known URL with the same path is preferred. The URL is returned unchanged if it is not masked, or if no known URL
-    matches.
+    The URL is returned unchanged if it is not masked, or if no known URL matches.
     """
     if url_password(url) != _MASK:
         return url

@@ -160,7 +160,7 @@ def _read_stable_database(path: str, *, verifies: bool) -> DatabaseState:
 
 
 def _read_database(path: str, size: int, *, verifies: bool) -> DatabaseState:
-    """Return the state of a database file of ``size`` bytes. Every page of a truncated file is checked."""
+    """Return the state of a database file of ``size`` bytes."""
     is_truncated = False
     try:
         with contextlib.closing(Database(path)) as database:

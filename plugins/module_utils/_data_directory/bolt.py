@@ -62,10 +62,7 @@ class Database:
     """
 
     def __init__(self, path: str) -> None:
-        """Open the file, and read the page size and the root from its meta pages, of which the newer page counts.
-
-        :raises DataError: the file is not a bbolt database, or cannot be read.
-        """
+        """Open the file, and read the page size and the root from its meta pages, of which the newer page counts."""
         self._path = path
         try:
             self._file = open_descriptor(path)
@@ -114,11 +111,7 @@ class Database:
             raise DataError(f"{self._path} is damaged: {error}.") from error
 
     def _applied(self) -> tuple[int, int]:
-        """Read the applied raft index and the revision of the last write, without converting parse errors.
-
-        The revision is the revision of the last stored key, or of the last scheduled compaction if that is higher. A
-        missing value counts as 0.
-        """
+        """Read the applied raft index and the revision of the last write, without converting parse errors."""
         meta = {entry.key: entry.value for entry in self.entries(b"meta")}
         # If the last write deleted a key, a compaction may have removed its tombstone.
         compacted = _main_revision(meta.get(b"scheduledCompactRev", b""))
@@ -176,10 +169,7 @@ class Database:
                 yield from self._tree(child.page)
 
     def _kind_and_size(self, page: int) -> tuple[int, int]:
-        """Return the type of a page (branch or leaf) and its size in pages.
-
-        :raises DataError: the page header is not valid.
-        """
+        """Return the type of a page (branch or leaf) and its size in pages."""
         number, kind, _length, further = _PAGE.unpack(self.read(page * self._page_size, _PAGE.size))
         if number != page or kind not in (_BRANCH, _LEAF):
             raise DataError(f"{self._path} is damaged: page {page} is not valid.")

@@ -63,8 +63,7 @@ def useful_work(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
     CPU time and disk I/O are capped at what ``stored_bytes`` plus ``received_bytes`` can explain, so that a server in a
     loop stops making progress.
 
-    Time in the run queue counts as CPU time, up to ``_QUEUE_FACTOR`` times the real CPU time. The sizes are the results
-    of ``stored_size`` and ``received_size``.
+    The sizes are the results of ``stored_size`` and ``received_size``.
     """
     megabytes = (stored_bytes + received_bytes) / 1e6
     computed = usage.cpu_seconds + min(usage.queued_seconds, _QUEUE_FACTOR * usage.cpu_seconds)
@@ -111,13 +110,11 @@ def rejects_peer_certificate(log: t.Iterable[str]) -> bool:
 def stuck_term(data: ObservedData) -> int:
     """Return the raft term that a server has learned from other members without storing any entry of it, or else 0.
 
-    This is the term of the last raft hard state in the newest WAL file, if it is higher than the term of the last
-    entry. Every leader begins its term with an entry, and a server that ``failed_to_publish`` has had enough time to
-    receive that entry, or the beginning of a snapshot.
+    Every leader begins its term with an entry, and a server that ``failed_to_publish`` has had enough time to receive
+    that entry, or the beginning of a snapshot.
 
     The result is 0 for a server without data or entries, such as a new member, because nothing in its WAL could
-    contradict the leader. It is also 0 if a snapshot is arriving, the server voted for itself, or the WAL cannot be
-    read.
+    contradict the leader.
     """
     if not data.initialised or received_size(data.path):
         return 0

@@ -77,7 +77,7 @@ def read_v2_store(snapshot: str) -> Node:
 def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]:
     """Return the peer URLs of all members by hexadecimal ID, from a raft snapshot and later membership changes.
 
-    Removed members are omitted. A raft snapshot or a change whose content is invalid is ignored.
+    A raft snapshot or a change whose content is invalid is ignored.
 
     :param snapshot: the path of the raft snapshot, or an empty string if there is none.
     :param wal: the WAL directory.
@@ -100,8 +100,7 @@ def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]
 def forgotten_promotion(path: str, wal: str, begin: int) -> int:
     """Return the raft index of the last promotion in the WAL whose member the database lists as a learner, or else 0.
 
-    Only WAL entries after the index ``begin`` count. ``path`` is the data directory. If the database cannot be read,
-    all promotions count.
+    ``path`` is the data directory. If the database cannot be read, all promotions count.
 
     etcd 3.5.1 to 3.5.19 did not write promotions to the database. etcd 3.6 reads the members from the database, and
     corrects them only from a raft snapshot.
@@ -135,8 +134,7 @@ def read_members(path: str) -> dict[str, dict[str, t.Any]]:
 def known_members(path: str) -> dict[str, str]:
     """Return one peer URL by member name for the current members and for the members from before a restore.
 
-    ``path`` is the data directory. Its fence record and its database are read, and no address of either is lost. An
-    unreadable database is ignored.
+    ``path`` is the data directory. An unreadable database is ignored.
     """
     members = list(read_record(path).members.items())
     # the database is missing or changing
@@ -155,8 +153,7 @@ def _v2_store_members(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
 def _membership_changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
     """Yield raft index, type, member ID and JSON context of each membership change after the index ``begin``.
 
-    ``wal`` is the WAL directory. The type is raft's ``ConfChangeType``, the ID is hexadecimal, and a missing context is
-    ``b"{}"``.
+    The type is raft's ``ConfChangeType``, the ID is hexadecimal, and a missing context is ``b"{}"``.
     """
     for entry in map(fields, entries(segments_after(wal, begin))):
         index = number(entry.get(3))
@@ -195,7 +192,7 @@ _DAMAGE = re.compile("|".join(_DAMAGE_PATTERNS))
 def find_damage_message(lines: t.Iterable[str]) -> str:
     """Return the phrase that indicates damaged or outdated data from the last log line that has such a phrase.
 
-    The phrases are ``_DAMAGE_PATTERNS``. Without a match, return an empty string.
+    Without a match, return an empty string.
     """
     matches = [match for line in lines for match in [_DAMAGE.search(line)] if match]
     return matches[-1].group() if matches else ""
@@ -219,10 +216,7 @@ def observe(
 ) -> ObservedData:
     """Return the state of the data directory ``path``, whose WAL is in ``wal_path`` or by default in ``member/wal``.
 
-    The state is ``absent``, ``empty``, ``incomplete`` or ``initialised``. For initialised data, the result also has the
-    member and cluster IDs, the restore note, the index of the newest raft snapshot, and whether the data is from a
-    default member that was never used. Unreadable data is reported as ``initialised`` with a ``problem``, because it
-    must not be treated as empty.
+    Unreadable data is reported as ``initialised`` with a ``problem``, because it must not be treated as empty.
 
     :param last_index: also read the term and index of the last WAL entry, and the peer URLs of the members.
     :param v2_requests: also search the newest raft snapshot and the WAL after it for use of the v2 API, and for a
@@ -389,13 +383,8 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
 def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] = ()) -> tuple[str, ...]:
     """Return the previous IDs of a restored cluster, newest first, read from the data that the restore moved aside.
 
-    Early releases did not write these IDs into the restore note. The data is the first readable ``.aside-TIMESTAMP``
-    directory, next to ``path`` or else inside it, whose timestamp is not before ``restored_at`` (seconds since the
-    epoch). The result is the cluster ID of that data, followed by the IDs in its own restore note. If that note has no
-    IDs, the search is repeated for the time in the note.
-
-    The result is empty if ``restored_at`` is 0, if no such data can be read, or if the search reaches a directory in
-    ``visited``, which belongs to a later restore.
+    Early releases did not write these IDs into the restore note. ``restored_at`` is in seconds since the epoch. The
+    directories in ``visited`` belong to later restores.
     """
     since = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(restored_at))
     for prefix in (f"{path.rstrip('/')}{ASIDE}", os.path.join(path, ASIDE)) if restored_at else ():
@@ -426,10 +415,7 @@ def _classify_directory(path: str, wal: str) -> str:
 
 
 def _list_content(path: str) -> list[str]:
-    """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data.
-
-    The list is empty if the directory does not exist.
-    """
+    """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data."""
     return [name for name in list_directory_strict(path) if name != "lost+found" and not name.startswith(ASIDE)]
 
 
@@ -490,9 +476,6 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
     """Return ``data`` with its ``v2_*`` fields set from a raft snapshot and the WAL entries after it.
 
     ``snapshot`` is the path of the raft snapshot, or an empty string. ``begin`` is its raft index.
-
-    ``v2_index`` is the index of the last v2 request. ``v2_reads`` means reads or requests for hidden keys,
-    ``v2_writes`` means other writes that are not etcd's own, and ``v2_keys`` means that the raft snapshot has v2 keys.
     """
     last, reads, writes = 0, False, False
     for index, request in _v2_entries(data.wal_path, begin):
@@ -507,10 +490,7 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
 
 
 def _has_client_requests(wal: str) -> bool:
-    """Return whether the WAL has a request that etcd does not write by itself, or more than one membership change.
-
-    ``wal`` is the WAL directory. The first membership change adds the member itself.
-    """
+    """Return whether the WAL has a request that etcd does not write by itself, or more than one membership change."""
     changes = 0
     for entry in map(fields, entries(segments(wal))):
         if number(entry.get(1)):
@@ -523,9 +503,7 @@ def _has_client_requests(wal: str) -> bool:
 def _is_internal_request(request: Fields) -> bool:
     """Return whether etcd writes such a request by itself, for example to publish a member or the cluster version.
 
-    A v2 request is internal if it sets a member's attributes or the cluster version, or if it is a read: the health
-    checks of etcd 3.4 write reads to the WAL. A v3 request is internal if it has only ``_INTERNAL_FIELDS``, and any v2
-    request that it wraps is internal too. An empty request is internal.
+    A v2 read counts as internal, because the health checks of etcd 3.4 write reads to the WAL.
     """
     inner = message(request, 2)
     if inner in _V2_READS:
@@ -551,8 +529,6 @@ def _v2_entries(wal: str, begin: int) -> t.Iterator[tuple[int, Fields]]:
 
 def _has_v2_keys(path: str) -> bool:
     """Return whether a raft snapshot file contains v2 keys, by the same rules as etcd's ``IsMetaStoreOnly``.
-
-    Hidden nodes, etcd's internal tree and the empty directories of the authentication tree do not count.
 
     :raises DataError: the file is not a valid raft snapshot.
     """

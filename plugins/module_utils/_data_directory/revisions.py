@@ -49,8 +49,7 @@ class KeyRevision(t.NamedTuple):
 def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: int = 0) -> t.Iterator[KeyRevision]:
     """Yield the puts and deletions of keys that begin with one of ``prefixes``, in revision order from ``since`` on.
 
-    ``since`` is a revision, and the defaults select all keys and revisions. Entries without a key are skipped. A
-    restore may write such an entry to raise the revision.
+    Entries without a key are skipped. A restore may write such an entry to raise the revision.
     """
     for name, data, position in database.entries(_BUCKET, since.to_bytes(8, "big") if since else b""):
         key, version, lease, start, size = _decode_key_value(data)
@@ -65,8 +64,7 @@ def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: i
 def _decode_key_value(data: bytes) -> tuple[bytes, int, int, int, int]:
     """Decode a ``KeyValue`` message of etcd's API into key, version, lease, offset of the value and size of the value.
 
-    The offset is relative to ``data``, and missing fields are empty or 0. This runs once for each write in the
-    database, so it avoids the overhead of the general protobuf decoder.
+    This runs once for each write in the database, so it avoids the overhead of the general protobuf decoder.
     """
     key, version, lease, start, size = b"", 0, 0, 0, 0
     at, end = 0, len(data)

@@ -84,8 +84,8 @@ def identity(wal: str) -> tuple[str, str]:
 def last_entry(wal: str) -> tuple[int, int]:
     """Return the term and raft index at the end of the WAL, or ``(0, 0)`` if the WAL has neither entry nor snapshot.
 
-    ``wal`` is the WAL directory. The end is the last written entry, which replaces all earlier entries from its index
-    on, or a later raft snapshot with a higher index. Files before the newest file with an entry are not read.
+    The end is the last written entry, which replaces all earlier entries from its index on, or a later raft snapshot
+    with a higher index.
     """
     marks: list[tuple[int, int]] = []
     for segment in reversed(segments(wal)):
@@ -101,8 +101,7 @@ def last_entry(wal: str) -> tuple[int, int]:
 def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
     """Return the term and index of the raft snapshots that etcd would load, provided that their files are complete.
 
-    etcd loads a raft snapshot only if the WAL records it and its index is committed. Only the files in the directory
-    ``wal`` with entries after the raft index ``index`` are searched.
+    etcd loads a raft snapshot only if the WAL records it and its index is committed.
     """
     after = segments_after(wal, index)
     states = (record for segment in reversed(after) for record in _read_backwards(segment) if record.get(1) == STATE)

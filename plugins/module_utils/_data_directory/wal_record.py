@@ -32,10 +32,7 @@ def decode_frame_length(length: int) -> tuple[int, int]:
 
 
 def frame(kind: int, data: bytes, before: int) -> bytes:
-    """Build the frame for a record of the type ``kind`` that follows a record with the checksum ``before``.
-
-    A ``CHECKSUM`` record has no data, and repeats the checksum ``before``.
-    """
+    """Build the frame for a record of the type ``kind`` that follows a record with the checksum ``before``."""
     checksum = before if kind == CHECKSUM else crc32c(data, before)
     record = encode_message({1: kind, 2: checksum, 3: data} if data else {1: kind, 2: checksum})
     padding = -len(record) % 8

@@ -133,8 +133,7 @@ def find_start_position(log: str, index: int) -> tuple[Position, bytes]:
 def is_valid(log: str, position: Position) -> bool:
     """Return whether the WAL in the directory ``log`` still has the record at ``position``, with the same checksum.
 
-    A crash of the machine can shorten the WAL. The result is false if the WAL file is missing. A position at the start
-    of a file is valid whenever the file exists.
+    A crash of the machine can shorten the WAL.
     """
     try:
         with open_file(os.path.join(log, position.segment)) as stream:
@@ -151,8 +150,7 @@ def read_new_records(
 ) -> NewRecords:
     """Read the next block of complete records after ``position`` from the WAL directory ``log``.
 
-    At the end of a WAL file, reading continues in the next file. Raft snapshot records are replaced with fillers. The
-    result has no records if there are no new ones.
+    The result has no records if there are no new ones.
 
     :param reached: the raft index of the last entry before ``position``.
     :param raft: the index of a raft snapshot. Entries up to this index may be missing.
@@ -195,8 +193,7 @@ def _read_until_stable(stream: t.BinaryIO, start: int) -> bytes:
 def _read_block(stream: t.BinaryIO, start: int) -> bytes:
     """Read about ``_READ_BLOCK_BYTES`` at the offset ``start``, or more if the first record there is larger.
 
-    If the length field at ``start`` is zero, incomplete or implausibly large, return only that field. This avoids
-    reading the preallocated zeros.
+    At the end of the records, only the length field is read, which avoids reading the preallocated zeros.
     """
     stream.seek(start)
     head = stream.read(_LENGTH.size)
@@ -211,7 +208,7 @@ def _read_block(stream: t.BinaryIO, start: int) -> bytes:
 def _frames(block: bytes) -> list[_Frame]:
     """Parse the records that fit completely into a block of bytes.
 
-    Parsing stops at a length of zero. Checksums are not verified, and the data of long records is truncated.
+    Checksums are not verified, and the data of long records is truncated.
     """
     frames = []
     start = 0
@@ -270,8 +267,8 @@ def adapt_for_replay(
 def _written_frames(block: bytes, before: int) -> list[_Frame]:
     """Parse the completely written records in a block, which follows a record with the checksum ``before``.
 
-    etcd may still be writing the last record, so that record is dropped if its checksum is wrong. It is not verified if
-    it is a ``CHECKSUM`` record, or if another record has begun after it. Earlier records are never verified.
+    etcd may still be writing the last record, so that record is dropped if its checksum is wrong. Earlier records are
+    never verified.
     """
     frames = _frames(block)
     if not frames or frames[-1].kind == CHECKSUM:
@@ -288,8 +285,6 @@ def _build_new_records(
     block: bytes, frames: t.Sequence[_Frame], position: Position, reached: int, raft: int
 ) -> NewRecords:
     """Build the ``NewRecords`` for the frames in a block that was read at ``position``.
-
-    Raft snapshot records are replaced with fillers.
 
     :param reached: the raft index of the last entry before ``position``.
     :param raft: the index of a raft snapshot. If there are entries, the result's ``last`` is at least this index.

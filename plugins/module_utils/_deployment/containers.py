@@ -69,7 +69,7 @@ class Engine:
     def container(self, service: str) -> Container | None:
         """Return the PID and image ID of the container that is both named and labelled ``service``.
 
-        A stopped container has the PID 0. Return ``None`` if there is no such container, or if ``inspect`` fails.
+        Return ``None`` if there is no such container, or if ``inspect`` fails.
         """
         row = '{{.State.Pid}}\t{{.Image}}\t{{index .Config.Labels "' + LABEL + '"}}'
         code, out, _problem = self.call("inspect", "--type=container", f"--format={row}", service)
@@ -79,19 +79,13 @@ class Engine:
         return Container(pid=int(words[0]), image=_full_image_id(words[1]))
 
     def unmanaged(self, *, stopped: bool = False) -> list[dict[str, t.Any]]:
-        """Return the ``inspect`` output of the running containers that lack the collection's label.
-
-        With ``stopped``, include stopped containers. The result is empty if the engine cannot list its containers.
-        """
+        """Return the ``inspect`` output of the running containers that lack the collection's label."""
         code, out, _problem = self.call("ps", "--quiet", "--no-trunc", *(["--all"] if stopped else []))
         found = self.described(*out.split()) if code == 0 and out.strip() else []
         return [container for container in found if LABEL not in container_labels(container)]
 
     def described(self, *containers: str) -> list[dict[str, t.Any]]:
-        """Return the ``inspect`` output of containers (names or IDs), running or not, omitting missing containers.
-
-        The result is empty if the engine is not installed or not reachable.
-        """
+        """Return the ``inspect`` output of containers (names or IDs), running or not, omitting missing containers."""
         _code, out, _problem = self.call("inspect", "--type=container", *containers)
         return list(json.loads(out.strip() or "[]"))
 
@@ -108,10 +102,7 @@ class Engine:
             self._do("update", f"--restart={policy}", container)
 
     def start_container(self, container: str) -> None:
-        """Start an existing container.
-
-        :raises ServiceError: the container does not start.
-        """
+        """Start an existing container."""
         self._do("start", container)
 
     def stop_container(self, container: str) -> None:
@@ -128,10 +119,7 @@ class Engine:
             raise ServiceError(f"`{self.name} {verb} {words[-1]}` failed: {problem.strip() or out.strip()}.")
 
     def images(self) -> tuple[Image, ...]:
-        """Return all local images that have a name, each with its names as ``NAME:TAG`` and ``NAME:TAG@DIGEST``.
-
-        The result is empty if the engine cannot list its images.
-        """
+        """Return all local images that have a name, each with its names as ``NAME:TAG`` and ``NAME:TAG@DIGEST``."""
         row = "{{.ID}}\t{{.Repository}}\t{{.Tag}}\t{{.Digest}}"
         code, out, _problem = self.call("image", "ls", "--no-trunc", "--digests", f"--format={row}")
         names: dict[str, list[str]] = {}
@@ -182,10 +170,7 @@ class Engine:
         return self._inspect(image)[1]
 
     def _inspect(self, image: str) -> tuple[str, tuple[str, ...]]:
-        """Return the ID and the repository digests (``sha256:...``) of a local image.
-
-        Both are empty if the image is missing or ``inspect`` fails.
-        """
+        """Return the ID and the repository digests (``sha256:...``) of a local image."""
         row = "{{.Id}}{{range .RepoDigests}}\t{{.}}{{end}}"
         code, out, _problem = self.call("image", "inspect", f"--format={row}", image)
         identifier, *digests = out.strip().split("\t")
@@ -228,8 +213,7 @@ class Engine:
     def relabels(self) -> bool:
         """Return whether the engine gives mounted files an SELinux label.
 
-        Podman always does. Docker does so only if its daemon has SELinux support enabled. If ``docker info`` fails,
-        return true.
+        Podman always does. Docker does so only if its daemon has SELinux support enabled.
         """
         if self.name != "docker":
             return True
@@ -286,7 +270,7 @@ class ReleaseBinaries:
     def version(self, release: str) -> str:
         """Run the release's ``etcd --version``, and return the version, or an empty string if that fails.
 
-        An image runs in a temporary container. A binary that another user can change does not run as root.
+        A binary that another user can change does not run as root.
         """
         image = self._image(release)
         if image is not None:
@@ -300,9 +284,7 @@ class ReleaseBinaries:
     def _image(self, release: str) -> str | None:
         """Return the image ID of a release, or ``None`` if the release is not an image.
 
-        An ID that is part of ``release`` is returned unchecked. Otherwise the result is ``None`` if ``release`` is an
-        absolute path or there is no engine. In all other cases the engine looks up the name, and the result is an empty
-        string if the image is missing.
+        The result is an empty string if the image is missing.
         """
         written = re.search(r" (sha256:\S+) ", release)
         if written is not None:

@@ -98,17 +98,11 @@ class ManualMove(t.NamedTuple):
 def find_manual_move(present: DataDirectories, desired: DataDirectories, *, running: bool) -> ManualMove | None:
     """Detect that a person has moved a member's database or WAL from the ``present`` to the ``desired`` directories.
 
-    ``present`` are the directories in ``etcd.env``. The database is searched in ``present`` and then in ``desired``.
-    The WAL is searched in the same order, and then in ``member/wal`` next to the database. Return the directories that
-    were found. Return ``None`` if they equal ``present``, if the database or the WAL is missing, or if a directory
-    cannot be read.
+    ``present`` are the directories in ``etcd.env``. Return ``None`` if nothing has moved, or if the data cannot be
+    found or read.
 
-    The result has a ``doubt`` in the first of these cases that applies:
-
-    1. The server is ``running``, but the database or the WAL is not open. The server may still be writing to the
-       originals, which were deleted after they were copied.
-    2. The server is not running, but another process has the database or the WAL open.
-    3. A file system at a previous location is not mounted, or the mounts cannot be checked.
+    A ``running`` server that does not have the found files open may still be writing to the originals, which were
+    deleted after they were copied. The result then has a ``doubt``.
     """
     try:
         data = present.data if _has_database(present.data) or not _has_database(desired.data) else desired.data

@@ -40,7 +40,7 @@ class Dependents:
         """Return the sorted names of the direct and indirect dependents that are running or starting.
 
         The fence watcher, boot targets and one-shot jobs in progress are left out, because they must not be started
-        again. ``own_properties`` are the properties of the server's unit.
+        again.
         """
         # The fence watcher is started by the server's unit.
         seen = {f"{self._service}.service", f"{self._service}-fence.service"}
@@ -56,7 +56,7 @@ class Dependents:
     def record(self, own_properties: Properties) -> None:
         """Add the running dependents to the record, before the server stops.
 
-        ``own_properties`` are the properties of the server's unit. Nothing is written if this process is not root.
+        Nothing is written if this process is not root.
 
         :raises ServiceError: the record cannot be written.
         """
@@ -83,10 +83,7 @@ class Dependents:
         self.forget()
 
     def forget(self) -> None:
-        """Remove the record, so that a unit that a person stops later stays stopped.
-
-        The record's directory is removed too if it is empty. Errors are ignored.
-        """
+        """Remove the record, so that a unit that a person stops later stays stopped."""
         with contextlib.suppress(OSError):
             remove_file(self._path)
             os.rmdir(os.path.dirname(self._path))
@@ -112,11 +109,8 @@ def _list_direct_dependents(properties: Properties) -> set[str]:
 def _should_resume(properties: Properties) -> bool:
     """Return whether a unit is running or starting, and can be started again without side effects.
 
-    An inactive unit with a queued job counts as starting. Two kinds of units are excluded:
-
-    * Boot targets (``AllowIsolate=yes``), such as ``multi-user.target``, which would start every enabled unit that a
-      person has stopped.
-    * One-shot services that are still starting, whose job would run twice. An active one-shot service is included.
+    A boot target (``AllowIsolate=yes``), such as ``multi-user.target``, would start every enabled unit that a person
+    has stopped. The job of a one-shot service that is still starting would run twice.
     """
     state = properties.get("ActiveState")
     is_starting = state == "activating" or (state == "inactive" and properties.get("Job", "") not in ("", "0"))

@@ -80,8 +80,6 @@ def note_change(config_dir: str, text: str, now: float, run: str | None = None) 
 
     ``now`` is in seconds since the epoch. ``run`` is the ID of the run that made the change. Write errors, such as a
     full disk, are ignored.
-
-    The text is reduced to one line of printable characters.
     """
     path = os.path.join(config_dir, CHANGE_LOG)
     line = f"{dt.datetime.fromtimestamp(now, dt.timezone.utc):{_TIMESTAMP_FORMAT}} {printable(' '.join(text.split()))}"
@@ -175,10 +173,7 @@ class PreviousFiles:
 
     @property
     def blank(self) -> bool:
-        """Whether there is nothing to roll back to, as on the instance's first start.
-
-        This is the case if the saved environment or unit is missing, unless the previous server was unmanaged.
-        """
+        """Whether there is nothing to roll back to, as on the instance's first start."""
         return not self.unmanaged and (self.environment is None or self.unit is None)
 
 
@@ -263,23 +258,14 @@ class Files:
     def has_other_environment(self) -> bool:
         """Return whether another tool, such as etcdadm, has written ``etcd.env``.
 
-        This is the case if no release is selected, and the file exists, is not empty and lacks the collection's digest
-        variable. The collection selects a release before it writes the file, and removes the release before the file.
+        The collection selects a release before it writes the file, and removes the release before the file.
         """
         if self.release() is not None:
             return False
         return DIGEST not in (self.read(ENVIRONMENT) or DIGEST)
 
     def observed(self) -> ObservedFiles:
-        """Return the observed state of the files, with secrets redacted. The caller fills in ``unit``.
-
-        The state covers ``etcd.env`` and whether another tool wrote it, ``bootstrap.env`` (unless another user can
-        change that file), the selected release, an unfinished update and the change log.
-
-        ``guarded`` and ``away`` say that the package guard and the launcher are up to date, and ``package`` names a
-        package that could harm the server. These three are checked only if ``etcd.env`` exists and the instance has a
-        guard or a launcher. Otherwise they report no problem.
-        """
+        """Return the observed state of the files, with secrets redacted. The caller fills in ``unit``."""
         environment, bootstrap = self.environment(), None
         if not is_untrusted_record(self.path(BOOTSTRAP)):
             bootstrap = self.read(BOOTSTRAP)
@@ -309,10 +295,7 @@ class Files:
         return self._write(BOOTSTRAP, self._dialect.render(environment), 0o600)
 
     def write_etcdctl(self, environment: t.Mapping[str, str]) -> bool:
-        """Write ``etcdctl.env`` and the etcdctl wrapper, and link the wrapper and etcdutl from the PATH.
-
-        Without a ``command``, only ``etcdctl.env`` is written. Return whether anything changed.
-        """
+        """Write ``etcdctl.env`` and the etcdctl wrapper, and link the wrapper and etcdutl from the PATH."""
         changed = self._write(ETCDCTL, _etcdctl_wrapper.render_environment(environment), 0o644)
         if self.command is None:
             return changed
@@ -328,10 +311,7 @@ class Files:
         return _is_link_to(link, target) and self._remove([link])
 
     def _link_command(self, link: str, target: str) -> bool:
-        """Create ``link`` to a command, unless that path exists or is in the selected release's directory.
-
-        Return whether the link was created, or would be created with ``dry``.
-        """
+        """Create ``link`` to a command, unless that path exists or is in the selected release's directory."""
         with reporting_os_errors(link, "written", DataError):
             directory = os.path.dirname(link)
             if os.path.lexists(link) or os.path.realpath(self.path(RELEASE)) == os.path.realpath(directory):
@@ -342,10 +322,7 @@ class Files:
         return True
 
     def write_guard(self) -> bool:
-        """Write the files that protect the server from the scripts of distribution packages, if they are outdated.
-
-        Return whether the files were written, or would be written with ``dry``. Without a ``guard``, return false.
-        """
+        """Write the files that protect the server from the scripts of distribution packages, if they are outdated."""
         if self.guard is None or not self._lacks_guard(self.guard):
             return False
         for path, (text, mode) in self.guard.files.items():
@@ -360,10 +337,7 @@ class Files:
         return guard.missing() or any(map(_is_untrusted, guard.files))
 
     def write_away(self) -> bool:
-        """Install the host tool and the launcher that drains the server, if either is missing or outdated.
-
-        Return whether they were written, or would be written with ``dry``. Without ``away``, return false.
-        """
+        """Install the host tool and the launcher that drains the server, if either is missing or outdated."""
         if self.away is None or not self.away.missing():
             return False
         with reporting_os_errors(self.away.path, "written", DataError):
@@ -375,9 +349,7 @@ class Files:
         """Select the release to run: point the release link to a directory, or write an image to ``container.env``.
 
         For a plain image name, the image ID and the container's user are looked up and stored with the name. With
-        ``dry``, only the names are compared. The other of the two files is removed. Nothing is written if the release
-        is already selected, unless another user can change the file. Return whether anything changed, or would change
-        with ``dry``.
+        ``dry``, only the names are compared.
 
         :raises ServiceError: the engine does not have the image.
         """
@@ -413,7 +385,7 @@ class Files:
         return dialect.render({name: value for name, value in dialect.parse(text).items() if name.startswith(kept)})
 
     def drop_bootstrap(self) -> bool:
-        """Remove ``bootstrap.env``, which a member of a cluster no longer needs. Return whether it existed."""
+        """Remove ``bootstrap.env``, which a member of a cluster no longer needs."""
         return self._remove([self.path(BOOTSTRAP)])
 
     def save_previous(
@@ -429,8 +401,7 @@ class Files:
 
         Do nothing with ``dry``, or if an unfinished update has left that directory behind.
 
-        The directory appears atomically. The release is not saved if another user could change the selection. If
-        another user could change ``etcd.env``, only etcd's settings and the digests are saved from it.
+        The directory appears atomically.
 
         :param unit: the content of the current unit, or ``None`` without a unit.
         :param keeper: the supervisor of an unmanaged server.
@@ -472,18 +443,14 @@ class Files:
         return self._saved(_current_or_legacy_path(self.config_dir, PREVIOUS))
 
     def former(self) -> PreviousFiles | None:
-        """Return the saved configuration from before the adoption, or ``None`` if there is none or it is untrusted.
-
-        The configuration comes from ``previous/`` while an adoption is unfinished, and otherwise from ``adopted/``.
-        """
+        """Return the saved configuration from before the adoption, or ``None`` if there is none or it is untrusted."""
         previous = self.previous()
         return previous if previous is not None and previous.unmanaged else self._saved(self.path(ADOPTED))
 
     def reopen_adoption(self) -> None:
         """Rename ``adopted/`` back to ``previous/``, so that the adoption can be rolled back like a failed update.
 
-        The ``previous/`` of an ordinary update is removed first. Do nothing if ``adopted/`` does not exist, or if
-        ``previous/`` belongs to an unfinished adoption. The rename happens even with ``dry``.
+        The rename happens even with ``dry``.
         """
         previous = self.previous()
         if os.path.isdir(self.path(ADOPTED)) and not (previous is not None and previous.unmanaged):
@@ -532,10 +499,7 @@ class Files:
         return previous
 
     def drop_previous(self) -> bool:
-        """Remove ``previous/``, also under its legacy name ``former/``, and return whether it existed.
-
-        An untrusted directory is removed too, but counts as missing with ``dry``.
-        """
+        """Remove ``previous/``, also under its legacy name ``former/``, and return whether it existed."""
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         with reporting_os_errors(previous, "removed", DataError):
             if self.dry:
@@ -569,10 +533,7 @@ class Files:
     def clear(self, *, keep_certificates: bool = False) -> bool:
         """Remove the collection's files for the instance, and return whether any existed.
 
-        ``bootstrap.env`` and the collection's subdirectories, such as ``previous/``, are always removed. Its
-        certificates and keys are removed unless ``keep_certificates`` is true. The release selection, change log,
-        etcdctl wrapper, package guard, launcher and ``etcd.env`` are removed unless another tool has written
-        ``etcd.env``. The data and the unit stay.
+        The data and the unit stay.
 
         ``etcd.env`` is removed last, so that the next run still recognizes the instance after an interruption.
         """
@@ -595,14 +556,13 @@ class Files:
         self.drop_previous()
 
     def _remove_directories(self) -> bool:
-        """Remove the extracted binaries, ``adopted/`` and ``package-scripts/``. Return whether any existed."""
+        """Remove the extracted binaries, ``adopted/`` and ``package-scripts/``."""
         return self._remove(map(self.path, (EXTRACTED_BINARIES, ADOPTED, RPM_SCRIPTS_DIRECTORY)))
 
     def _remove_certificates(self, used: t.Collection[str] = ()) -> bool:
         """Remove the certificates and keys that the collection manages, and their directory if it is then empty.
 
         Files whose resolved paths are in ``used`` are kept, because another tool may use files of the same names.
-        Return whether there was anything to remove.
         """
         directory = self.path(TLS)
         with reporting_os_errors(directory, "removed", DataError):
@@ -619,10 +579,7 @@ class Files:
         return bool(doomed)
 
     def is_managed(self) -> bool:
-        """Return whether the collection manages the server. This is false before and during an adoption.
-
-        A managed server has an ``etcd.env`` that no other tool has written. An unreadable file counts as managed.
-        """
+        """Return whether the collection manages the server. This is false before and during an adoption."""
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         if not os.path.exists(self.path(ENVIRONMENT)) or os.path.exists(_current_or_legacy_path(previous, UNMANAGED)):
             return False
@@ -663,7 +620,7 @@ class Files:
     def _remove_all(self) -> bool:
         """Remove the environment, release, change log, etcdctl wrapper, package guard and launcher.
 
-        Return whether any of these files existed. Nothing is removed if another tool has written ``etcd.env``.
+        Nothing is removed if another tool has written ``etcd.env``.
         """
         paths = [self.path(name) for name in (CHANGE_LOG, COMMAND, ETCDCTL, RELEASE, CONTAINER, ENVIRONMENT)]
         if self.command is not None:
@@ -688,11 +645,7 @@ class Files:
         return bool(present)
 
     def _write(self, name: str, text: str, mode: int) -> bool:
-        """Write a file atomically, unless it already has this content and mode and is trusted.
-
-        The configuration directory is created if necessary. Return whether the file was written, or would be written
-        with ``dry``.
-        """
+        """Write a file atomically, unless it already has this content and mode and is trusted."""
         path = self.path(name)
         with reporting_os_errors(path, "written", DataError):
             if _has_content(path, text) and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
@@ -788,7 +741,7 @@ def _read_release(directory: str) -> str | None:
 def _write_release(directory: str, release: str) -> None:
     """Select a release in ``directory`` with either the link or ``container.env``, and remove the other file.
 
-    ``release`` has the format of ``Files.release``. Only a release with an image ID goes to ``container.env``.
+    ``release`` has the format of ``Files.release``.
     """
     container, link = os.path.join(directory, CONTAINER), os.path.join(directory, RELEASE)
     if release_name(release) != release:

@@ -97,13 +97,7 @@ class PackageGuard:
     """
 
     def __init__(self, service: str, config_dir: str, *, has_names: bool = True, root: str = "/") -> None:
-        """Determine the guard files that this machine needs, without writing them.
-
-        ``has_names`` means that the instance has the service name or the data directory of a distribution's etcd
-        package. Only then do the files include the dpkg hook if the machine has dpkg, and the ``systemctl`` wrapper if
-        it has RPM (not on SUSE), each with the file that activates it. The needrestart exclusion is added whenever
-        needrestart is installed.
-        """
+        """Determine the guard files that this machine needs, without writing them."""
         self._root = root
         self._has_names = has_names
         self._release = os.path.join(config_dir, "release")
@@ -131,13 +125,8 @@ class PackageGuard:
     def threat(self) -> str:
         """Return the name of an installed package whose scripts could harm the server, or an empty string.
 
-        The result is empty if the instance has neither the package's service name nor its data directory. Otherwise it
-        depends on the machine:
-
-        * With dpkg, return ``etcd-server`` or ``etcd`` if the guard is missing or outdated and the package's ``postrm``
-          script exists. A package that was removed but not purged still has that script.
-        * Without dpkg, return ``etcd`` if the package's unit file exists, unless an up-to-date guard protects the
-          server. The guard cannot protect a server that runs the package's own binary in ``/usr/bin``.
+        A Debian package that was removed but not purged still has its ``postrm`` script. Without dpkg, the guard cannot
+        protect a server that runs the package's own binary in ``/usr/bin``.
         """
         if not self._has_names:
             return ""

@@ -65,7 +65,7 @@ class ProcfileService(Service):
     def observed(self) -> ObservedService:
         """Return the state of the Procfile entry, which is active if its runner or its etcd is running.
 
-        ``main_pid`` is the PID of etcd, or 0. ``enabled`` equals ``exists``, because an entry cannot be disabled.
+        ``enabled`` equals ``exists``, because an entry cannot be disabled.
         """
         runner, server = self._find()
         exists = self.unit() is not None
@@ -87,8 +87,7 @@ class ProcfileService(Service):
     def write_unit(self, unit: str | None) -> bool:
         """Write the entry's line, or remove it if ``unit`` is ``None``. Return whether the Procfile has changed.
 
-        An existing line is replaced in place and its duplicates are removed. A new line is appended. Other entries stay
-        unchanged byte for byte, even with concurrent runs.
+        Other entries stay unchanged byte for byte, even with concurrent runs.
 
         :raises InvalidInput: ``unit`` is not a single line that begins with ``ENTRY:``.
         :raises ServiceError: the Procfile cannot be read or written. The file is unchanged.
@@ -124,8 +123,6 @@ class ProcfileService(Service):
     def _lines(self) -> list[str]:
         """Return the Procfile's lines with their newlines, preserving all bytes.
 
-        The list is empty without a Procfile.
-
         :raises ServiceError: the Procfile exists but cannot be read. Rewriting it would lose the other entries.
         """
         try:
@@ -149,8 +146,7 @@ class ProcfileService(Service):
     def start(self) -> None:
         """Start a detached runner for the entry, unless the runner or etcd is already running.
 
-        Wait for the runner's PID file, but not for etcd. The runner appends to the entry's log file, and inherits no
-        ``ETCD_*`` or ``QUORUM_*`` variables.
+        Wait for the runner's PID file, but not for etcd.
 
         :raises ServiceError: the entry is missing, the runner is not installed, or the runner does not start.
         """
@@ -191,9 +187,8 @@ class ProcfileService(Service):
     def stop(self) -> None:
         """Stop etcd and its runner, wait until both have exited, and remove the PID file.
 
-        etcd receives SIGTERM, which makes its runner exit too. Processes that are still running after 10 s receive
-        SIGKILL. The runner receives SIGTERM only if it has no etcd, because it may forward the signal, and a second
-        SIGTERM makes etcd exit without a clean shutdown.
+        etcd receives SIGTERM, which makes its runner exit too. The runner receives SIGTERM only if it has no etcd,
+        because it may forward the signal, and a second SIGTERM makes etcd exit without a clean shutdown.
 
         :raises ServiceError: a single runner runs the whole Procfile and would stop all other members, or a process
             belongs to another user or survives SIGKILL.
@@ -216,11 +211,9 @@ class ProcfileService(Service):
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         """Return the last ``lines`` lines of the entry's log file that were written after ``since``.
 
-        ``since`` is in seconds since the epoch. The time of a line is etcd's timestamp in it. A line without a
-        timestamp belongs to the previous line.
+        ``since`` is in seconds since the epoch.
 
-        Only the last 256 KiB are read. Blank lines and the runner's line prefix are removed. The result is empty if the
-        file is unreadable.
+        Only the last 256 KiB are read.
 
         If this object has started the entry before ``since``, the lines begin at that start. A server can fail and exit
         before its caller notes the time.
@@ -246,11 +239,7 @@ class ProcfileService(Service):
     # --- Finding the processes ---
 
     def _find(self) -> tuple[int, int]:
-        """Return the PIDs of the runner and of etcd. A PID is 0 if that process is not running.
-
-        The runner is the process in the PID file, if that process still runs this entry. etcd is a descendant of the
-        runner or, failing that, the result of ``_orphan``, because etcd can outlive its runner.
-        """
+        """Return the PIDs of the runner and of etcd. A PID is 0 if that process is not running."""
         runner = self._read_pid_file()
         if not self._is_runner(runner):
             runner = 0
@@ -261,11 +250,7 @@ class ProcfileService(Service):
         return runner, self._orphan()
 
     def _orphan(self) -> int:
-        """Search all processes for this entry's etcd, and return its PID, or 0.
-
-        The process must run in the Procfile's directory. It must have the entry's name in ``PROCFILE_ENTRY`` or,
-        without that variable, have the last word of the entry as its command.
-        """
+        """Search all processes for this entry's etcd, which can outlive its runner, and return its PID, or 0."""
         program = (self.unit() or "").split()[-1:]
         for pid in _process.all_pids(root=self._root):
             if not _process.is_etcd(pid, root=self._root) or not self._is_in_directory(pid) or not self._is_alive(pid):
@@ -277,11 +262,7 @@ class ProcfileService(Service):
         return 0
 
     def _processes_to_stop(self, runner: int, server: int) -> dict[int, int]:
-        """Return the processes that a stop must end, as a mapping from PID to start time in clock ticks.
-
-        ``runner`` and ``server`` are PIDs, or 0. The result has the runner, its descendants, etcd, and runner processes
-        above etcd that a killed runner has left behind.
-        """
+        """Return the processes that a stop must end, as a mapping from PID to start time in clock ticks."""
         pids = {runner, server} - {0}
         if runner:
             pids.update(_process.descendants(runner, root=self._root))
@@ -290,15 +271,11 @@ class ProcfileService(Service):
         return {pid: stat.ticks for pid, stat in statuses.items() if stat is not None}
 
     def _ancestors(self, pid: int) -> list[int]:
-        """Return the PIDs of the ancestors of a process, except for PID 1. The list is empty for PID 0."""
+        """Return the PIDs of the ancestors of a process, except for PID 1."""
         return [above for above in _process.ancestors(pid, root=self._root) if above > 1] if pid else []
 
     def _find_shared_runner(self, server: int) -> int:
-        """Return the PID of the outermost ancestor of the PID ``server`` that runs the whole Procfile, or 0.
-
-        Such a process runs in the Procfile's directory, and its command line ends with ``start``, without an entry
-        name.
-        """
+        """Return the PID of the outermost ancestor of the PID ``server`` that runs the whole Procfile, or 0."""
         runner = 0
         for pid in self._ancestors(server):
             words = " ".join(_process.arguments(pid, root=self._root)).split()
@@ -331,11 +308,7 @@ class ProcfileService(Service):
     # --- Starting and stopping ---
 
     def _clean_environment(self) -> list[str]:
-        """Return an ``env`` command prefix for the runner.
-
-        The prefix removes inherited ``ETCD_*`` and ``QUORUM_*`` variables, sets ``PROCFILE_ENTRY``, and turns off
-        Python's output buffering.
-        """
+        """Return an ``env`` prefix that keeps the runner from inheriting etcd's variables, and marks its entry."""
         inherited = sorted(name for name in os.environ if name.startswith(("ETCD_", "QUORUM_")))
         unset = [word for name in inherited for word in ("-u", name)]
         return ["env", *unset, f"{self._MARK}={self.name}", "PYTHONUNBUFFERED=1"]
@@ -352,8 +325,6 @@ class ProcfileService(Service):
         """Send SIGTERM to the PID ``first``, then SIGKILL to the ``family`` unless all its processes exit within 10 s.
 
         ``family`` maps PIDs to start times in clock ticks, and must include ``first``.
-
-        :raises ServiceError: a process belongs to another user, or survives SIGKILL for another 10 s.
         """
         self._signal([first], family, signal.SIGTERM)
         if self._wait_for_exit(family):
@@ -366,10 +337,7 @@ class ProcfileService(Service):
             )
 
     def _signal(self, pids: t.Sequence[int], family: t.Mapping[int, int], number: signal.Signals) -> None:
-        """Send a signal to each of the ``pids`` that is alive and has the start time that ``family`` maps it to.
-
-        :raises ServiceError: a process belongs to another user.
-        """
+        """Send a signal to each of the ``pids`` that is alive and has the start time that ``family`` maps it to."""
         for pid in pids:
             if pid not in family or not self._is_same_process(pid, family[pid]):
                 continue
@@ -404,8 +372,6 @@ class ProcfileService(Service):
     @contextlib.contextmanager
     def _locked(self, what: str) -> t.Iterator[None]:
         """Hold the lock file ``run/WHAT.lock`` against other runs on this machine during a ``with`` block.
-
-        The directory ``run`` is created if necessary.
 
         :raises ServiceError: taking the lock, or the block itself, fails with an ``OSError``.
         """

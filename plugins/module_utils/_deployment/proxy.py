@@ -30,10 +30,7 @@ def run(
 ) -> _stateless.Outcome:
     """Run the proxy with this unit, enable it at boot, and after a restart wait until ``listen`` accepts connections.
 
-    ``unit`` is the unit's text, and the wait takes up to ``timeout`` seconds. The proxy is restarted only if it is
-    down, if its unit, its binary or the files that it loads have changed, or if an earlier restart was interrupted. If
-    it does not start, the last working unit is restored, or the proxy is stopped if there is no such unit. Return the
-    actions, which check mode only reports.
+    ``unit`` is the unit's text, and the wait takes up to ``timeout`` seconds.
 
     :raises InvalidInput: the unit is not valid, a file that it loads cannot be read, the proxy would connect to itself,
         or it would advertise an unreachable address.
@@ -46,12 +43,7 @@ def run(
 
 
 def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
-    """Verify the endpoints and the advertised URL in the proxy's unit. ``listen`` is the proxy's host and port.
-
-    :raises InvalidInput: an endpoint has the proxy's port and an overlapping address, so the proxy would connect to
-        itself. Also raised if clients cannot reach the advertised host, such as a wildcard address. A loopback host is
-        accepted only if the proxy listens on loopback.
-    """
+    """Raise ``InvalidInput`` if the proxy would connect to itself, or advertise a URL that clients cannot reach."""
     flags = parse_flags(_exec_start_words(unit))
     host, port = listen
     for endpoint in flags.get("ETCD_ENDPOINTS", "").split(","):
@@ -70,10 +62,7 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
 
 
 def _exec_start_words(unit: str) -> list[str]:
-    """Return the words of the unit's ``ExecStart`` command, which may span lines, or no words if it is missing.
-
-    :raises InvalidInput: a quote is not closed.
-    """
+    """Return the words of the unit's ``ExecStart`` command, which may span lines, or no words if it is missing."""
     command = re.search(r"(?m)^ExecStart=(.*)$", unit.replace("\\\n", " "))
     try:
         return shlex.split(command.group(1)) if command is not None else []

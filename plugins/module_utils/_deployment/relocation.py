@@ -61,10 +61,6 @@ REMEDY = "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to
 def plan_moves(before: DataDirectories, after: DataDirectories, previous: str) -> tuple[DataMove, ...]:
     """Return the moves of ``member/snap`` and the WAL that lead from ``before`` to ``after``. Nothing is changed.
 
-    A directory that stays in place has no move. A move to another mount needs a copy, and states the size to copy. Each
-    move also states the first problem that prevents it: a target inside its source, a missing mount, existing files at
-    the target, or too little free space for the copies and a reserve.
-
     ``previous`` is the instance's ``previous/`` directory, which lists the moves that an interrupted run has begun.
     Files at the target of such a move, in either direction, are no problem and reduce the space that is needed.
     """
@@ -91,11 +87,7 @@ def plan_moves(before: DataDirectories, after: DataDirectories, previous: str) -
 
 
 def _obstacle(source: str, target: str) -> str:
-    """Return why ``target`` is unusable, or an empty string.
-
-    The target is unusable if it is inside ``source``, if its file system is not mounted, or if the configuration of the
-    mounts cannot be read.
-    """
+    """Return why ``target`` is unusable, or an empty string."""
     missing = missing_mounts([target])
     unmounted = [point for point in missing or () if is_below(target, point)]
     if is_below(os.path.realpath(target), os.path.realpath(source)):
@@ -108,11 +100,7 @@ def _obstacle(source: str, target: str) -> str:
 def _describe_blocking_files(target: str, before: DataDirectories, after: DataDirectories) -> str:
     """Describe existing files that block the move to ``target``, or return an empty string if there are no such files.
 
-    Every entry of ``target`` blocks the move, except for ``lost+found`` and data that was moved aside. Unless
-    ``target`` is the WAL directory, the same applies to the new data directory, because all of its content is given to
-    etcd's user. That directory may also have ``member``, the restore note and the fencing record.
-
-    The result is ``PATH is already there`` for the first file, or advice if the files are a copy of the member's data.
+    Other files in the new data directory block the move too, because all of its content is given to etcd's user.
     """
     names = [os.path.join(target, name) for name in _entry_names(target)]
     if target != after.log:
@@ -126,9 +114,6 @@ def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> st
     """Return advice for the user if both locations contain data of the same member.
 
     Return an empty string if the data belongs to another member, or cannot be read.
-
-    The advice is to remove the copy in ``after`` or, if that copy has a newer WAL, to move the data in ``before``
-    aside.
     """
     place, present = (after.log, before.log) if before.data == after.data else (after.data, before.data)
     with contextlib.suppress(DataError, OSError, IndexError):
@@ -142,10 +127,7 @@ def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> st
 
 
 def _entry_names(directory: str) -> list[str]:
-    """Return the names in a directory, except for ``lost+found`` and data that was moved aside.
-
-    The list is empty if the directory does not exist.
-    """
+    """Return the names in a directory, except for ``lost+found`` and data that was moved aside."""
     return [name for name in list_directory_strict(directory) if name != "lost+found" and ".aside-" not in name]
 
 
@@ -192,9 +174,6 @@ def mirror_data(
 
     The moves are recorded in the directory ``previous`` first. ``now`` is in seconds since the epoch. ``keep`` is a
     keep-alive callback, which is called for each block during a copy.
-
-    An interrupted move to different directories is cleaned up first. The new directories are created for ``owner``,
-    with the attributes of the originals. The restore note and the fencing record are copied too.
 
     :raises DataError: the target contains other data or has too little space, or a file cannot be linked or copied.
     """
@@ -257,8 +236,7 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
 def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Make ``target`` contain exactly the ``_regular_files`` of ``source``, each as a hard link or a verified copy.
 
-    Both directories must exist. Other files in ``target`` are removed, except for ``lost+found`` and data that was
-    moved aside. Files that already match are kept. ``keep`` is called for each copied block.
+    Both directories must exist. ``keep`` is called for each copied block.
     """
     with pinned_directory(source) as pinned_source, pinned_directory(target) as pinned_target:
         _mirror_pinned(pinned_source, pinned_target, keep)
@@ -266,12 +244,7 @@ def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
 
 
 def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
-    """Make ``target`` contain exactly the ``_regular_files`` of ``source``. No other user can redirect these paths.
-
-    Other files in ``target`` are removed, except for ``lost+found`` and data that was moved aside. Files that already
-    match are kept. Each remaining file is hard-linked or, if that fails, copied and verified. ``keep`` is called for
-    each copied block.
-    """
+    """Make ``target`` contain exactly the ``_regular_files`` of ``source``. No other user can redirect these paths."""
     wanted, present = _regular_files(source), _regular_files(target)
     for name in _entry_names(target):
         if name not in wanted:
@@ -299,8 +272,6 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Copy a file with its owner and attributes, and verify the copy by reading it back from the disk.
 
     ``target`` must not exist. ``keep`` is a keep-alive callback, which is called for each block.
-
-    :raises DataError: the copy differs from the original.
     """
     with open(source, "rb", opener=open_nofollow) as reader, open(target, "x+b", opener=open_nofollow) as writer:
         require_regular(reader.fileno(), source)
@@ -328,16 +299,8 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
 def clean_up_moves(present: DataDirectories, previous: str, now: float) -> list[str]:
     """Clean up the unused side of each move that is recorded in ``previous``, and then remove the record.
 
-    ``now``, in seconds since the epoch, names what is moved aside. ``present`` are the directories in use. The unused
-    side is the source if the target is among them, and otherwise the target. The first rule that applies decides what
-    happens to it:
-
-    1. It stays if another user has replaced part of its path with a link.
-    2. A source that was copied to another file system is moved aside.
-    3. A source that was hard-linked, or the target of an abandoned move whose source is in use, is removed.
-    4. It stays if the member uses neither side.
-
-    Return the actions of the first two rules, such as ``move the former data in PATH aside to PATH``.
+    ``present`` are the directories in use. A source that was copied to another file system is moved aside instead of
+    being removed, under a name with the time ``now`` (seconds since the epoch). Return the actions to report.
 
     :raises DataError: a directory cannot be cleaned up.
     """
@@ -371,11 +334,7 @@ def _is_behind_unsafe_link(directory: str) -> bool:
 
 
 def _remove(directory: str) -> None:
-    """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty.
-
-    For ``member/snap``, the restore note and the fencing record in the data directory are removed too. Data that was
-    moved aside and ``lost+found`` stay.
-    """
+    """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty."""
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
         for name in _entry_names(pinned):
             remove_file(os.path.join(pinned, name))

@@ -30,9 +30,7 @@ _USAGE_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
 def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
     """Return at most ``MAX_LINES`` of the last log lines, in their original order and without ``stacktrace`` fields.
 
-    Lines that name a secret variable are left out, because etcd logs all of its variables when it starts. If too many
-    lines remain, up to half of the result is reserved for the most recent errors, and the rest for the end of the log.
-    An error at the end of the log counts for both parts, so the result can be shorter.
+    Lines that name a secret variable are left out, because etcd logs all of its variables when it starts.
     """
     lines = [_STACK_TRACE.sub("", line) for line in lines if not any(name in line for name in SECRETS)]
     if len(lines) <= MAX_LINES:
@@ -43,18 +41,7 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
 
 
 def summary(lines: t.Sequence[str]) -> str:
-    """Return the message that best explains a failure, or an empty string if no line qualifies.
-
-    The message comes from the last line of the first kind that occurs:
-
-    1. A line whose ``error`` field says that the member was removed or that the disk is full.
-    2. A line that reports an error, a panic or a fatal error. Go repeats the message of a logged panic without its
-       ``error`` field, and that repetition does not count.
-    3. A line of any level that has an ``error`` field.
-    4. Any line that is neither blank nor a usage hint.
-
-    For a JSON line, the message is ``MSG: ERROR``. A final period is removed.
-    """
+    """Return the message that best explains a failure, or an empty string if no line qualifies."""
     causes = [line for line in lines if any(cause in str(_parse_line(line).get("error")) for cause in _ROOT_CAUSES)]
     repetitions = {f"panic: {_parse_line(line).get('msg')}" for line in lines if _level(line) == "panic"}
     severe = [line for line in lines if _is_severe(line) and _RECOVERED.sub("", line.strip()) not in repetitions]
@@ -69,10 +56,7 @@ def summary(lines: t.Sequence[str]) -> str:
 
 
 def fatal_error(lines: t.Sequence[str]) -> str:
-    """Return the ``summary`` of the log lines that report an exit of the server, or an empty string without such lines.
-
-    These lines have the level ``panic`` or ``fatal``, or begin like a Go panic or an error of the container engine.
-    """
+    """Return the ``summary`` of the log lines that report an exit of the server, or an empty string."""
     fatal = [line for line in lines if _level(line) in _FATAL_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)]
     return summary(relevant_lines(fatal))
 

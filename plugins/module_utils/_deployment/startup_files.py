@@ -29,8 +29,7 @@ _SECRET_DIGEST_NAME = "TOKEN_PRIV_KEY"
 def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
     """Return a ``QUORUM_DIGEST_*`` variable for each trusted CA file and auth token key that ``environment`` names.
 
-    etcd reads these files only at startup. Unreadable files are left out. The private token key is hashed by
-    modification time and size, the other files by content.
+    Unreadable files are left out.
 
     :param on_host: maps a path as the server sees it to the path on this host.
     """
@@ -44,8 +43,8 @@ def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]
 def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ...]:
     """Return the paths of the CA files and token keys that have changed since a process was started.
 
-    The current digest of each file is compared with the digest variable in the process's ``environment``. A file that
-    lacks either digest counts as unchanged. ``on_host`` translates a path in the settings to the path on the host.
+    A file that lacks either digest counts as unchanged. ``on_host`` translates a path in the settings to the path on
+    the host.
     """
     now = digests(environment, on_host)
     changed = {key for key, digest in now.items() if environment.get(key, digest) != digest}
@@ -55,18 +54,14 @@ def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ..
 
 
 def _startup_files(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the paths of the files that etcd reads only at startup, by the name suffix of their digest variable.
-
-    The suffixes are ``PEER_TRUSTED_CA_FILE``, ``TRUSTED_CA_FILE``, and ``TOKEN_PUB_KEY`` and ``TOKEN_PRIV_KEY`` for the
-    keys in ``ETCD_AUTH_TOKEN``. Files that are not set are left out.
-    """
+    """Return the paths of the files that etcd reads only at startup, by the name suffix of their digest variable."""
     paths = {name: environment[f"ETCD_{name}"] for name in _CA_SETTINGS if environment.get(f"ETCD_{name}")}
     keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
     return {**paths, **{f"TOKEN_{kind.upper()}_KEY": path for kind, path in keys}}
 
 
 def _digest(path: str, *, secret: bool) -> str:
-    """Return 16 hexadecimal digits of a file's SHA-256 digest. Raise ``OSError`` if the file is missing.
+    """Return 16 hexadecimal digits of a file's SHA-256 digest.
 
     For a ``secret`` file, only the modification time and size are hashed, because a short secret could be guessed from
     a digest of its content.

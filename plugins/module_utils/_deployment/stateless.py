@@ -51,8 +51,7 @@ class Running(t.NamedTuple):
 def observe(pid: int, *, root: str = "/proc") -> Running | None:
     """Return a process's PID, its digest variable, and whether its binary was deleted or replaced since the start.
 
-    The digest is empty if the variable is unset. Return ``None`` if the process has exited, or has not executed its
-    binary yet.
+    Return ``None`` if the process has exited, or has not executed its binary yet.
     """
     status, environment = _process.stat(pid, root=root), _process.environment(pid, root=root)
     if status is None or not status.alive or not (status.loaded or environment):
@@ -112,13 +111,8 @@ def run(
 ) -> Outcome:
     """Run the service with this unit, enable it at boot, and restart it if necessary.
 
-    The service is restarted only if it is down, if its unit, its binary or ``read`` has changed, or if an earlier
-    restart was interrupted. Only after a restart, wait up to ``timeout`` seconds until it accepts connections at
-    ``listen``. Return the actions (``define``, ``enable``, ``restart``), which check mode only reports.
-
-    If the wait fails, the last working unit is restored and restarted. That is the unit that an interrupted run has
-    saved, or else the previous unit if the service was running. Without such a unit, the service is stopped. A start
-    that is still queued in systemd raises an error without a rollback.
+    After a restart, wait up to ``timeout`` seconds until the service accepts connections at ``listen``. If the wait
+    fails, the last working unit is restored and restarted. Without such a unit, the service is stopped.
 
     :param read: the content of the files that the service reads at startup, or a digest of that content.
     :param restore: a function that restores those files. It is called before the unit is restored or the service is
@@ -183,8 +177,6 @@ def _raise_if_queued(service: Service) -> None:
 def remove(world: ServiceContext) -> Outcome:
     """Stop and disable the service, and remove its unit and the backup of that unit.
 
-    Return the action ``remove``, or no action if the service does not exist. Check mode changes nothing.
-
     :raises Refused: the service belongs to another tool.
     :raises ServiceError: systemd fails.
     """
@@ -203,10 +195,9 @@ def remove(world: ServiceContext) -> Outcome:
 
 
 def _refuse_unmanaged(service: Service, unit: str | None, process: Running | None) -> None:
-    """Verify that the collection has set up the service, or that the service does not exist.
+    """Raise ``Refused`` unless the collection has set up the service, or the service does not exist.
 
-    :raises Refused: ``unit`` exists, but the collection has not written it. Without a unit, raised if a ``process``
-        runs without the digest variable, which means that it was started from a unit in another directory.
+    Without a ``unit``, a ``process`` that lacks the digest variable was started from a unit in another directory.
     """
     if not is_stateless_unit(unit) if unit else process is not None and not process.digest:
         raise Refused(
@@ -242,9 +233,7 @@ def add_digest(unit: str, loaded: bytes = b"") -> tuple[str, str]:
 def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, int], timeout: float) -> int:
     """Wait until the service is active, its process has this ``digest``, and ``listen`` accepts connections.
 
-    The process must also have been seen for ``_MIN_UPTIME_SECONDS`` (1 s), unless the unit's type is ``notify`` or
-    ``forking``. Return its PID. Return 0 after ``timeout`` seconds, or once ``_MAX_STARTS`` (3) processes with this
-    digest were seen, because the service then keeps crashing.
+    Return the PID, or 0 if the service keeps crashing or ``timeout`` seconds have passed.
     """
     since: dict[int, float] = {}
     ready = any(word in (world.service.unit() or "") for word in _TYPES_WITH_READINESS)
@@ -265,9 +254,7 @@ def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, i
 def _roll_back(world: ServiceContext, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
     """Restore and restart the ``previous`` unit and wait for it, or stop the service if ``previous`` is ``None``.
 
-    ``previous`` is the unit's text, and the wait takes up to ``timeout`` seconds. Return a sentence for the error
-    message, which also says if the restored service does not accept connections. A unit without a digest is not waited
-    for, and is reported as not accepting connections.
+    Return a sentence for the error message, which also says if the restored service does not accept connections.
     """
     if previous is None:
         world.service.stop()

@@ -73,10 +73,8 @@ class SystemdService(Service):
     def observed(self) -> ObservedService:
         """Return the state of the unit, including overriding drop-ins, a drain marker and a queued start.
 
-        ``main_pid`` is the PID of etcd, even if etcd runs in a container or below a shell. If no such etcd is found, it
-        is 0 for a container, and otherwise systemd's main PID. A container's unit that is ``activating`` counts as
-        ``active``, unless systemd is waiting to restart it. If systemd is not running, only ``exists`` and ``defined``
-        are known.
+        ``main_pid`` is the PID of etcd, even if etcd runs in a container or below a shell. If systemd is not running,
+        only ``exists`` and ``defined`` are known.
 
         :raises ServiceError: ``systemctl show`` fails.
         """
@@ -113,9 +111,7 @@ class SystemdService(Service):
     def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:
         """Return the units that a queued start waits for, or ``None`` if no start is queued.
 
-        ``shown`` are the unit's properties. A start can only be queued if the unit has a job and no main process. The
-        tuple is empty while the unit runs its own ``ExecCondition`` or ``ExecStartPre`` commands. Otherwise the unit
-        must be inactive, failed or queued for an automatic restart, and must be among systemd's start jobs.
+        The tuple is empty while the unit runs its own ``ExecCondition`` or ``ExecStartPre`` commands.
         """
         if not int(shown.get("Job") or 0) or int(shown.get("MainPID") or 0):
             return None
@@ -127,17 +123,11 @@ class SystemdService(Service):
         return awaited_units(jobs[self._unit].after, jobs) if self._unit in jobs else None
 
     def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
-        """Return the units whose jobs a start would wait for, once the unit file has the text ``desired_unit``.
-
-        The result is empty if systemd is not running.
-        """
+        """Return the units whose jobs a start would wait for, once the unit file has the text ``desired_unit``."""
         return blocking_units(self._unit, self._run, desired_unit=desired_unit) if self._manager_runs else ()
 
     def list_dependents(self) -> tuple[str, ...]:
-        """Return the names of the running or starting units that systemd would stop together with this unit.
-
-        The fence watcher, boot targets and one-shot jobs in progress are left out.
-        """
+        """Return the names of the running or starting units that systemd would stop together with this unit."""
         return self.dependents.find_running(self._show()) if self._manager_runs else ()
 
     def observe(self, pid: int) -> ObservedProcess | None:
@@ -147,7 +137,7 @@ class SystemdService(Service):
 
         The start time is the modification time of the link that systemd creates at each start. Unlike the kernel's
         start time of a process, it does not shift when the clock is set, so it stays comparable with the time of the
-        unit file. Without that link, the kernel's start time is used.
+        unit file.
         """
         process = _process.observe(pid)
         if process is None:
@@ -170,8 +160,7 @@ class SystemdService(Service):
     def _server(self, engine: _containers.Engine, main_pid: int) -> int:
         """Return the PID of etcd for a unit that uses a container engine, or 0 if etcd is not running.
 
-        The container's image is remembered for ``observe``. Without a running container, ``main_pid`` is returned if
-        that process is etcd.
+        The container's image is remembered for ``observe``.
         """
         container = engine.container(self.name)
         if container is not None and container.pid:
@@ -183,10 +172,7 @@ class SystemdService(Service):
     def environment(self) -> dict[str, str]:
         """Return the settings that the unit would start etcd with, by variable name, even if the unit is unmanaged.
 
-        The settings come from ``Environment``, the environment files and etcd's flags in ``ExecStart``, of which the
-        later source wins. If any of these names a configuration file, the settings come from that file instead. The
-        flags are ignored if the unit runs a container. The result may contain secrets, and is empty if systemd is not
-        running.
+        The result may contain secrets, and is empty if systemd is not running.
         """
         shown = self._show() if self._manager_runs else {}
         variables = dict(word.split("=", 1) for word in split_words(shown.get("Environment", "")) if "=" in word)
@@ -218,8 +204,8 @@ class SystemdService(Service):
     def write_unit(self, unit: str | None) -> bool:
         """Write the unit, or remove it if ``unit`` is ``None``. Return whether the file has changed.
 
-        If systemd is running, it is reloaded after a change. Without a change, it is reloaded only if it reports that
-        it needs a reload, as after a run that was killed between writing the unit and the reload.
+        systemd may need a reload even without a change, as after a run that was killed between writing the unit and the
+        reload.
         """
         if unit == self.unit():
             if self._manager_runs and self._show().get("NeedDaemonReload") == "yes":
@@ -231,31 +217,23 @@ class SystemdService(Service):
         return True
 
     def enable(self) -> bool:
-        """Enable the unit at boot, and return whether anything changed. Raise ``ServiceError`` on failure."""
+        """Enable the unit at boot, and return whether anything changed."""
         return self._set_enabled(True)
 
     def disable(self) -> bool:
-        """Disable the unit at boot, and return whether anything changed. Raise ``ServiceError`` on failure."""
+        """Disable the unit at boot, and return whether anything changed."""
         return self._set_enabled(False)
 
     def start(self) -> None:
-        """Reset the unit's failure counter, and queue the start of the unit and its recorded dependents.
-
-        :raises ServiceError: systemd is not running, or rejects the job.
-        """
+        """Reset the unit's failure counter, and queue the start of the unit and its recorded dependents."""
         self._begin("start")
 
     def restart(self) -> None:
-        """Reset the unit's failure counter, and queue its restart. Record its dependents and queue their start.
-
-        :raises ServiceError: systemd is not running, or rejects the job.
-        """
+        """Reset the unit's failure counter, and queue its restart. Record its dependents and queue their start."""
         self._begin("restart")
 
     def stop(self) -> None:
         """Record the running dependents, stop the unit, and wait until it has stopped.
-
-        A container that has outlived the unit is stopped too. Do nothing if systemd is not running.
 
         :raises ServiceError: the unit or its container does not stop.
         """
@@ -278,7 +256,7 @@ class SystemdService(Service):
         """Return the server's last ``lines`` journal lines after ``since`` (seconds since the epoch), oldest first.
 
         If there are no such lines, return systemd's messages about the unit: a binary that cannot be executed logs
-        nothing. The result is empty if the journal cannot be read.
+        nothing.
         """
         return self._journal(f"_SYSTEMD_UNIT={self._unit}", since, lines) or self._journal(
             f"--unit={self._unit}", since, lines
@@ -287,8 +265,7 @@ class SystemdService(Service):
     def _journal(self, match: str, since: float, lines: int) -> tuple[str, ...]:
         """Return the last ``lines`` journal messages after ``since`` that satisfy ``match``, oldest first.
 
-        ``since`` is a Unix time, and ``match`` is a journalctl argument. The result is empty if journalctl is missing
-        or fails.
+        ``since`` is a Unix time, and ``match`` is a journalctl argument.
         """
         if shutil.which("journalctl") is None:
             return ()
@@ -308,8 +285,6 @@ class SystemdService(Service):
         """Enable or disable the unit, and return whether anything changed.
 
         The daemon reload takes 0.3 s, and is skipped for an inactive unit, which systemd does not keep loaded.
-
-        :raises ServiceError: systemd is not running, or systemctl fails.
         """
         self._require_manager()
         shown = self._show()
@@ -323,10 +298,6 @@ class SystemdService(Service):
         """Queue a ``start`` or ``restart`` job for the unit, without waiting for the job.
 
         The failure counter is reset first, because systemd refuses to start a unit after several crashes in a row.
-
-        A restart records the running dependents first. The start of the recorded dependents is queued last.
-
-        :raises ServiceError: systemd is not running, or rejects the job.
         """
         self._require_manager()
         self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
@@ -361,11 +332,10 @@ class SystemdService(Service):
 
 
 def _find_wrapped_server(unit: str, main_pid: int) -> int:
-    """Return the PID of the etcd process that a unit's shell or script has started. The shell may have exited since.
+    """Return the PID of the etcd process that a unit's shell or script has started, or 0.
 
-    Return 0 unless the unit has exactly one etcd process outside containers. Also return 0 unless ``main_pid`` and all
-    of etcd's ancestors in the unit are shells or wrappers such as ``env`` and ``sudo``. Otherwise the unit runs a
-    different application, such as k0s, supervisord, cron or a user's systemd, and does not exist to run etcd.
+    The shell may have exited since. Return 0 if etcd runs below a different application, such as k0s, supervisord, cron
+    or a user's systemd, because that unit does not exist to run etcd.
     """
     running = [pid for pid in _process.all_pids() if _process.is_etcd(pid) and _process.systemd_unit(pid) == unit]
     found = [pid for pid in running if not _process.in_container(pid)]

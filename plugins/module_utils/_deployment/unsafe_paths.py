@@ -55,8 +55,7 @@ def writable_directories(data_dir: str, wal_dir: str | None) -> tuple[str, ...]:
 def has_trusted_files(release: str) -> bool:
     """Return whether only root can write the binaries and the manifest of a release. Ignore the directories.
 
-    ``release`` is the release's directory. Missing files count as trusted. Return true if this process is not root, and
-    false if a file cannot be examined.
+    Missing files count as trusted. Return true if this process is not root, and false if a file cannot be examined.
     """
     with contextlib.suppress(OSError):
         return os.geteuid() != 0 or not any(is_changeable(os.path.join(release, name)) for name in _RELEASE_FILES)
@@ -65,10 +64,6 @@ def has_trusted_files(release: str) -> bool:
 
 def find_unsafe_paths(paths: InstancePaths) -> tuple[UnsafePath, ...]:
     """Return the paths of an instance that another user can change, each with its correction, parents first.
-
-    Search the paths to the configuration and release directories, then the collection's files in the configuration
-    directory, then the release's binaries. A path is listed once, with the correction that was found first. A path that
-    cannot be examined ends that part of the search.
 
     The result is empty if this process is not root, because there are then no privileges to protect.
     """
@@ -85,9 +80,8 @@ def find_unsafe_paths(paths: InstancePaths) -> tuple[UnsafePath, ...]:
 def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]:
     """Give unsafe directories and binaries to root, and move untrusted records aside. Return the actions as phrases.
 
-    The search is repeated after each correction. Generated files and releases are not corrected here: ``Files``
-    rewrites the generated files, and the module ``release`` reinstalls releases. In check mode, only return the
-    actions.
+    Generated files and releases are not corrected here: ``Files`` rewrites the generated files, and the module
+    ``release`` reinstalls releases.
 
     :raises Refused: a path cannot safely be given to root, is still unsafe after its correction, or (except in check
         mode) belongs to a release that has not been reinstalled.
@@ -139,20 +133,14 @@ def _move_aside(path: str) -> None:
 
 
 def _search_directories(paths: InstancePaths) -> t.Iterator[UnsafePath]:
-    """Yield the unsafe components of the paths to the configuration and release directories.
-
-    The correction of each component is to give it to root, or a refusal if that is not safe.
-    """
+    """Yield the unsafe components of the paths to the configuration and release directories."""
     for directory in filter(os.path.isabs, (paths.config_dir, paths.release_dir, paths.release)):
         for untrusted in iter_untrusted(directory):
             yield _classify(untrusted, directory, paths, GIVE_TO_ROOT)
 
 
 def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
-    """Yield the generated files and the records in the configuration directory that another user can change.
-
-    The correction is to rewrite a generated file, and to move a record aside.
-    """
+    """Yield the generated files and the records in the configuration directory that another user can change."""
     for name in list_directory(paths.config_dir):
         path = os.path.join(paths.config_dir, name)
         # These names belong to the collection, so the entries can be replaced regardless of their owner.
@@ -163,12 +151,7 @@ def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
 
 
 def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
-    """Yield the unsafe components of the paths to the desired release's binaries and manifest.
-
-    The correction is to reinstall the files themselves if the release is ``release_dir/VERSION``. Other paths are given
-    to root, or refused if that is not safe. Nothing is yielded if the release is not an absolute path, such as an
-    image.
-    """
+    """Yield the unsafe components of the paths to the desired release's binaries and manifest."""
     if not os.path.isabs(paths.release):
         return
     # Decide by the location, because a user who can change the release can also remove its manifest.
@@ -181,14 +164,7 @@ def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
 
 
 def _classify(untrusted: UntrustedPath, destination: str, paths: InstancePaths, correction: str) -> UnsafePath:
-    """Choose the correction for an untrusted component of the path to ``destination``.
-
-    ``destination`` itself is reinstalled if ``correction`` says so. Any other path is given to root if that is safe,
-    and is refused otherwise.
-
-    A path is safe to give to root if it belongs to the service user, or is ``destination`` and belongs to root. It must
-    not be a link, a sticky directory, or a directory in which the server writes.
-    """
+    """Choose the correction for an untrusted component of the path to ``destination``."""
     mode = os.lstat(untrusted.path).st_mode
     is_destination = untrusted.path == os.path.realpath(destination)
     is_needed_by_server = untrusted.path in map(os.path.realpath, paths.writable)

@@ -36,10 +36,7 @@ class V3DiscoveryService(DiscoveryService):
     def observe(self, token: str) -> ObservedToken:
         """Read a token's size and registrations from its keys. A token that does not exist is not an error.
 
-        ``token`` is a name. The token exists if any key has its prefix, even without a size.
-
-        :raises InvalidInput: the token is not valid.
-        :raises ClientError: no endpoint serves the request.
+        The token exists if any key has its prefix, even without a size.
         """
         root = self._root(token)
         entries = request_from_any(self._clients, lambda client: client.get_prefix(root.encode())).entries
@@ -57,10 +54,7 @@ class V3DiscoveryService(DiscoveryService):
         return with_registrations(observed, size, members)
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
-        """Write a token's size key, unless that key has changed since ``observed``. Return whether it was written.
-
-        :raises ClientError: no endpoint serves the request.
-        """
+        """Write a token's size key, unless that key has changed since ``observed``. Return whether it was written."""
         key, value = f"{self._root(observed.token)}_config/size".encode(), str(size).encode()
         written = request_from_any(
             self._clients, lambda client: client.write_if([Write(key, value, observed.revision)])
@@ -68,17 +62,13 @@ class V3DiscoveryService(DiscoveryService):
         return written is not None
 
     def remove(self, token: str) -> None:
-        """Delete all keys of a token: its size and its registrations.
-
-        :raises InvalidInput: the token is not valid.
-        :raises ClientError: no endpoint serves the request.
-        """
+        """Delete all keys of a token: its size and its registrations."""
         root = self._root(token).encode()
         request_from_any(self._clients, lambda client: client.delete(root, prefix=True))
 
     @staticmethod
     def _root(token: str) -> str:
-        """Return a token's key prefix, ``/_etcd/registry/TOKEN/``. Raise ``InvalidInput`` for an invalid token."""
+        """Return a token's key prefix, ``/_etcd/registry/TOKEN/``."""
         return f"/{PREFIX}/{check_token(token)}/"
 
 
@@ -90,12 +80,8 @@ def environment(
 ) -> dict[str, str]:
     """Return the variables with which a member bootstraps from a token, except ``ETCD_DISCOVERY_PASSWORD``.
 
-    The cluster state is ``new``. ``ETCD_INITIAL_CLUSTER`` is set to an empty string to override the value in
-    ``etcd.env``, because etcd accepts only one bootstrap method.
-
-    For v3, the other variables are the token, the endpoints, the user of ``connection`` if it has a user, and its TLS
-    settings if any endpoint uses https. For the other protocols, they are the token's URL and a fallback that makes a
-    surplus member exit.
+    ``ETCD_INITIAL_CLUSTER`` is set to an empty string to override the value in ``etcd.env``, because etcd accepts only
+    one bootstrap method.
     """
     first = {"ETCD_INITIAL_CLUSTER": "", "ETCD_INITIAL_CLUSTER_STATE": "new"}
     if protocol != "v3":
@@ -120,8 +106,7 @@ def environment(
 def open_discovery_service(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iterator[DiscoveryService]:
     """Yield a client for the v3, v2 or public discovery service in a module's options, without sending a request.
 
-    A v2 endpoint without a scheme uses https if ``connection`` has a CA or a client certificate, and otherwise http. Of
-    the v2 and public services, only the public service is reached through the HTTP proxy.
+    Of the v2 and public services, only the public service is reached through the HTTP proxy.
 
     :raises InvalidInput: no endpoint is given, an endpoint is invalid, ``cluster_id`` is set for a protocol other than
         v3, or a public service has more than one endpoint.

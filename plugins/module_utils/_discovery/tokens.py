@@ -70,10 +70,7 @@ class ObservedToken:
 
 
 def describe(observed: ObservedToken) -> str:
-    """Describe the state of a token in a sentence without a full stop.
-
-    The sentence says that the token is missing, is unused, or is used by the listed members, and adds any problem.
-    """
+    """Describe the state of a token in a sentence without a full stop."""
     where = observed.url or observed.registry
     text = f"The discovery token {observed.token}" + ("" if observed.token == where else f" ({where})")
     if not observed.exists:
@@ -89,10 +86,7 @@ def describe(observed: ObservedToken) -> str:
 
 
 def facts(observed: ObservedToken) -> dict[str, t.Any]:
-    """Return the fields of a token for a module's result.
-
-    The keys are ``token``, ``url``, ``exists``, ``size``, ``full``, ``usable``, ``problem`` and ``registrations``.
-    """
+    """Return the fields of a token for a module's result."""
     return {
         **{name: getattr(observed, name) for name in ("token", "url", "exists", "size", "full", "usable", "problem")},
         "registrations": list(map(encode, observed.registrations)),
@@ -102,9 +96,7 @@ def facts(observed: ObservedToken) -> dict[str, t.Any]:
 def with_registrations(observed: ObservedToken, size: str | None, members: t.Sequence[Registration]) -> ObservedToken:
     """Return a copy of the token with its parsed size, its registrations, and any problem that they show.
 
-    ``size`` is the value of the size key, or ``None`` without that key. A size that is not a number from 1 to 9999 is
-    invalid and becomes ``None``. Only the first problem is reported: a missing token, a missing or invalid size, a name
-    that is registered twice, a registration without peer URLs, or more registrations than the size allows.
+    ``size`` is the value of the size key, or ``None`` without that key.
     """
     number = int(size) if size is not None and re.match(r"[0-9]{1,4}\Z", size) and int(size) > 0 else None
     names = [member.name for member in members if member.name]
@@ -127,10 +119,7 @@ def with_registrations(observed: ObservedToken, size: str | None, members: t.Seq
 
 
 def parse_registration(member_id: str, value: str) -> Registration:
-    """Parse a registration. ``member_id`` is the end of its key, and ``value`` has a ``name=url`` pair per peer URL.
-
-    Leading zeros are removed from the ID. A value without such pairs results in no name and no peer URLs.
-    """
+    """Parse a registration. ``member_id`` is the end of its key, and ``value`` has a ``name=url`` pair per peer URL."""
     pairs = [item.partition("=") for item in value.split(",")]
     names = [name for name, equals, _url in pairs if equals]
     return Registration(
@@ -180,12 +169,7 @@ class TokenChange:
 def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool = False) -> TokenChange:
     """Ensure that an unused token exists for a cluster of ``size`` members.
 
-    If ``token`` is empty, create a new token and verify it. Otherwise create the named token if it is missing, or
-    resize it if it is unused and has another size, and read it again. If other clients interfere, try up to
-    ``MAX_ATTEMPTS`` times.
-
-    Return whether anything changed, and the token's state before and after. Check mode changes nothing, and returns no
-    state for a new token without a name.
+    An empty ``token`` creates a new random token. A named token is created, or resized if it is unused.
 
     :raises Refused: a member has already registered with the token, it is not a discovery token, or a new token is not
         usable.
@@ -230,8 +214,6 @@ def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool 
 def remove(registry: DiscoveryService, token: str, *, check_mode: bool = False) -> TokenChange:
     """Remove a token with its registrations, if it exists.
 
-    Return whether the token existed, and its state before and after. Check mode removes nothing.
-
     :raises Refused: the path has no valid size and has entries that are not registrations, like the directory that
         contains all tokens.
     :raises InvalidInput: the token is not valid, or exists in a public service, which cannot remove tokens (also in
@@ -265,10 +247,7 @@ def observe(registry: DiscoveryService, token: str) -> ObservedToken:
 def explaining_errors(registry: DiscoveryService, token: str, verb: str) -> t.Iterator[None]:
     """Raise a ``ClientError`` from the block again, with the same class and a message that names the operation.
 
-    ``token`` and ``verb`` are phrases for the message, as in "[The discovery token X] cannot [be read] in …". The
-    message also names the discovery service, unless ``token`` contains a URL. The error keeps its remedy, with two
-    exceptions: a denied v3 request gets advice about the required permission, and an unavailable service gets a default
-    remedy if the error has none.
+    ``token`` and ``verb`` are phrases for the message, as in "[The discovery token X] cannot [be read] in …".
     """
     try:
         yield
@@ -287,10 +266,7 @@ def explaining_errors(registry: DiscoveryService, token: str, verb: str) -> t.It
 
 
 def refuse_used(observed: ObservedToken) -> None:
-    """Check that no member has registered with the token.
-
-    :raises Refused: the token has registrations.
-    """
+    """Raise ``Refused`` if a member has registered with the token."""
     if not observed.registrations:
         return
     raise Refused(

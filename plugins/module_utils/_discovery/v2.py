@@ -54,8 +54,6 @@ class UrlHttp:
     def __call__(self, method: str, url: str, form: t.Mapping[str, str] | None = None) -> tuple[int, str]:
         """Send a request, and return the status and up to 1 MiB of the body, even for an error status.
 
-        ``form`` is sent URL-encoded as the request's body.
-
         :raises ClientError: the connection or the TLS handshake fails, or there is no response within the timeout.
         """
         # The opener's timeout does not limit name resolution, nor the total time of a slow response.
@@ -65,11 +63,7 @@ class UrlHttp:
             raise no_response_error(url, getattr(error, "reason", error), self._connection.timeout) from error
 
     def _ask(self, method: str, url: str, form: t.Mapping[str, str] | None) -> tuple[int, str]:
-        """Send a request, and return the status and up to 1 MiB of the body, even for an error status.
-
-        ``form`` is sent URL-encoded. The request uses the connection's timeout, TLS settings and user (basic
-        authentication). Redirects are followed only without a user, and only for GET and HEAD.
-        """
+        """Send a request, and return the status and up to 1 MiB of the body, even for an error status."""
         connection = self._connection
         try:
             answer = self._open(
@@ -96,11 +90,7 @@ class UrlHttp:
 
 
 def no_response_error(url: str, reason: t.Any, seconds: float) -> ClientError:
-    """Build the error for a request without a response.
-
-    This is ``Unauthenticated`` if the server's certificate is not trusted. Otherwise it is ``Unreachable``, with a
-    message that gives the timeout of ``seconds`` or the ``reason``.
-    """
+    """Build the error for a request without a response."""
     text = str(reason) or type(reason).__name__
     if "CERTIFICATE_VERIFY_FAILED" in text:
         return Unauthenticated(
@@ -142,27 +132,15 @@ class V2DiscoveryService(DiscoveryService):
         self._http = http
 
     def observe(self, token: str) -> ObservedToken:
-        """Read a token's size and registrations from the first available endpoint. A missing token is not an error.
-
-        ``token`` is a name, or a full discovery URL that is used instead of the endpoints.
-
-        :raises InvalidInput: the token is not valid.
-        :raises ClientError: no endpoint is available, or the request is rejected.
-        """
+        """Read a token's size and registrations from the first available endpoint. A missing token is not an error."""
         return self._on_any(token, lambda url: read_directory(self._http, token, url))
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
-        """Write a token's size key, unless that key has changed since ``observed``. Return whether it was written.
-
-        :raises ClientError: no endpoint is available, or the request is rejected.
-        """
+        """Write a token's size key, unless that key has changed since ``observed``. Return whether it was written."""
         condition = f"prevIndex={observed.revision}" if observed.revision else "prevExist=false"
 
         def write(url: str) -> bool:
-            """Send the conditional PUT of the size to a token's URL, and return false if the condition does not hold.
-
-            :raises ClientError: the request fails for another reason.
-            """
+            """Send the conditional PUT of the size to a token's URL, and return whether the condition holds."""
             status, body = self._http("PUT", f"{url}/_config/size?{condition}", {"value": str(size)})
             if error_code(body) in _CHANGED_MEANWHILE:
                 return False
@@ -172,16 +150,10 @@ class V2DiscoveryService(DiscoveryService):
         return self._on_any(observed.token, write)
 
     def remove(self, token: str) -> None:
-        """Delete a token with its registrations at the first available endpoint. A missing token is not an error.
-
-        ``token`` is a name, or a full discovery URL that is used instead of the endpoints.
-
-        :raises InvalidInput: the token is not valid.
-        :raises ClientError: no endpoint is available, or the request is rejected.
-        """
+        """Delete a token with its registrations at the first available endpoint. A missing token is not an error."""
 
         def remove(url: str) -> None:
-            """Delete the key at ``url`` recursively. Raise ``ClientError`` for any failure except a missing key."""
+            """Delete the key at ``url`` recursively."""
             status, body = self._http("DELETE", f"{url}?recursive=true")
             if error_code(body) != _KEY_NOT_FOUND:
                 _check_status(url, status, body)
@@ -191,9 +163,7 @@ class V2DiscoveryService(DiscoveryService):
     def _on_any(self, token: str, what: t.Callable[[str], _Answer]) -> _Answer:
         """Call ``what`` with the token's URL at each endpoint until an endpoint is available, and return its result.
 
-        A token that is a URL is used directly. If no endpoint is available, the last endpoint's error is raised.
-
-        :raises InvalidInput: the token is not valid.
+        If no endpoint is available, the last endpoint's error is raised.
         """
         if "://" in token:
             return what(check_url(token))
@@ -243,7 +213,7 @@ class PublicDiscoveryService(V2DiscoveryService):
 def read_directory(http: Http, token: str, url: str) -> ObservedToken:
     """Return the state of the token at ``url`` in the v2 API. The hidden ``_config`` key takes a second request.
 
-    ``token`` is only copied to the result. A token that does not exist is not an error.
+    A token that does not exist is not an error.
 
     :raises NotFound: the server does not have this API.
     :raises Rejected: the URL is not a discovery token.
@@ -282,10 +252,7 @@ def excerpt(body: str) -> str:
 
 
 def _node(url: str, body: str) -> dict[str, t.Any]:
-    """Return the ``node`` object in a response of the v2 API.
-
-    :raises Rejected: the response has no such object.
-    """
+    """Return the ``node`` object in a response of the v2 API."""
     node = (json_object(body) or {}).get("node")
     if not isinstance(node, dict):
         raise Rejected(f"{url} is not a discovery token: {excerpt(body)}.", endpoint=url, remedy="Check the token.")
@@ -304,10 +271,7 @@ def _last_part(node: t.Mapping[str, t.Any]) -> str:
 
 
 def _check_status(url: str, status: int, body: str) -> None:
-    """Check that the HTTP status is 200 or 201.
-
-    :raises ClientError: the status is different. The subclass depends on the status.
-    """
+    """Raise the matching subclass of ``ClientError`` unless the HTTP status is 200 or 201."""
     if status not in _OK:
         kind = error_class(status)
         what = "does not belong to a v2 discovery service" if kind is NotFound else f"returned {status}"

@@ -19,8 +19,7 @@ def run_command(
 ) -> tuple[int, str, str]:
     """Run a command, and return its exit status, standard output and standard error.
 
-    ``data`` is sent to standard input. The command gets a copy of this process's environment, with ``environ_update``
-    added. If the command cannot be started, return the status 127 and the reason instead of raising an exception.
+    If the command cannot be started, return the status 127 and the reason instead of raising an exception.
     """
     try:
         done = subprocess.run(

@@ -31,16 +31,6 @@ _POLL_SECONDS = 0.2
 def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     """Drain the members of this machine, or start them again with ``--back``, and return the exit status.
 
-    The members are those of ``config_dir`` and of every instance with an ``etcd-away`` link, if the instance has an
-    options file. A call from a systemd unit (``--called-as away``) only affects the member in ``config_dir``. The first
-    case that applies is run:
-
-    1. ``--module``: drain or start one member for a JSON request on stdin, which an earlier release sends.
-    2. ``--back``: start every member, even after a failure, and return the highest status.
-    3. Otherwise drain the members one by one. A call from a unit first waits while systemd is stopping an instance
-       whose link sorts earlier. At the first failure, start the stopped members again. If all members are drained,
-       reboot if ``--reboot`` is given.
-
     The status is 0 on success, 75 if a cluster would lose its quorum without its member, 130 after an interrupt, and 1
     for other failures.
     """
@@ -69,11 +59,7 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 
 
 def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
-    """Parse the options of ``etcd-away``, and exit if they are not valid.
-
-    The options are ``--wait`` (finite, not negative, 60 s by default), either ``--reboot`` or ``--back``, and the
-    hidden ``--called-as`` and ``--module``.
-    """
+    """Parse the options of ``etcd-away``, and exit if they are not valid."""
     parser = argparse.ArgumentParser(
         prog=os.path.basename(launcher.LINK),
         description="Stop the etcd members of this machine before it reboots, if their clusters keep their quorum "
@@ -131,8 +117,7 @@ def _wait_for_earlier_units(config_dir: str) -> None:
 def _change_member(config_dir: str, state: str, wait_seconds: float) -> int:
     """Drain (``away``) or start (``back``) one instance's member, print the outcome, and return the exit status.
 
-    ``wait_seconds`` is the timeout of the quorum gate. The status is 0 on success, 75 for a temporary failure, 130
-    after an interrupt, and otherwise 1.
+    ``wait_seconds`` is the timeout of the quorum gate.
     """
     try:
         outcome = change_state(config_dir, state, wait_seconds)

@@ -180,10 +180,7 @@ def _prepare(options: t.Mapping[str, str]) -> Inquiry | None:
 
 
 def _identify_tool() -> int:
-    """Return the inode number of the host tool, which changes when a run installs another version.
-
-    :raises OSError: the file has been removed.
-    """
+    """Return the inode number of the host tool, which changes when a run installs another version."""
     return os.stat(sys.argv[0]).st_ino
 
 

@@ -28,12 +28,7 @@ _EXIT_USAGE = 2
 
 
 def main(arguments: t.Sequence[str]) -> int:
-    """Run the subcommand in ``arguments``, and return the exit status.
-
-    The subcommands are ``drain``, ``fence``, ``snapshot``, ``log``, ``keep`` and ``copy-binaries``. For an unknown
-    subcommand or a missing argument, print the usage and return 2. ``drain`` and ``fence`` return their own status. The
-    other subcommands return 0, or raise an exception such as ``SystemExit`` if they fail.
-    """
+    """Run the subcommand in ``arguments``, and return the exit status."""
     subcommand = arguments[0] if len(arguments) > 1 else ""
     if subcommand == "drain":
         from . import drain

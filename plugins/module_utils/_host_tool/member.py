@@ -49,8 +49,8 @@ class Outcome:
 def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
     """Drain (``away``) or start (``back``) the member of an instance. Errors are returned, not raised.
 
-    The change holds the instance's lock, and is recorded in ``changes.log``. The options come from ``config_dir``, and
-    the connection from the environment. ``wait_seconds`` is the timeout of the quorum gate.
+    The options come from ``config_dir``, and the connection from the environment. ``wait_seconds`` is the timeout of
+    the quorum gate.
     """
     try:
         options = {**_DEFAULTS, **read_options(config_dir), "state": state, "gate_timeout": wait_seconds}
@@ -68,7 +68,6 @@ def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connec
     """Build the connection's login and TLS files from the ``ETCDCTL_*`` variables in ``environment``.
 
     If ``ETCDCTL_USER`` is not set, use the login of the scheduled backups from ``backup.env`` in ``config_dir``.
-    ``ETCDCTL_PASSWORD`` takes precedence over a password in the form ``USER:PASSWORD``.
 
     :raises InvalidInput: a user is set, but no password.
     """

@@ -50,9 +50,6 @@ def observe_clients(
     """Return the clients of a running server, or ``None`` if this user may not see the server's sockets.
 
     The server's connections to itself, this process, and the backup and fencing units of ``service`` are not clients.
-
-    The result groups the incoming connections by client, and also lists the connections of local processes to the
-    cluster's other members. Local clients are named by their command and their unit or container.
     """
     namespace = read_network_namespace(process.pid, root=root)
     # The settings of an unmanaged container have been translated to the ports of the host.
@@ -86,15 +83,9 @@ def match_sockets(
 ) -> Connections:
     """Pair the sockets that the server in ``namespace`` has accepted with the sockets of local clients.
 
-    ``server_links`` are descriptor targets, such as ``socket:[1]``. A client socket is any socket whose remote port is
-    in ``client_ports``, except for loopback sockets in other network namespaces, because each namespace has loopback
-    addresses of its own. The result has:
-
-    * ``accepted``: each socket of the server (``server_links``) on one of the ``server_ports``, with its client socket
-      or ``None``. A pair is found by the client's address and port alone, because a published port changes the server's
-      address.
-    * ``outgoing``: the client sockets that are in no pair.
-    * ``acceptors``: the other end of each outgoing socket, if that end is on this machine.
+    ``server_links`` are descriptor targets, such as ``socket:[1]``. Loopback sockets in other network namespaces are
+    ignored, because each namespace has loopback addresses of its own. A pair is found by the client's address and port
+    alone, because a published port changes the server's address.
     """
     dialed = {
         socket.local: socket
@@ -117,15 +108,8 @@ def match_sockets(
 def select_own_cluster(found: Connections, members: t.Sequence[Member], *, has_own_network: bool) -> Connections:
     """Return ``found`` without the outgoing sockets that cannot lead to one of the ``members``.
 
-    An outgoing socket is kept in any of these cases:
-
-    * A member's client URL has a host name other than a loopback name. Such a member may have any address, so all
-      sockets are kept.
-    * The socket's remote address is in a member's client URL.
-    * The server is in a container's network (``has_own_network``) and the socket's other end is on this machine. Such a
-      server may be behind any local port.
-
-    The accepted sockets are unchanged. The acceptors are kept only with ``has_own_network``.
+    A member whose client URL has a host name may have any address. A server in a container's network
+    (``has_own_network``) may be behind any local port.
     """
     hosts = {url_host(url) for member in members for url in member.client_urls}
     has_names = any(is_host_name(host) and not is_loopback(host) for host in hosts)
@@ -137,8 +121,7 @@ def select_own_cluster(found: Connections, members: t.Sequence[Member], *, has_o
 def _look_behind_forwarders(found: Connections, owners: t.Mapping[str, SocketOwner]) -> Connections:
     """Replace the connections that the server has accepted from ``docker-proxy`` by that proxy's local clients.
 
-    ``owners`` is keyed by ``Socket.link``. The proxy's clients move from ``outgoing`` to ``accepted``. The connections
-    of a proxy without local clients stay, and count as remote connections. The result has no acceptors.
+    ``owners`` is keyed by ``Socket.link``.
     """
 
     def find_forwarder(socket: Socket | None) -> int:
@@ -169,10 +152,6 @@ def summarize(
     has_own_network: bool,
 ) -> ObservedClients:
     """Group connections by client, and leave out the sockets in ``own_links``.
-
-    Clients behind Docker's port forwarder replace the forwarder. At most ``MAX_LISTED`` incoming and outgoing clients
-    are listed, and further incoming clients are only counted. The destinations of the outgoing sockets in ``own_links``
-    are reported separately.
 
     :param owners: the owners of local sockets, by ``Socket.link``.
     :param container_names: the names by container ID.
@@ -211,10 +190,7 @@ def summarize(
 
 
 def _count(connections: t.Iterable[ObservedClient]) -> tuple[ObservedClient, ...]:
-    """Merge equal connections into one client with their number.
-
-    Local clients come first, and then the clients with the most connections.
-    """
+    """Merge equal connections into one client with their number."""
     counts = collections.Counter(connections)
     clients = [dataclasses.replace(client, connections=count) for client, count in counts.items()]
     return tuple(sorted(clients, key=lambda client: (not client.local, -client.connections, client.address)))
@@ -223,7 +199,7 @@ def _count(connections: t.Iterable[ObservedClient]) -> tuple[ObservedClient, ...
 def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]:
     """Return the names of running Docker and Podman containers by ID, which may include other IDs than ``ids``.
 
-    An engine is asked only while one of the ``ids`` has no name. An engine that fails or hangs is skipped.
+    An engine that fails or hangs is skipped.
     """
     names: dict[str, str] = {}
     for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
@@ -235,11 +211,7 @@ def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]
 
 
 def _list_client_ports(settings: t.Mapping[str, str]) -> set[int]:
-    """Return the ports of the client listen URLs in a server's settings.
-
-    ``settings`` is keyed by variable name. Without ``ETCD_LISTEN_CLIENT_URLS``, etcd's default port 2379 applies. The
-    URLs of a separate HTTP listener count in addition.
-    """
+    """Return the ports of the client listen URLs in a server's settings."""
     urls = ",".join(settings.get(name) or default for name, default in _LISTEN_DEFAULTS.items())
     return _list_ports(urls.split(","))
 

@@ -30,11 +30,7 @@ def diagnose_unhealthy_server(
     process: ObservedProcess | None,
     local: ObservedEndpoint | None,
 ) -> tuple[ObservedService, ObservedData]:
-    """Return the service state and the data of a member, with the facts that may explain why it is not healthy.
-
-    The causes in the server's log are always added. If the server is down or keeps exiting, the free disk space is
-    measured. If it is down, the size of the database is measured, and ``held`` says whether another process uses it.
-    """
+    """Return the service state and the data of a member, with the facts that may explain why it is not healthy."""
     # A server that systemd restarts every second often has a process, which exits before it answers.
     is_failing = process is None or (state.restarts > 0 and local is not None and not local.has_answered)
     state, data = _with_logged_causes(service, state, data, is_failing=is_failing)
@@ -77,11 +73,7 @@ def _with_logged_causes(
 ) -> tuple[ObservedService, ObservedData]:
     """Return the service state and the data, with the causes of an unhealthy server added from the server's log.
 
-    Only up to ``_MAX_LOG_LINES`` lines since the last change of the WAL directory are read, and no lines without that
-    directory. The directory changes at every start.
-
-    The causes are the fatal error of a failing server, a message about damaged data, and the raft term in which the
-    member is stuck.
+    The log is read from the last change of the WAL directory on, because that directory changes at every start.
 
     :param is_failing: the server is not running, or was restarted automatically and does not answer.
     """

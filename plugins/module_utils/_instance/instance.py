@@ -88,11 +88,7 @@ def instance_from_params(params: t.Mapping[str, t.Any]) -> Instance:
 
 
 def owner_from_params(params: t.Mapping[str, t.Any]) -> Owner:
-    """Return the owner of the instance's data, from the module options ``owner`` and ``group``.
-
-    The group defaults to the owner's name. With the Procfile deployment, both options are ignored, and the owner is the
-    current user.
-    """
+    """Return the owner of the instance's data, from the module options ``owner`` and ``group``."""
     if params["deployment"] == "procfile":
         return Owner.current()
     return Owner(params["owner"], params["group"] or params["owner"])
@@ -124,8 +120,7 @@ def build_engine(instance: Instance, run: RunCommand) -> _containers.Engine | No
 def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = None, dry: bool = False) -> Files:
     """Return the ``Files`` object of the instance, which writes nothing with ``dry``.
 
-    Except for a Procfile, the object also manages the etcdctl wrapper, the package guard and the launcher. For a
-    container, ``owner`` is the user that it runs as, and selecting a release fails without an owner.
+    For a container, ``owner`` is the user that it runs as, and selecting a release fails without an owner.
     """
     engine = build_engine(instance, run)
     commands: dict[str, t.Any] = {}
@@ -136,10 +131,7 @@ def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = No
         return Files(instance.config_dir, dry=dry, **commands)
 
     def container(name: str) -> str:
-        """Return ``IMAGE_ID UID:GID`` for the image with this name.
-
-        :raises ServiceError: the engine does not have the image, or no ``owner`` was given.
-        """
+        """Return ``IMAGE_ID UID:GID`` for the image with this name."""
         image = engine.image_id(name)
         if not image or owner is None:
             raise ServiceError(
@@ -151,11 +143,7 @@ def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = No
 
 
 def _build_etcdctl_wrapper(instance: Instance) -> Command:
-    """Describe the instance's etcdctl wrapper, ``/usr/local/bin/etcdctl`` or, for another service, ``etcdctl-SERVICE``.
-
-    With Docker or Podman, the wrapper runs etcdctl in the server's container. Otherwise it runs the etcdctl of the
-    instance's current release.
-    """
+    """Describe the instance's etcdctl wrapper, ``/usr/local/bin/etcdctl`` or ``etcdctl-SERVICE``."""
     link = "/usr/local/bin/etcdctl" + ("" if instance.service == "etcd" else f"-{instance.service}")
     if instance.deployment in CONTAINER_ENGINES:
         return Command(link, (f"/usr/bin/{instance.deployment}", "exec", "--interactive"), instance.service)
@@ -184,11 +172,7 @@ def host_path_mapper(instance: Instance, unit: str) -> t.Callable[[str], str]:
 def find_data_directories(
     instance: Instance, service: Service, environment: t.Mapping[str, str] | None, process: ObservedProcess | None
 ) -> tuple[str, str | None]:
-    """Return the absolute data directory and WAL directory of a server. The latter is ``None`` unless it is set.
-
-    They come from the first available source: the running process, ``environment`` (the content of ``etcd.env``), the
-    settings of an unmanaged unit, or the instance's ``data_dir``.
-    """
+    """Return the absolute data directory and WAL directory of a server. The latter is ``None`` unless it is set."""
     if process is not None and (process.environment or process.executable):
         return _process.data_directories(process)
     if environment is None and isinstance(service, AdoptableService):
@@ -209,24 +193,12 @@ def connector(
     """Return a function that connects to an endpoint of this instance's cluster.
 
     If ``connection`` has no CA or no client certificate, the function uses the server's own files, which are usually
-    valid for clients too. Their paths are read from ``etcd.env``, or from the process of an unmanaged server. If the
-    server has no usable files, the files of the ``desired`` server are used, because other members may already have
-    switched to their new certificates.
-
-    The function takes an endpoint URL, and uses ``connection`` unchanged for an ``http:`` URL. The instance's own
-    server is reached at its advertised URL if its certificate is not valid for the local URL.
+    valid for clients too. If the server has no usable files, the files of the ``desired`` server are used, because
+    other members may already have switched to their new certificates.
     """
 
     def connect(endpoint: str) -> Client:
-        """Return a client for an endpoint.
-
-        For TLS, a missing CA or client certificate comes from the server's files.
-
-        The local URL is replaced by the advertised URL if the server's certificate is not valid for it. If the current
-        files are unusable, the files of the ``desired`` server are tried.
-
-        :raises InvalidInput: the endpoint is not valid, or no usable TLS files were found.
-        """
+        """Return a client for an endpoint."""
         if endpoint.startswith("http:"):
             return connect_to(endpoint, connection, transport=transport)
         present, planned = _current_server(instance, run), [desired] if desired is not None else []
@@ -246,8 +218,7 @@ def connector(
 def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
     """Return the server's current environment and unit as a list with one entry.
 
-    The environment comes from ``etcd.env``, or from the running process if that file does not exist, and is empty
-    without either. The list is empty only if ``etcd.env`` is unreadable.
+    The list is empty only if ``etcd.env`` is unreadable.
     """
     try:
         files = build_files(instance, run)
@@ -259,12 +230,7 @@ def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
 
 
 def _with_credentials(connection: Connection, instance: Instance, sources: t.Iterable[DesiredServer]) -> Connection:
-    """Return the connection with its missing CA and client certificate taken from the settings of ``sources``.
-
-    The sources are tried in order. The first readable CA file is used, and the first readable certificate with its key.
-    Within a source, ``ETCD_CLIENT_CERT_FILE`` is preferred to ``ETCD_CERT_FILE``. Certificate validation is turned off
-    if a source uses ``auto-tls`` and neither the connection nor an earlier source has a CA.
-    """
+    """Return the connection with its missing CA and client certificate taken from the settings of ``sources``."""
 
     def file(server: DesiredServer, name: str) -> str | None:
         """Return the host path of the file in the setting ``name``, or ``None`` if it is unset or unreadable."""
@@ -309,9 +275,6 @@ class RunningServer(t.NamedTuple):
 def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
     """Return all etcd servers on this machine, sorted by unit.
 
-    A server in a container has its supervisor, the supervisor's unit and its data directory. Any other server has only
-    its unit, which is empty unless the server is the unit's main process.
-
     Servers that are part of another product, such as k3s, are left out. If there is no other server, the result is one
     entry with only the first such product as its supervisor, or else with a process that embeds etcd, if there is one.
 
@@ -344,9 +307,6 @@ def match_running_server(instance: Instance, servers: t.Sequence[RunningServer])
     """Return the instance adjusted to the service name and directories of the machine's only running server.
 
     Return the instance unchanged unless there is exactly one server.
-
-    If the server has the instance's service name or no unit, only take its data directory, if that is known. For
-    another service name, take that name, ``/etc/NAME``, and the server's data directory or else ``/var/lib/NAME``.
     """
     if len(servers) != 1:
         return instance
@@ -364,8 +324,6 @@ def match_running_server(instance: Instance, servers: t.Sequence[RunningServer])
 
 def stop(service: Service, *, check_mode: bool, for_good: bool = True) -> list[str]:
     """Stop the server and wait until it has exited. Return the actions, which are empty if it was already stopped.
-
-    The only action is ``stop SERVICE``. A queued start also counts as running. In check mode, only return the actions.
 
     :param for_good: also prevent the supervisor of an unmanaged server from starting it again.
     """
@@ -395,8 +353,7 @@ def decommission(
     directory, or ``None`` if it has moved nothing. If ``delete`` is given, it is called instead. ``etcd.env`` is
     removed last, so that a killed run never leaves data without its configuration.
 
-    The certificates and keys are removed too, unless ``keep_certificates`` is set. Check mode only returns the actions,
-    provided that ``files`` is ``dry``.
+    Check mode only returns the actions, provided that ``files`` is ``dry``.
     """
     done = stop(service, check_mode=check_mode)
     observed = service.observed()

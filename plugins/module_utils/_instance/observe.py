@@ -126,9 +126,7 @@ def observe(
 ) -> ObservedHost:
     """Return the observed state of an instance and its host, without changing either.
 
-    The state covers the service, files, releases, data, process, health, certificates, clients, fencing and unsafe
-    paths of the instance, and the system, firewall and security policy of the host. The peers may be contacted to check
-    fencing and TLS. The host's listening sockets are only included if the server is not running.
+    The peers may be contacted to check fencing and TLS.
 
     Nothing that is down, missing or unreadable is an error. Unreadable files count as empty, and unreadable data counts
     as ``initialised``. Both are described in the ``problem`` field of the data.
@@ -301,12 +299,7 @@ def _observe_fence(
 def _paths_to_verify(
     instance: Instance, files: ObservedFiles, version: str, release_path: str, wal_dir: str
 ) -> InstancePaths:
-    """Return the instance's owner and the paths whose permissions must be checked.
-
-    The paths are the configuration directory, the host tool's directory, the directories that the server may write to,
-    and a release. With a desired ``version``, the release is ``release_path``, or else the version's directory in
-    ``release_dir``. Without a version, it is ``release_path`` if that contains etcd, or else the current release.
-    """
+    """Return the instance's owner and the paths whose permissions must be checked."""
     if version:
         release = release_path or os.path.join(instance.release_dir, version)
     else:
@@ -318,10 +311,7 @@ def _paths_to_verify(
 def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> tuple[str, ...]:
     """Return the names of a few entries in the parent of ``wal_dir`` that do not belong to ``owner``.
 
-    The unit makes that parent writable for the server. If ``owner`` is ``None``, entries of any user count.
-    ``lost+found``, the instance's own directories and data that was moved aside are left out.
-
-    The result is empty for a Procfile, and if ``wal_dir`` is empty, directly below ``/``, or inside the data directory.
+    The unit makes that parent writable for the server.
     """
     parent, wal_name = os.path.split(os.path.normpath(wal_dir))
     if not wal_dir or parent == "/" or instance.deployment == "procfile" or is_below(wal_dir, instance.data_dir):
@@ -337,11 +327,7 @@ def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> t
 
 
 def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -> _Backups:
-    """Read the backup directory in a child process, because it may be on a network share that hangs.
-
-    Return a summary of each cluster's backups and the status of the last upload, or only a ``problem`` if the file
-    system does not answer.
-    """
+    """Read the backup directory in a child process, because it may be on a network share that hangs."""
 
     def read() -> _Backups:
         mount_point = unmounted_parent(wanted.directory)
@@ -369,10 +355,7 @@ def _observe_backup(
 ) -> ObservedBackup | None:
     """Return the backups of the host's cluster, combined with the state of the backup timer and of the last upload.
 
-    The timer's state says whether the schedule exists, matches the digest in ``wanted``, and has failed. The result
-    also has any problem with reading the backups, and the backup units that another tool has written.
-
-    Return ``None`` if there is no backup, no timer, no such unit and no problem.
+    Return ``None`` if there is nothing to report.
     """
     schedule = InstalledSchedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
@@ -405,10 +388,7 @@ def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tup
         hidden: list[str] = []
 
     def seen(read: t.Callable[[], str | None]) -> str | None:
-        """Return the result of ``read``.
-
-        After a ``DataError``, add its message to ``hidden`` and return an empty string.
-        """
+        """Return the result of ``read``, or add its ``DataError`` to ``hidden`` and return an empty string."""
         try:
             return read()
         except DataError as error:
@@ -422,10 +402,7 @@ def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tup
 
 
 def _with_proxy(files: ObservedFiles, instance: Instance, run: RunCommand) -> ObservedFiles:
-    """Return ``files`` with whether the unit ``SERVICE-proxy`` is the collection's proxy or an unmanaged unit.
-
-    Both flags are false if ``/etc/systemd/system`` has no such unit. For a Procfile, return ``files`` unchanged.
-    """
+    """Return ``files`` with whether the unit ``SERVICE-proxy`` is the collection's proxy or an unmanaged unit."""
     if instance.deployment == "procfile":
         return files
     unit = SystemdService(f"{instance.service}-proxy", run).unit()
@@ -444,12 +421,8 @@ def _observe_releases(
 ) -> tuple[ObservedRelease, ...]:
     """Return the releases in ``release_dir``, in ``release_path``, and at the target of the release link.
 
-    Only directories with an etcd binary count. Each release has its path, its version (empty if unknown), and whether
-    only root can write its files.
-
-    The version of a release is normally the name of its directory. Its binary is asked instead if that name is not a
-    version, or if the release may be started next and is not already running. A release may be started if it has the
-    desired ``version``, or if no version is desired and no server is running.
+    A release's binary is run to confirm its version if the directory's name is not a version, or if the release may be
+    started next.
     """
     running = process.executable if process is not None and not process.replaced else ""
     places = [os.path.join(instance.release_dir, name) for name in list_directory(instance.release_dir)]
@@ -478,11 +451,7 @@ def _has_etcd(path: str) -> bool:
 def _with_release_path(
     releases: t.Sequence[ObservedRelease], process: ObservedProcess | None, linked: str | None = None
 ) -> ObservedProcess | None:
-    """Return the process with its executable named by the path of its release, which may contain symbolic links.
-
-    If several releases resolve to the same binary, prefer ``linked``, the directory that the release link points to,
-    and then a path without symbolic links. If no release has the binary, the process is returned unchanged.
-    """
+    """Return the process with its executable named by the path of its release, which may contain symbolic links."""
     if process is None or not process.executable:
         return process
     named = [os.path.join(release.path, "etcd") for release in releases]
@@ -492,10 +461,7 @@ def _with_release_path(
 
 
 def _repository_images(instance: Instance, engine: _containers.Engine) -> tuple[_containers.Image, ...]:
-    """Return the engine's images from the repository ``release_dir``, each with only its names in that repository.
-
-    The result is empty if ``release_dir`` is not a valid image name.
-    """
+    """Return the engine's images from the repository ``release_dir``, each with only its names in that repository."""
     try:
         repository = ImageName.parse(instance.release_dir).repository
     except ValueError:
@@ -509,10 +475,7 @@ def _repository_images(instance: Instance, engine: _containers.Engine) -> tuple[
 
 
 def _image_releases(images: t.Sequence[_containers.Image]) -> tuple[ObservedRelease, ...]:
-    """Return one release for each name of these images, sorted by name.
-
-    The release's ``path`` is the image name, and its version comes from that name.
-    """
+    """Return one release for each name of these images, sorted by name."""
     named = ((name, ImageName.parse(name).version) for image in images for name in image.names)
     return tuple(ObservedRelease(path=name, version=version) for name, version in sorted(named))
 
@@ -522,9 +485,7 @@ def _with_image_name(
 ) -> ObservedProcess | None:
     """Return the process with the image ID in its executable replaced by a name of that image, as ``NAME/etcd``.
 
-    ``written`` is the release in ``container.env``, with an image's name and ID. That name is preferred among the
-    running image's names in ``images``. It is also used if ``images`` lack the name and ``written`` has the running
-    image's ID. If no name is found, the process is returned unchanged.
+    ``written`` is the release in ``container.env``, with an image's name and ID.
     """
     if process is None or not process.executable:
         return process
@@ -539,11 +500,7 @@ def _with_image_name(
 
 
 def _observe_directories(instance: Instance, data: ObservedData) -> tuple[ObservedPath, ...]:
-    """Return the owner, group and mode of each of the instance's directories that exists.
-
-    These are the configuration, data and release directories, a WAL directory outside the data directory, and the
-    Procfile's directory with that deployment.
-    """
+    """Return the owner, group and mode of each of the instance's directories that exists."""
     places = [instance.config_dir, data.path, instance.release_dir]
     if not data.wal_path.startswith(data.path + os.sep):
         places.append(data.wal_path)
@@ -589,17 +546,13 @@ def _observe_data(
     finds_prepared: bool = False,
     desired: DataDirectories | None = None,
 ) -> ObservedData:
-    """Return the observed state of the member's data, in the directories that ``find_data_directories`` finds.
-
-    There are two exceptions. If an adoption is unfinished, with no process and no ``etcd.env``, the original
-    directories are observed. If ``etcd.env`` exists and a person has moved the data to the ``desired`` directories, it
-    is observed there. If that moved data may be outdated and the configured directory has no data, the result has a
-    move with a ``problem`` instead, and ``finds_prepared`` is ignored.
+    """Return the observed state of the member's data, wherever it currently is.
 
     :param v2_requests: search the WAL for v2 requests, and for other obstacles to an upgrade.
     :param v2_keys: search only for data of the v2 API.
     :param reads_log: read the index of the last WAL entry.
     :param finds_prepared: without data in the data directory, return the data in a restore's staging directory, if any.
+    :param desired: the directories to which a person may have moved the data.
     """
     path, wal = find_data_directories(instance, service, files.environment, process)
     if process is None and files.environment is None and files.previous:
@@ -624,11 +577,7 @@ def _observe_data(
 
 
 def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client]) -> ObservedEndpoint | None:
-    """Check the health of a server through its local client URL. Return ``None`` if that URL is unknown.
-
-    The result also has the server's status, members and alarms, and the members that a leader cannot reach. If no
-    client can be created, for example without usable TLS files, the result is unhealthy and ``denied``.
-    """
+    """Check the health of a server through its local client URL. Return ``None`` if that URL is unknown."""
     endpoint = local_url(process.environment) if process.environment or process.executable else ""
     if not endpoint:  # the settings are unreadable, or contain no client URL
         return None
@@ -653,9 +602,7 @@ def _untrusted_peers(
 ) -> dict[str, str]:
     """Return why TLS connections to peers would fail after a restart with the peer TLS ``files``, by member name.
 
-    ``files`` has paths by setting name, and only the ``peer-*`` settings count. The result is empty, and no peer is
-    contacted, unless ``files`` has other paths than the process uses, or a CA file or token key has changed since the
-    process started. It is also empty if ``local`` has no member list or no status.
+    ``files`` has paths by setting name. No peer is contacted unless a restart would load other files.
     """
     environment = {**process.environment, **_tls_variables(files, "peer-")}
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)

@@ -71,10 +71,7 @@ def memory_usage(pid: int, root: str = "/") -> MemoryUsage:
 
 
 def _machine_usage(root: str) -> MemoryUsage:
-    """Return the machine's used and total memory in bytes.
-
-    Available memory and reclaimable ZFS cache do not count as used.
-    """
+    """Return the machine's used and total memory in bytes."""
     sizes = {name: 1024 * int(size) for name, size in _MEMINFO_LINE.findall(_read(root, "proc/meminfo"))}
     total = sizes.get("Total", 0)
     return MemoryUsage(total - sizes.get("Available", total) - _reclaimable_zfs_bytes(root), total)
@@ -87,10 +84,7 @@ def _reclaimable_zfs_bytes(root: str) -> int:
 
 
 def _cgroup_usages(pid: int, root: str) -> t.Iterator[MemoryUsage]:
-    """Yield the memory usage of a process's cgroup and of its ancestors, for each cgroup that has a limit.
-
-    The root cgroup is left out.
-    """
+    """Yield the memory usage of a process's cgroup and of its ancestors, for each cgroup that has a limit."""
     for line in _read(root, f"proc/{pid}/cgroup").splitlines():
         _number, controllers, group = line.split(":", 2)
         hierarchy = _HIERARCHIES.get(controllers)
@@ -104,8 +98,7 @@ def _cgroup_usages(pid: int, root: str) -> t.Iterator[MemoryUsage]:
 def _cgroup_usage(directory: str, hierarchy: _Hierarchy) -> MemoryUsage | None:
     """Return the memory usage of a cgroup, or ``None`` if it has no limit.
 
-    The lowest limit applies, including ``memory.high``. The page cache and reclaimable slabs are not counted,
-    because etcd's memory-mapped database may fill that cache.
+    The page cache and reclaimable slabs are not counted, because etcd's memory-mapped database may fill that cache.
     """
     limits = [int(limit) for name in hierarchy.limits for limit in _read(directory, name).split() if limit.isdigit()]
     usage = _read(directory, hierarchy.usage)
@@ -132,8 +125,7 @@ def check_peer_tls(
 ) -> dict[str, str]:
     """Return why a server with this environment could not establish TLS connections to its peers, by member name.
 
-    Only HTTPS peer URLs are tried. Members that accept the connection or do not answer are left out. The result is
-    empty unless the server's peer CA, certificate and key all exist on this host.
+    Members that accept the connection or do not answer are left out.
 
     :param on_host: converts a path of the server to a path on this host.
     """
@@ -158,10 +150,7 @@ def _tls_error(url: str, connection: Connection) -> str:
 
 
 def _peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
-    """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host.
-
-    The timeout is ``PEER_TIMEOUT_SECONDS``.
-    """
+    """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host."""
     connection = peer_connection(environment, on_host)
     paths = (connection.ca_path, connection.client_cert, connection.client_key)
     if not all(path and os.path.exists(path) for path in paths):
@@ -174,8 +163,8 @@ def probe(
 ) -> tuple[ObservedPeer, ...]:
     """Measure the round-trip time and clock offset of all peers in parallel, by requesting ``/raft/probing``.
 
-    The requests use the peer TLS settings in ``environment``. Members that do not answer are left out, and so are
-    members with an HTTPS URL if a peer TLS file is missing on this host.
+    Members that do not answer are left out, and so are members with an HTTPS URL if a peer TLS file is missing on this
+    host.
     """
     secure = _peer_tls_connection(environment, on_host)
     answers = in_parallel(lambda peer: _probe_peer(peer, secure), peers)
@@ -185,7 +174,7 @@ def probe(
 def _probe_peer(peer: Member, secure: Connection | None) -> ObservedPeer | None:
     """Probe a peer's first URL several times, and return the median round-trip time with that request's clock offset.
 
-    ``secure`` is the connection for an HTTPS URL. Return ``None`` if it is needed but missing, or if a request fails.
+    ``secure`` is the connection for an HTTPS URL.
     """
     url = next(iter(peer.peer_urls), "")
     connection = secure if url.startswith("https:") else Connection(timeout=PEER_TIMEOUT_SECONDS)
@@ -241,7 +230,7 @@ def measure(
     server started. Return ``None`` if the server is not running, serves no metrics, restarts during the measurement, or
     fails a request.
 
-    The measurement takes at least ``MEASUREMENT_SECONDS``. The result also has the number of recent leader changes.
+    The measurement takes at least ``MEASUREMENT_SECONDS``.
 
     :param on_host: converts a path of the server to a path on this host.
     """
@@ -282,11 +271,7 @@ def _metrics(client: Client) -> Metrics:
 
 
 def _leader_changes(metrics: Metrics, service: Service) -> int:
-    """Return the number of leader changes since the server started, or only those of the last hour.
-
-    The total from the metrics, without the first election, is returned if it is at most ``LEADER_CHANGES_PER_HOUR`` or
-    if the server has run for at most an hour. Otherwise the changes of the last hour are counted in the server's log.
-    """
+    """Return the number of leader changes since the server started or, if there are many, only in the last hour."""
     ever = int(metrics.series.get("etcd_server_leader_changes_seen_total", 0)) - 1  # the first election is not a change
     if ever <= LEADER_CHANGES_PER_HOUR or metrics.time - metrics.series[_START_TIME_SERIES] <= HOUR_SECONDS:
         return max(ever, 0)

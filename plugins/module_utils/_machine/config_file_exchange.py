@@ -58,9 +58,7 @@ _EXCHANGE = _Exchange()
 def read_settings(content: bytes, path: str) -> dict[str, str]:
     """Return the settings of a configuration file, parsed on this host or, without PyYAML, by the controller.
 
-    The settings are keyed by variable name, and an invalid file has none. The controller's result is looked up by the
-    digest of ``content``, with passwords hidden. If the controller offers to parse files but has not parsed this
-    content yet, the content is queued for it before the error is raised. ``path`` is only used in the message.
+    The settings are keyed by variable name, and an invalid file has none. ``path`` is only used in the message.
 
     :raises DataError: this host has no PyYAML, and there is no result from the controller.
     """
@@ -85,10 +83,7 @@ def with_controller_parser(act: t.Callable[[t.Any], Result]) -> t.Callable[[t.An
     """
 
     def wrapped(module: t.Any) -> Result:
-        """Run ``act`` with the settings from the option ``parsed_config_files``, and reset the exchange afterwards.
-
-        The files that still need parsing are added to the details of a ``QuorumError``.
-        """
+        """Run ``act`` with the settings from the option ``parsed_config_files``, and reset the exchange afterwards."""
         option = module.params.get(OPTION)
         _EXCHANGE.parsed = json.loads(option)[OPTION] if option else None
         try:
@@ -106,9 +101,7 @@ def with_controller_parser(act: t.Callable[[t.Any], Result]) -> t.Callable[[t.An
 def parse_requested(request: t.Any) -> dict[str, dict[str, str]]:
     """Parse the list of base64-encoded files that a host has returned. This function runs on the controller.
 
-    Return the settings of each file by its SHA-256 digest, with secrets redacted. Only the first ``MAX_FILES`` entries
-    are read, and entries that are too long or not base64 strings are skipped. The result is empty if ``request`` is not
-    a list.
+    Return the settings of each file by its SHA-256 digest, with secrets redacted.
     """
     parsed = {}
     for encoded in request[:MAX_FILES] if isinstance(request, list) else ():

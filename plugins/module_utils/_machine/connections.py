@@ -56,10 +56,7 @@ def read_sockets(pid: int, ports: t.Collection[int], *, root: str = "/proc") -> 
 
 
 def read_all_sockets(ports: t.Collection[int], *, root: str = "/proc") -> dict[str, list[Socket]]:
-    """Return the established sockets that have one of ``ports`` at either end, by network namespace.
-
-    All namespaces that have a visible process are read, including the namespaces of containers.
-    """
+    """Return the established sockets that have one of ``ports`` at either end, by network namespace."""
     pids = {read_network_namespace(pid, root=root): pid for pid in reversed(_process.all_pids(root=root))}
     return {namespace: read_sockets(pid, ports, root=root) for namespace, pid in pids.items() if namespace}
 

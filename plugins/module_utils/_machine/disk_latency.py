@@ -37,7 +37,7 @@ def time_writes(path: str) -> WriteTimes | None:
 
     Return ``None`` if the test file cannot be written. The file has no name, so a killed process leaves nothing behind.
 
-    The measurement preallocates 22 MiB and takes up to 3 s. The result has the 99th percentile of the sync times.
+    The measurement preallocates 22 MiB and takes up to 3 s.
     """
     directory = nearest_existing_directory(path)
     times: list[float] = []
@@ -56,11 +56,7 @@ def time_writes(path: str) -> WriteTimes | None:
 
 
 def _has_enough_samples(times: t.Sequence[float], seconds: float) -> bool:
-    """Return whether the measurement can stop after these sync ``times`` and ``seconds`` of total duration.
-
-    It always stops at 22 MiB or 3 s. After 100 writes and 0.5 s, it also stops if no write is slow, or if the share of
-    slow writes is clearly above or below 1 %. A write is slow if it takes longer than ``MAX_WAL_WRITE_SECONDS``.
-    """
+    """Return whether the measurement can stop after these sync ``times`` and ``seconds`` of total duration."""
     if len(times) * len(_WRITE_BLOCK) >= _FILE_SIZE_BYTES or seconds >= _MAX_DURATION_SECONDS:
         return True
     if len(times) < _MIN_WRITES or seconds < _MIN_DURATION_SECONDS:

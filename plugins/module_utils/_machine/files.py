@@ -31,10 +31,7 @@ _REMEDIES = {
 
 
 def require_regular(descriptor: int, path: str) -> None:
-    """Verify that an open file is a regular file.
-
-    :raises OSError: the file is a directory, a named pipe or a device, for example.
-    """
+    """Raise ``OSError`` unless an open file is a regular file."""
     mode = os.fstat(descriptor).st_mode
     if stat.S_ISDIR(mode):
         raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), path)
@@ -107,10 +104,7 @@ def nearest_existing_directory(path: str) -> str:
 
 
 def modification_time(path: str, *, follow: bool = True) -> float:
-    """Return the modification time (mtime) of a file in seconds since the epoch, or 0 if it cannot be read.
-
-    :param follow: whether to follow a symbolic link.
-    """
+    """Return the modification time (mtime) of a file in seconds since the epoch, or 0 if it cannot be read."""
     try:
         return os.stat(path, follow_symlinks=follow).st_mtime
     except OSError:

@@ -68,11 +68,7 @@ _Network = t.Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 
 
 def _zone_assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
-    """Return two mappings to firewalld zone names: by source network, and by interface name.
-
-    Both come from the files in ``/etc/firewalld/zones``, without invalid sources and the sources of rich rules. A zone
-    in an interface's network connection profile takes precedence over these files.
-    """
+    """Return two mappings to firewalld zone names: by source network, and by interface name."""
     sources: dict[_Network, str] = {}
     interfaces: dict[str, str] = {}
     for path in sorted(glob.glob(os.path.join(root, "etc/firewalld/zones/*.xml"))):
@@ -121,10 +117,6 @@ def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | No
     """Return the active firewall and which of the TCP ``ports`` it blocks, or ``None`` if no firewall is active.
 
     A port counts as open if any rule allows it, even if only for some addresses.
-
-    Only ufw and firewalld are recognized, from their configuration files. If ufw is enabled, firewalld is ignored. For
-    firewalld, the result has the blocked ports of the default zone, and of each other zone that has an address of this
-    machine.
     """
 
     def read(path: str) -> str:
@@ -158,11 +150,7 @@ def _opened_by_ufw(rules: str) -> list[range]:
 
 
 def _opened_by_firewalld(zone: str) -> list[range]:
-    """Return the TCP port ranges that the XML of a zone opens, by port, by known service or by accepting everything.
-
-    The known services are ``etcd-client``, ``etcd-server`` and ``dns``. A rich rule only counts if its action is
-    ``accept``.
-    """
+    """Return the TCP port ranges that the XML of a zone opens, by port, by known service or by accepting everything."""
     zone = _RICH_RULE.sub(lambda rule: rule.group() if "<accept" in rule.group() else "", zone)
     elements = [(tag, dict(re.findall(r'(\w+)="([^"]*)"', rest))) for tag, rest in re.findall(r"<(\w+)([^>]*)>", zone)]
     if ("zone", "ACCEPT") in [(tag, attributes.get("target")) for tag, attributes in elements]:
@@ -177,10 +165,7 @@ def _opened_by_firewalld(zone: str) -> list[range]:
 
 
 def _parse_port_range(text: str) -> range:
-    """Parse ``2379``, ``2379:2380``, ``2379-2380`` or ``any`` into a port range.
-
-    The range is empty without a number.
-    """
+    """Parse ``2379``, ``2379:2380``, ``2379-2380`` or ``any`` into a port range."""
     numbers = [int(number) for number in re.findall(r"\d+", text)]
     if text == "any":
         return _ALL_PORTS

@@ -103,9 +103,6 @@ def _resolve(path: str, start: int | None, *, create: bool, depth: int) -> int:
     """Return an ``O_PATH`` descriptor for ``path``, which may be relative to the directory ``start``.
 
     Only links that are safe according to ``_open_component`` are followed, and ``depth`` counts their nesting.
-
-    :param create: create each missing component as a directory.
-    :raises OSError: a component cannot be opened or is an unsafe link, or the links are nested too deeply.
     """
     if depth > _MAX_SYMLINK_DEPTH:
         raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
@@ -124,8 +121,6 @@ def _open_component(name: str, parent: int, *, create: bool, depth: int) -> int:
 
     A symbolic link is safe if it belongs to root, to this process's user, or to the owner of its target.
 
-    :param create: create a missing entry as a directory.
-    :param depth: the number of nested links that are being followed.
     :raises UnsafeLinkError: the entry is a link that is not safe.
     """
     # O_DIRECTORY triggers an automount, which O_PATH alone does not.

@@ -26,9 +26,6 @@ _SHARED_DIRECTORIES = ("/home", "/media", "/opt", "/srv")
 def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str = "/") -> ObservedPolicy | None:
     """Return the SELinux and fapolicyd state that affects a server, or ``None`` if neither is enabled.
 
-    The result has the SELinux types of the binaries by path, and whether fapolicyd is active. If SELinux is enabled,
-    even in permissive mode, it also has the unrelated entries next to the WAL directory that a relabeling would affect.
-
     :param programs: the binaries whose SELinux types are read if SELinux is enforcing. For a missing binary, the type
         of the nearest existing directory is read, because a new file inherits that type.
     :param log_dir: the WAL directory of a server that runs in a container, or else an empty string.
@@ -48,12 +45,8 @@ def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str
 def _wal_neighbours(data_dir: str, log_dir: str) -> tuple[str, ...]:
     """Return up to three entries of the parent of the WAL directory ``log_dir`` that do not belong to this server.
 
-    Relabeling the parent for a container would affect these entries too. The first case that applies decides:
-
-    1. If ``log_dir`` is empty, directly below ``/`` or inside the data directory, return nothing.
-    2. If the parent is a shared system directory such as ``/srv``, return only its path.
-    3. Otherwise return the names of its entries, except for ``lost+found``, ``.aside-*``, and the names of the data and
-       WAL directories with or without a suffix after a dot.
+    Relabeling the parent for a container would affect these entries too. If the parent is a shared system directory
+    such as ``/srv``, return only its path.
     """
     above, log = os.path.split(log_dir.rstrip("/"))
     if above in ("", "/") or f"{log_dir}/".startswith(f"{data_dir.rstrip('/')}/"):

@@ -63,8 +63,6 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
     the settings from flags or the configuration file, with secrets redacted. ``started`` is in seconds since the epoch.
     It is only accurate to a second, like the kernel's boot time.
 
-    The result also has the arguments, whether the binary has been replaced, and any HTTP proxy for peer connections.
-
     :raises DataError: the server's configuration file needs PyYAML, see ``config_file_exchange``.
     """
     if not is_etcd(pid, root=root):
@@ -93,11 +91,8 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
 def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
     """Return the HTTP proxy through which a server reaches its peers, without credentials, or an empty string.
 
-    In ``variables``, ``HTTP_PROXY`` takes precedence over ``HTTPS_PROXY``. ``own_urls`` are the server's advertised
-    peer URLs, separated by commas. The peers are assumed to be on the same machine, or in the same network or domain,
-    as the first of these URLs.
-
-    The result is empty without a proxy variable, or if the peers are on loopback or covered by ``NO_PROXY``.
+    ``own_urls`` are the server's advertised peer URLs, separated by commas. The peers are assumed to be on the same
+    machine, or in the same network or domain, as the first of these URLs.
     """
     proxy = next((variables[name] for name in _PROXY_VARIABLES if variables.get(name)), "")
     host = ""
@@ -112,8 +107,7 @@ def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
 def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
     """Return whether a ``NO_PROXY`` value covers the network or domain of ``host``.
 
-    An entry covers it if the entry is ``*``, a parent domain of a host name, or a network in CIDR notation that
-    contains an IP address. An entry that is simply ``host`` itself does not count.
+    An entry that is simply ``host`` itself does not count.
     """
     ip = parse_ip(host)
     for entry in no_proxy.lower().replace(" ", "").split(","):
@@ -130,10 +124,7 @@ def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
 
 
 def _settings(pid: int, root: str) -> dict[str, str]:
-    """Return the settings of a running etcd process by variable name, including secrets.
-
-    Flags override environment variables. If either names a configuration file, the settings come from that file.
-    """
+    """Return the settings of a running etcd process by variable name, including secrets."""
     words, start = arguments(pid, root=root)[1:], working_directory(pid, root=root)
     return effective_settings(environment(pid, root=root), words, start, f"{root}/{pid}/root")
 
@@ -143,9 +134,7 @@ def effective_settings(
 ) -> dict[str, str]:
     """Return the settings that etcd uses with these environment variables and arguments, by variable name.
 
-    Only ``ETCD_*`` and ``QUORUM_*`` variables count, and arguments override variables. If either names a configuration
-    file, the result has only the settings of that file and the setting that names it. An unreadable file has no
-    settings.
+    If a setting names a configuration file, the result has only that setting and the settings of the file.
 
     :param words: the arguments, without the command name.
     :param start: the working directory of the process, for a relative path of the file.
@@ -164,10 +153,7 @@ def effective_settings(
 
 
 def is_etcd(pid: int, *, root: str = "/proc") -> bool:
-    """Return whether the binary of a process is named ``etcd``, optionally followed by a version.
-
-    If the path of the binary is unreadable, the first word of the command line is checked instead.
-    """
+    """Return whether the binary of a process is named ``etcd``, optionally followed by a version."""
     path = executable(pid, root=root)
     if not path:
         path = "".join(arguments(pid, root=root)[:1])
@@ -189,10 +175,7 @@ def servers(*, root: str = "/proc") -> dict[int, str]:
 
 
 def _is_proxy(pid: int, root: str) -> bool:
-    """Return whether an etcd process is a gateway, a gRPC proxy or a v2 proxy.
-
-    The first two are recognized by their subcommand. A v2 proxy has proxy settings and no open WAL file.
-    """
+    """Return whether an etcd process is a gateway, a gRPC proxy or a v2 proxy."""
     if not _PROXY_COMMANDS.isdisjoint(arguments(pid, root=root)[1:2]):
         return True
     # Only members have a WAL. Checking that first avoids a request to the controller for another instance's file.
@@ -264,9 +247,8 @@ def listening_sockets(*protocols: str, root: str = "/proc") -> dict[str, tuple[s
 def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
     """Return the listening TCP sockets in the current network namespace, each with its owner's PID, command and unit.
 
-    If a socket has no known command, the sockets are read again after a short pause. That socket is left out if it has
-    closed, and is otherwise returned without a command. For example, a member without its data starts and exits
-    repeatedly.
+    A socket without a known command is read again after a short pause, because its process may be exiting. For example,
+    a member without its data starts and exits repeatedly.
     """
     sockets = listening_sockets("tcp", root=root)
     owners: dict[str, int] = {}
@@ -330,8 +312,7 @@ def systemd_unit(pid: int, *, root: str = "/proc") -> str:
 def other_commands_in_unit(pid: int, *, root: str = "/proc") -> list[str]:
     """Return the sorted, distinct ``argv[0]`` values of the other processes in the same systemd service as a process.
 
-    Ancestors of the process, such as a wrapper script, and its descendants are left out. The list is empty if the
-    process is in no service.
+    Ancestors of the process, such as a wrapper script, and its descendants are left out.
     """
     unit, own = systemd_unit(pid, root=root), {pid, *ancestors(pid, root=root), *descendants(pid, root=root)}
     others = [
@@ -388,7 +369,6 @@ def working_directory(pid: int, *, root: str = "/proc") -> str:
 def data_directories(process: ObservedProcess) -> tuple[str, str | None]:
     """Return the absolute data directory and WAL directory of a running server, managed or not.
 
-    The data directory defaults to ``NAME.etcd``, as in etcd. Relative paths refer to the process's working directory.
     The WAL directory is ``None`` unless the server has a separate setting for it.
     """
     settings, start = process.environment, working_directory(process.pid) or "/"
@@ -399,7 +379,7 @@ def data_directories(process: ObservedProcess) -> tuple[str, str | None]:
 def absolute_directories(start: str, path: str, wal: str) -> tuple[str, str | None]:
     """Resolve the data directory ``path`` and the WAL directory ``wal`` against the working directory ``start``.
 
-    Return both absolute paths. The second path is ``None`` if ``wal`` is empty.
+    The second result is ``None`` if ``wal`` is empty.
     """
     return os.path.normpath(os.path.join(start, path)), os.path.normpath(os.path.join(start, wal)) if wal else None
 
@@ -411,7 +391,7 @@ def parse_hex_address(digits: str) -> str:
 
 
 def command_and_unit(pid: int, root: str) -> tuple[str, str]:
-    """Return the command name and the systemd service of a process. Both are empty if ``pid`` is 0."""
+    """Return the command name and the systemd service of a process."""
     if not pid:
         return "", ""
     return read_or_empty(f"{root}/{pid}/comm").decode(errors="replace").strip(), systemd_unit(pid, root=root)

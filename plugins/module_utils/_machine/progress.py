@@ -127,15 +127,14 @@ class Progress:
     def __init__(self, now: float, limit: float = STALL_TIMEOUT_SECONDS, idle: float = IDLE_WORK_PER_SECOND) -> None:
         """Start the wait for progress at the monotonic time ``now``.
 
-        ``limit`` is in seconds. Work of up to ``idle`` per second, in the unit of ``measure_work``, is not progress.
+        Work of up to ``idle`` per second, in the unit of ``measure_work``, is not progress.
         """
         self._waiting = Waiting("a process", now, limit, idle)
 
     def stalled(self, now: float, done: float | None) -> bool:
         """Record a sample of the process's work, and return whether ``limit`` seconds have passed without progress.
 
-        ``now`` is a monotonic time. ``done`` is the total work so far, or ``None`` if it cannot be measured. Work of up
-        to ``idle`` per second is not progress.
+        ``now`` is a monotonic time. ``done`` is the total work so far, or ``None`` if it cannot be measured.
         """
         self._waiting = self._waiting.with_work(now, done)
         return self._waiting.is_over(now)

@@ -56,13 +56,8 @@ def pid_namespace() -> str:
 def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, ...]:
     """Return the reasons why the machine needs a reboot, as phrases for the user, or an empty tuple.
 
-    The reasons are, in this order:
-
-    1. A kernel update since the boot. ``running`` is the release of the running kernel. This check is skipped in a
-       container, which runs the kernel of its host.
-    2. A file in ``/run`` that requests a reboot, with the packages that have requested it. If the first reason applies,
-       the ``linux-*`` packages are left out, and so is a request that names only such packages.
-    3. On Red Hat, an update of glibc, systemd or D-Bus since the boot.
+    ``running`` is the release of the running kernel. Kernel updates are ignored in a container, which runs the kernel
+    of its host.
     """
     reasons = []
     booted = _process.init_start_time(root=os.path.join(root, "proc"))
@@ -88,9 +83,8 @@ def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, 
 def _has_newer_kernel(running: str, booted: float, root: str) -> bool:
     """Return whether a kernel update has been installed since ``booted``, in seconds since the epoch.
 
-    An update is a newer version of the same flavor as the ``running`` release, or a new build under the same name that
-    was installed more than a minute after the boot. A newer kernel that was already installed at boot does not count:
-    the machine is configured to boot a different kernel.
+    A newer kernel that was already installed at boot does not count: the machine is configured to boot a different
+    kernel.
     """
     images = {
         name[len("vmlinuz-") :]: os.path.join(root, "boot", name)
@@ -135,10 +129,7 @@ def _integers(text: str) -> list[int]:
 
 
 def drained_until(service: str, root: str = "/") -> float:
-    """Return when the drain marker of a service expires, in seconds since the epoch, or 0 if it is not drained.
-
-    A marker that has expired, or that expires more than ``DRAIN_EXPIRY_SECONDS`` from now, is ignored.
-    """
+    """Return when the drain marker of a service expires, in seconds since the epoch, or 0 if it is not drained."""
     with contextlib.suppress(ValueError):
         until = float(read_text(_drain_marker_path(service, root)))
         # A marker that expires too far in the future, because the clock was set back, is ignored.
@@ -148,8 +139,6 @@ def drained_until(service: str, root: str = "/") -> float:
 
 def set_drained(service: str, away: bool, root: str = "/") -> None:
     """Write the drain marker ``/run/quorum.etcd/SERVICE.away`` if ``away`` is true, or else remove it.
-
-    The marker contains its expiry time, which is ``DRAIN_EXPIRY_SECONDS`` from now.
 
     :raises OSError: the marker cannot be written or removed.
     """

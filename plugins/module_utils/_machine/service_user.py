@@ -77,8 +77,8 @@ class Owner:
     def create(self, run: RunCommand, *, home: str, sysusers_dir: str = "/etc/sysusers.d") -> None:
         """Create the system user and group with a file in ``sysusers.d`` and ``systemd-sysusers``.
 
-        If that fails, the file is removed again. If the group's name differs from the user's name, which older systemd
-        releases do not support, ``groupadd`` and ``useradd`` are then tried.
+        Older systemd releases do not support a group whose name differs from the user's name, so ``groupadd`` and
+        ``useradd`` are the fallback for that case.
 
         :param home: the user's home directory. It is ignored unless it is an absolute path without whitespace.
         :raises DataError: the file cannot be written.
@@ -115,8 +115,8 @@ def directory_problem(path: str, owner: Owner) -> str:
 
     Return a short description of the first problem, such as ``missing`` or ``mode 0755``, or an empty string.
 
-    The owner and group are checked only if this process is root, and also for the subdirectory ``member``. So is the
-    owner of etcd's files, which changes if root runs etcd or etcdutl on the directory.
+    Owners are checked only if this process is root. The check includes etcd's files, whose owner changes if root runs
+    etcd or etcdutl on the directory.
     """
     try:
         status = os.stat(path)
@@ -170,8 +170,7 @@ def _foreign_entries(directory: str, uid: int) -> t.Iterator[tuple[str, int]]:
 def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
     """Return the owner of a data directory or of its ``member`` subdirectory if it differs from ``ids``, else ``None``.
 
-    ``ids`` is the desired UID and GID. The subdirectory has a different owner if the server previously ran as another
-    user.
+    The subdirectory has a different owner if the server previously ran as another user.
     """
     for part in (path, os.path.join(path, "member")):
         with contextlib.suppress(FileNotFoundError, NotADirectoryError):
@@ -184,8 +183,7 @@ def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
 def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None:
     """Create a directory with mode 0700 for ``owner``, or correct the mode and owner of an existing directory.
 
-    If the owner was wrong, the owner of the content is changed too. Otherwise, only etcd's files with another owner are
-    corrected. Missing parents are created with mode 0755.
+    If the owner was wrong, the owner of the content is changed too.
 
     Owners are only changed if this process is root.
 
@@ -228,8 +226,7 @@ def _chown_tree(directory: str, ids: tuple[int, int]) -> None:
 def refuse_non_root_link(path: str) -> None:
     """Verify that a data or WAL directory is not a symbolic link that a user other than root owns.
 
-    Such a link could lead to the data of another instance with the same user. The check only applies when running as
-    root.
+    Such a link could lead to the data of another instance with the same user.
 
     :raises DataError: the path is such a link.
     """

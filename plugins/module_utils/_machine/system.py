@@ -51,9 +51,6 @@ def observe(*, peer_urls: t.Iterable[str] = (), root: str = "/") -> ObservedSyst
 
     In the result, ``architecture`` is named as in etcd's releases, and ``distribution`` is the ID from os-release.
 
-    The state also includes the host name, the addresses, the OS family, the service manager, the boot ID, and the UID
-    and PID namespace of this process.
-
     :param peer_urls: the URLs of the known members, for which the source address is observed exactly.
     """
     release = _os_release(root)
@@ -93,11 +90,7 @@ def package_version(name: str, run: RunCommand) -> str:
 
 
 def _default_address(addresses: t.Sequence[str]) -> str:
-    """Return the source address of the default route, preferring IPv4.
-
-    Without a default route, return the only entry of ``addresses``, or an empty string if there is not exactly one
-    entry.
-    """
+    """Return the source address of the default route, preferring IPv4."""
     sources = map(_source_address, _DOCUMENTATION_ADDRESSES)
     return next(filter(None, sources), addresses[0] if len(addresses) == 1 else "")
 
@@ -105,8 +98,7 @@ def _default_address(addresses: t.Sequence[str]) -> str:
 def _source_address(destination: str) -> str:
     """Return the source address that the kernel would choose for packets to ``destination``. Nothing is sent.
 
-    For IPv6, a stable address is preferred to a temporary address. Return an empty string if there is no route, or if
-    the address is a loopback or link-local address.
+    Return an empty string if there is no route, or if the address is a loopback or link-local address.
     """
     family = socket.AF_INET6 if ":" in destination else socket.AF_INET
     try:

@@ -56,8 +56,8 @@ def find_untrusted(path: str) -> UntrustedPath | None:
     """Return the first component of ``path`` that another user owns or can write to, or ``None``.
 
     Root, the current user, its group and the groups ``root`` and Debian's ``staff`` are not other users. A sticky
-    directory such as ``/tmp`` may be writable, unless it is the last component. Symbolic links are followed. The search
-    ends at a component that does not exist yet, so check the path again after creating it.
+    directory such as ``/tmp`` may be writable, unless it is the last component. The search ends at a component that
+    does not exist yet, so check the path again after creating it.
 
     :raises OSError: a component cannot be examined.
     """
@@ -67,8 +67,7 @@ def find_untrusted(path: str) -> UntrustedPath | None:
 def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
     """Yield each component of ``path`` that another user can change, parents first, with its owner and the reason.
 
-    Symbolic links are followed, and the components of their targets are checked too. The search ends without an error
-    at the first missing component, unless a later ``..`` can lead back to an existing directory.
+    Symbolic links are followed, and the components of their targets are checked too.
 
     :raises OSError: a component cannot be examined, or there are too many links.
     """
@@ -101,8 +100,7 @@ def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
 def is_changeable(path: str) -> bool:
     """Return whether a directory entry belongs to another user or is writable by others. Ignore its parents.
 
-    A missing entry is not changeable. Root, the current user, its group and the groups ``root`` and Debian's ``staff``
-    are not others. For a symbolic link, only the link's owner is checked.
+    A missing entry is not changeable.
 
     :raises OSError: the entry exists, but cannot be examined.
     """
@@ -132,9 +130,7 @@ def privilege_drop_for(binary: str) -> list[str]:
 
     The list is empty if this process is not root, or if the binary exists and no other user can change its path.
 
-    Otherwise the command runs as the owner of the first component that another user can change. It runs as ``nobody``
-    if that owner is root or unknown, or if the binary is merely missing. The command has a minimal environment and is
-    killed after 30 s.
+    The command has a minimal environment and is killed after 30 s.
     """
     if os.geteuid() != 0:
         return []
@@ -152,9 +148,7 @@ def privilege_drop_for(binary: str) -> list[str]:
 def reclaim_directory(path: str, service_user: str) -> None:
     """Make a directory writable by root only, and verify that no other user can change its path.
 
-    The directory is only changed if it belongs to root or to ``service_user``, is not sticky like ``/tmp``, and no
-    other user can change a directory above it. The service user keeps read access, if necessary through its primary
-    group.
+    The directory is only changed if it belongs to root or to ``service_user``. The service user keeps read access.
 
     :raises Refused: another user can still change the directory or a directory above it.
     :raises OSError: the directory cannot be changed.
@@ -174,8 +168,6 @@ def give_to_root(path: str) -> None:
 
     The previous owner keeps read and execute access. If necessary, the path is given to that user's primary group for
     this purpose.
-
-    A binary also loses its setuid and setgid bits.
 
     :raises OSError: the path cannot be changed.
     """
@@ -199,12 +191,7 @@ def give_to_root(path: str) -> None:
 
 
 def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
-    """Return why another user can change this component, or an empty string.
-
-    The first reason that applies is returned: an owner other than root or this process's user, write access for all
-    users, write access through an ACL, or write access for a group that is neither equivalent to root nor this
-    process's group. Only the owner is checked for a link, and for a sticky directory unless it ``is_last`` in the path.
-    """
+    """Return why another user can change this component, or an empty string."""
     if status.st_uid not in (0, os.geteuid()):
         return f"belongs to the user {user_name(status.st_uid)}"
     # In a sticky directory, only the owner of an entry can replace it, and the next component has its own check.
@@ -230,7 +217,7 @@ def _is_equivalent_to_root(gid: int) -> bool:
 
 
 def _has_acl(path: str) -> bool:
-    """Return whether a path has a POSIX access ACL. Return false if its attributes cannot be read."""
+    """Return whether a path has a POSIX access ACL."""
     with contextlib.suppress(OSError):  # the file system has no extended attributes
         return _ACL_ATTRIBUTE in os.listxattr(path)
     return False

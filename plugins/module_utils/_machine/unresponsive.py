@@ -89,10 +89,7 @@ def _probe(path: str) -> None:
 
 
 def _send_outcome(read: t.Callable[[], object], writer: int) -> None:
-    """Call ``read`` in the child process, and write the pickled pair (result, exception) to the pipe ``writer``.
-
-    The standard streams are redirected to ``/dev/null`` first.
-    """
+    """Call ``read`` in the child process, and write the pickled pair (result, exception) to the pipe ``writer``."""
     # Ansible waits until no process has the module's output open.
     nowhere = os.open(os.devnull, os.O_RDWR)
     for stream in range(3):

@@ -42,11 +42,8 @@ class Waiting:
     def with_work(self, now: float, work: float | None) -> Waiting:
         """Return the state after a sample of the total work so far, taken at the time ``now``.
 
-        The state is unchanged if ``work`` is ``None``, or if the sample follows the last sample within a tenth of the
-        limit. The first sample only sets the baseline.
-
-        A later sample is progress, and restarts the timeout, if it exceeds the highest earlier sample by more than
-        ``idle_rate`` for each second since the last sample. An attempt that starts over therefore does not count twice.
+        ``work`` is ``None`` if it cannot be measured. Only work beyond the highest earlier sample is progress, so that
+        an attempt that starts over does not count twice.
         """
         if work is None:
             return self
@@ -63,10 +60,7 @@ class Waiting:
         return (self.since if self.progressed is None else self.progressed) + self.limit_seconds - now
 
     def is_over(self, now: float) -> bool:
-        """Return whether ``limit_seconds`` have passed since the last progress, or else since the wait began.
-
-        What was awaited is not canceled: that is the caller's decision.
-        """
+        """Return whether ``limit_seconds`` have passed since the last progress, or else since the wait began."""
         return self.seconds_left(now) <= 0
 
 
@@ -135,7 +129,7 @@ def poll_until(
 def in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -> list[Result]:
     """Call a function for each item in a thread pool, and return the results in the order of the items.
 
-    At most 32 calls run at a time. If calls fail, the exception of the first such item is raised.
+    If calls fail, the exception for the earliest item is raised.
     """
     todo = list(items)
     if len(todo) < 2:

@@ -30,7 +30,7 @@ class ArgumentSpec(t.Dict[str, t.Any]):
     """
 
     def __init__(self, own: t.Mapping[str, t.Any], *shared: ArgumentSpec, **rules: t.Any) -> None:
-        """Merge the ``shared`` specs, then ``own`` and ``rules``. Dictionaries are updated, and lists are joined."""
+        """Merge the ``shared`` specs, then ``own`` and ``rules``."""
         super().__init__()
         for part in (*shared, {"argument_spec": own, **rules}):
             for name, entries in part.items():
@@ -45,8 +45,7 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     the module fail with the error's message, remedy and details. ``errors`` are further exception types whose messages
     are meant for users.
 
-    Check mode is supported, ``changed`` defaults to false, and ``diff`` is dropped outside diff mode. Secret options
-    are hidden in the result, and control characters are escaped in errors and warnings.
+    Secret options are hidden in the result, and control characters are escaped in errors and warnings.
     """
     module = basic.AnsibleModule(supports_check_mode=True, **spec)
     try:
@@ -76,8 +75,7 @@ def diff_entry(name: str, before: t.Any, after: t.Any) -> Result:
 def connection_spec() -> ArgumentSpec:
     """Return the options for connecting to etcd: endpoints, TLS files, login, cluster ID, timeout and transport.
 
-    The endpoints, the TLS files and the login fall back to ``ETCDCTL_*`` variables. The fragment ``_connection``
-    documents the options.
+    The fragment ``_connection`` documents the options.
     """
     options: Result = {
         "endpoints": {
@@ -106,10 +104,7 @@ def connection_spec() -> ArgumentSpec:
 
 
 def login_spec() -> ArgumentSpec:
-    """Return the connection options for modules that have a ``user`` option of their own.
-
-    The credentials are named ``login_user`` and ``login_password``, and there is no ``new_password``.
-    """
+    """Return the connection options for modules that have a ``user`` option of their own."""
     options = connection_spec()["argument_spec"]
     login_options = {name: options[name] for name in options if name not in ("user", "password", "new_password")}
     for name in ("user", "password"):
@@ -119,8 +114,6 @@ def login_spec() -> ArgumentSpec:
 
 def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
     """Build the connection settings from the options of ``connection_spec``.
-
-    Certificate paths are corrected if the role has moved the files, and the cluster ID is normalized.
 
     :raises InvalidInput: a user has no password, or the timeout or the cluster ID is not valid.
     """
@@ -136,8 +129,7 @@ def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
 def resolve_moved_pki_path(path: str | None) -> str | None:
     """Return the path of a certificate or key, or its new location if the role has moved the file.
 
-    On the controller, the role moves the directory ``pki`` of earlier versions to ``.etcd/pki``. The new location is
-    returned only if ``path`` does not exist and the new location does. Return ``None`` if ``path`` is not set.
+    On the controller, the role moves the directory ``pki`` of earlier versions to ``.etcd/pki``.
     """
     if not path or os.path.exists(path):
         return path or None
@@ -161,19 +153,13 @@ def parse_id(text: str, what: str) -> str:
 
 
 def check_timeout(seconds: float) -> None:
-    """Validate the option ``timeout``.
-
-    :raises InvalidInput: the value is not a finite number greater than 0.
-    """
+    """Validate the option ``timeout``."""
     if not 0 < seconds < math.inf:
         raise InvalidInput(f"timeout must be greater than 0, not {seconds:g}.")
 
 
 def check_waits(params: t.Mapping[str, t.Any], *names: str) -> None:
-    """Validate the options with these ``names`` as numbers of seconds. No value may be ``None``.
-
-    :raises InvalidInput: a value is negative, infinite or NaN.
-    """
+    """Validate the options with these ``names`` as numbers of seconds."""
     for name in names:
         if not 0 <= params[name] < math.inf:
             raise InvalidInput(f"{name}: {params[name]:g} is not a valid number of seconds.")
@@ -182,8 +168,7 @@ def check_waits(params: t.Mapping[str, t.Any], *names: str) -> None:
 def instance_spec() -> ArgumentSpec:
     """Return the options that identify an instance: its service name, deployment, directories and owner.
 
-    The options also include ``procfile_runner`` and ``parsed_config_files``. ``procfile_dir`` is required for the
-    Procfile deployment. The fragment ``_instance`` documents the options.
+    The fragment ``_instance`` documents the options.
     """
     own = {
         "service": {"type": "str", "default": "etcd"},
@@ -201,10 +186,7 @@ def instance_spec() -> ArgumentSpec:
 
 
 def backups_spec() -> ArgumentSpec:
-    """Return the options that locate the backups of a cluster and the binaries that read them.
-
-    The options are ``path``, ``cluster``, ``programs`` and ``config_dir``.
-    """
+    """Return the options that locate the backups of a cluster and the binaries that read them."""
     own = {
         "path": {"type": "path", "default": "/var/backups/etcd"},
         "cluster": {"type": "str", "default": "etcd"},
@@ -215,10 +197,7 @@ def backups_spec() -> ArgumentSpec:
 
 
 def _user_fallback() -> str:
-    """Return the user name in ``ETCDCTL_USER``, without the password of the form ``name:password``.
-
-    :raises AnsibleFallbackNotFound: the variable has no user name.
-    """
+    """Return the user name in ``ETCDCTL_USER``, without the password of the form ``name:password``."""
     name = os.environ.get("ETCDCTL_USER", "").partition(":")[0]
     if not name:
         raise AnsibleFallbackNotFound
@@ -226,10 +205,7 @@ def _user_fallback() -> str:
 
 
 def _password_fallback() -> str:
-    """Return ``ETCDCTL_PASSWORD`` if it is set, even if empty, or else the password in ``ETCDCTL_USER``.
-
-    :raises AnsibleFallbackNotFound: ``ETCDCTL_PASSWORD`` is unset, and ``ETCDCTL_USER`` has no colon.
-    """
+    """Return ``ETCDCTL_PASSWORD`` if it is set, even if empty, or else the password in ``ETCDCTL_USER``."""
     password = os.environ.get("ETCDCTL_PASSWORD")
     if password is not None:
         return password

@@ -37,8 +37,7 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
     """Run ``work`` in a background process, and return its result if it finishes within ``return_after`` seconds.
 
     Otherwise return ``waiting``, the ``job`` ID and the ``progress`` message from ``how_far``. If ``params`` has a
-    ``job``, wait for that job instead of starting a new job. If ``return_after`` in ``params`` is 0, ignore ``job`` and
-    call ``work`` directly.
+    ``job``, wait for that job instead of starting a new job. A ``return_after`` of 0 calls ``work`` directly.
 
     :raises QuorumError: ``work`` has failed, or the background process is gone or belongs to another user.
     """
@@ -98,9 +97,6 @@ def _start(work: t.Callable[[], Result]) -> str:
 
 def _run_job(work: t.Callable[[], Result], listener: socket.socket) -> None:
     """Run ``work`` in the detached child process, then offer the outcome on ``listener`` until a caller confirms it.
-
-    The process starts its own session, with its standard streams on /dev/null. The outcome is the result or the
-    exception as JSON, and only a caller of the same user receives it.
 
     :raises socket.timeout: no caller has connected for ``_OUTCOME_RETENTION_SECONDS``.
     """

@@ -50,7 +50,7 @@ def _replace_secrets(
 ) -> dict[str, t.Any]:
     """Return a copy of the options and suboptions with a placeholder for each nonempty ``no_log`` value.
 
-    Each replaced value is appended to ``secrets`` as (option name, value). Aliases count like their options.
+    Each replaced value is appended to ``secrets`` as (option name, value).
     """
     spec_by_name = {alias: spec for name, spec in specs.items() for alias in (name, *spec.get("aliases", ()))}
     shown = dict(options)

@@ -188,7 +188,7 @@ class UpdateResult:
 
     @property
     def changed(self) -> bool:
-        """Whether any action was recorded. Pending ``changes`` alone do not count."""
+        """Whether any action was recorded."""
         return bool(self.actions)
 
 
@@ -237,7 +237,7 @@ class Servers:
         return observed
 
     def healthy(self, url: str, timeout: float = CHECK_TIMEOUT_SECONDS) -> tuple[bool, str]:
-        """Return whether the server is healthy, and the reason if it is not. Client errors count as unhealthy."""
+        """Return whether the server is healthy, and the reason if it is not."""
         try:
             return self.client(url).healthy(timeout=timeout)
         except (ClientError, InvalidInput) as error:
@@ -247,8 +247,6 @@ class Servers:
         """Return the member list from the server at ``url``, or from the first of the ``peers`` that answers.
 
         ``peers`` are client URLs. They are only asked if the server rejects the request, as a learner does.
-
-        :raises ClientError: the server has failed in another way, or has rejected the request and no peer has answered.
         """
         try:
             return self.client(url).members(timeout=LOGIN_TIMEOUT_SECONDS)

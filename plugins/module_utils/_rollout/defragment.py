@@ -51,11 +51,6 @@ def _is_full(status: Status) -> bool:
 def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode: bool) -> UpdateResult:
     """Defragment the member if necessary, and return the actions, which check mode only predicts.
 
-    1. If NOSPACE is raised and the request has ``compact``, discard the history up to the current revision.
-    2. If NOSPACE is raised, or the database reaches the request's ``min_size`` and ``min_free``, remove abandoned
-       copies of the database, check the disk space, pass the quorum gate, and defragment.
-    3. If NOSPACE is raised and the request has ``disarm``, disarm the alarm, provided that the voters have space.
-
     :raises InvalidInput: the database file does not exist.
     :raises Refused: the cluster would lose its quorum without the member, or the disk has no space for the copy.
     :raises ClientError: the member does not answer, or rejects a request.
@@ -100,11 +95,7 @@ def _member_name(member_id: str, servers: Servers, request: DefragmentRequest) -
 def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, result: UpdateResult) -> None:
     """Wait at the quorum gate, then defragment the member while renewing the cluster lock.
 
-    ``result.member_id`` must identify the member. If the member is the leader, the gate transfers the leadership. The
-    lock is released afterwards.
-
-    :raises Refused: the gate was not passed, or the lock has expired.
-    :raises ClientError: the defragmentation has failed, or has taken more than an hour.
+    ``result.member_id`` must identify the member.
     """
     gate = Gate(access, request, servers, result)
     with access.lock:
@@ -121,11 +112,8 @@ def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, re
 def _refuse_without_space(database: str, status: Status, *, check_mode: bool) -> None:
     """Remove abandoned copies of the database, and check that the disk has 110 % of the size in use free.
 
-    ``database`` is the path of the file, next to which etcd writes a new copy. If the copy fills the disk, the server
-    fails at one of its next writes. Check mode removes nothing, and counts the abandoned copies as free space.
-
-    :raises InvalidInput: the database file does not exist.
-    :raises Refused: the disk has too little free space.
+    etcd writes a new copy next to the file ``database``. If the copy fills the disk, the server fails at one of its
+    next writes.
     """
     directory = os.path.dirname(database)
     if not os.path.exists(database):
@@ -163,8 +151,7 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
 def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
     """Disarm NOSPACE if every voter that answers has space, verify that writes work, and add the action to ``result``.
 
-    A voter has space if a request of the maximum size fits into its quota. Do nothing if NOSPACE is not raised. If
-    another kind of alarm is raised too, or a voter is still full, only add a warning to ``result``. ``url`` is a
+    If another kind of alarm is raised too, or a voter is still full, only add a warning to ``result``. ``url`` is a
     voter's client URL. The test write is a lease that is revoked at once: every user may grant a lease, and it leaves
     no key or revision.
 

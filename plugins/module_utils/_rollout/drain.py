@@ -29,10 +29,7 @@ _PAUSE_SECONDS = 0.5
 
 
 def change_drain_state(context: Context, options: t.Mapping[str, t.Any], *, check_mode: bool = False) -> UpdateResult:
-    """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options.
-
-    The settings come from ``etcd.env``. The option ``data_dir`` applies only if that file names no data directory.
-    """
+    """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options."""
     written = context.files.observed().environment or {}
     data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
     request = fill(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
@@ -59,12 +56,8 @@ class Drain:
     def begin(self) -> UpdateResult:
         """Pass the quorum gate, stop the server, and mark it as drained so that other runs do not start it.
 
-        The call can be repeated. It does nothing on a host that has neither a running server nor data.
-
-        The gate requires all other voters to be healthy unless the request allows downtime, and transfers the
-        leadership. If the gate or the stop fails, the drain marker is removed. The cluster lock is released before the
-        call ends. If the unit is already stopping, however, the stop is left to systemd and the lock is left to expire.
-        Check mode skips the gate, and only reports the stop.
+        The call can be repeated. If the unit is already stopping, the stop is left to systemd and the cluster lock is
+        left to expire.
 
         :raises Refused: another member is unhealthy or being changed, or a supervisor would start the server again.
         """
@@ -106,11 +99,6 @@ class Drain:
 
     def end(self, former_boot: str = "") -> UpdateResult:
         """Remove the drain marker, start the server unless it is running or starting, and wait until it is healthy.
-
-        Only the marker is removed if the service does not exist, or if the host has never been a member: it has no
-        data, the request has no member ID, and it lacks ``etcd.env`` or still has ``bootstrap.env``. While the machine
-        boots, wait up to ``start_timeout`` seconds for missing data to be mounted. Check mode makes the checks and
-        reports the start, but changes nothing and does not wait until the server is healthy.
 
         :param former_boot: the boot ID before the reboot. If it is given, the current boot ID must differ.
         :raises Refused: the machine has not rebooted. Nothing was changed.

@@ -23,8 +23,7 @@ def update_fencing(
 ) -> list[str]:
     """Write the fencing record if it differs, and start the watcher if it is missing or outdated.
 
-    The record is written only if the data directory has data. The watcher is started only for a running server whose
-    unit has fencing. Return descriptions of the changes, which check mode only predicts.
+    Return descriptions of the changes, which check mode only predicts.
 
     :raises DataError: the record cannot be written.
     :raises ServiceError: the watcher cannot be started.

@@ -80,17 +80,10 @@ class Gate:
     def wait(self, environment: t.Mapping[str, str], member_id: str) -> None:
         """Wait until the cluster keeps its quorum without the member, and acquire the cluster lock.
 
-        With ``everyone``, all other voters must be healthy. The wait can also end in three other ways:
-
-        * With ``allow_downtime``, the member passes without a safe quorum: after 10 s (or a shorter ``gate_timeout``),
-          or at once if the cluster is too small to tolerate a restart. The lock is still needed. Expected downtime is
-          recorded in the result.
-        * If the database is full or the login fails, the member passes without the lock, unless ``everyone`` is set.
-        * A member that stays unhealthy for three election timeouts (at most half of ``gate_timeout``, but at least 3 s)
-          passes without the lock. This does not apply if other voters are healthy but too few to pass the gate, or if
-          ``everyone`` is set and the request has peers.
-
         After passing, transfer the leadership if the member is the leader.
+
+        With ``allow_downtime``, the member can pass without a safe quorum. The member can pass without the lock if the
+        database is full, if the login fails, or if the member is down anyway.
 
         :param environment: the settings that the member's server is running with.
         :param member_id: the ID in the member's data, which is used if the server does not report its ID.
@@ -150,8 +143,6 @@ class Gate:
     def confirm(self) -> None:
         """Renew and check the cluster lock right before the restart, in case it expired while files were written.
 
-        Do nothing if the gate has not been passed, or was passed without the lock.
-
         :raises Refused: the lock has expired, so another run may hold it.
         """
         lock = self.context.lock
@@ -168,12 +159,8 @@ class Gate:
     def _refusal(self, reason: str, *, busy: bool, unanswered: bool) -> Refused:
         """Build the temporary error for a timeout at the gate, with ``reason`` and a remedy.
 
-        By default, the remedy is to restore the other members or to allow downtime.
-
-        :param busy: the quorum is safe, but the cluster lock could not be acquired. The remedy is then about the lock,
-            and ``unanswered`` is ignored.
-        :param unanswered: this member is healthy, but no server has returned the member list. The remedy is then to
-            restore the other members or the connection to them.
+        :param busy: the quorum is safe, but the cluster lock could not be acquired.
+        :param unanswered: this member is healthy, but no server has returned the member list.
         """
         waited = f"(waited {self.request.gate_timeout:g} s)"
         if busy:
@@ -193,11 +180,6 @@ class Gate:
 
     def _acquire_lock(self, view: _View, environment: t.Mapping[str, str]) -> str:
         """Try to acquire the cluster lock. Return an empty string to proceed, otherwise the reason to wait.
-
-        The lock is taken through the other healthy members, or through this server if there are none. The reasons to
-        wait are that another run holds the lock, that no member is reachable, or that the request fails.
-
-        If the database is full or the login fails, proceed without the lock and add a note, unless ``everyone`` is set.
 
         :raises Refused: the user may not write the lock key, or ``everyone`` is set and the database is full or the
             login fails.
@@ -226,12 +208,7 @@ class Gate:
     def _observe_cluster(self, environment: t.Mapping[str, str], member_id: str) -> _View:
         """Check this member, then the other voters at their advertised URLs and at the request's ``peers``.
 
-        Return the member list, the healthy members with their client URLs, and which healthy members accept peer
-        connections. If this member returns no member list, the list comes from ``peers``.
-
-        The result also has this member's health, any error, whether it is the leader, and its ID: the ID that the
-        server reports, or else ``member_id``, or else the ID in the request. ``self_healthy`` is also true if a
-        certificate problem prevents the health check.
+        ``self_healthy`` is also true if a certificate problem prevents the health check.
         """
         local = self.servers.observe(local_url(environment))
         member_id = (local.status.member_id if local.status else "") or member_id or self.request.member_id
@@ -271,9 +248,8 @@ class Gate:
     def _transfer_leadership(self, environment: t.Mapping[str, str], view: _View) -> None:
         """Transfer the leadership to a healthy voter, preferring reachable voters and then names in ``transfer_to``.
 
-        Wait up to 3 s until the server reports another leader, and record the action. A failure, a timeout or the lack
-        of another healthy voter only adds a note to the result: the restart then causes an election, but loses no data.
-        Nothing happens in a cluster of one member.
+        A failure, a timeout or the lack of another healthy voter only adds a note to the result: the restart then
+        causes an election, but loses no data.
         """
         targets = [
             member

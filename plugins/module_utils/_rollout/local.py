@@ -74,10 +74,6 @@ def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Calla
 
     The wait for the lock is limited to ``gate_timeout`` plus ``start_timeout`` seconds, then raises ``Refused``. The
     state ``started`` creates ``config_dir``.
-
-    A ``ServerFailed`` error is recorded too, and raised again. A successful call is not recorded in check mode, in the
-    phase ``wait``, or if it has changed nothing. The entry has the option ``reason`` or else the actions, and names the
-    changed settings, except for an adoption. An unmanaged instance gets no entry.
     """
     longest_update_seconds = options["gate_timeout"] + options["start_timeout"]
     reason, run = options.get("reason"), options.get("run")
@@ -98,11 +94,10 @@ def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Calla
 
 
 def _is_adoption(context: Context) -> bool:
-    """Return whether the change adopts the server: whether the saved previous files belong to an unmanaged server.
+    """Return whether the change adopts an unmanaged server.
 
-    Without saved files, return whether ``etcd.env`` is missing or was written by another tool. Return false if the
-    files cannot be read. The variables of an unmanaged server differ from the desired variables even if its settings
-    are equivalent.
+    The log of an adoption names no settings, because the variables of an unmanaged server differ from the desired
+    variables even if its settings are equivalent.
     """
     with contextlib.suppress(DataError):  # the change itself reports files that cannot be read
         previous = context.files.previous()
@@ -111,10 +106,7 @@ def _is_adoption(context: Context) -> bool:
 
 
 def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Convert all values to strings for etcd.
-
-    Lists are joined with commas, booleans become lowercase, and ``None`` becomes an empty string.
-    """
+    """Convert all values to strings for etcd."""
     return {key: setting_text(value) for key, value in environment.items()}
 
 

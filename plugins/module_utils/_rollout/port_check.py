@@ -20,10 +20,8 @@ def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> Non
     A refused connection counts as reachable, because the member's server may not be running yet. A host name that does
     not resolve is not reported either.
 
-    :param host: the name of this host, which is only used in the error message.
     :param timeout: how long to wait for a connection, in seconds.
     :raises Refused: a port is blocked.
-    :raises InvalidInput: a URL or the timeout is not valid.
     """
     check_timeout(timeout)
     for name, url in peers.items():

@@ -33,9 +33,7 @@ class RaftSnapshot:
     def take(self, process: ObservedProcess | None, data: ObservedData) -> tuple[ObservedProcess, ObservedData]:
         """Restart the previous release with a low ``snapshot-count``, and wait until it has taken a raft snapshot.
 
-        ``etcd.env`` gets the previous settings, and a count just below the number of entries since the last snapshot.
-        If ``process`` is ``None``, the server is started instead of restarted. Return the new, healthy process, and the
-        data once a snapshot covers ``snapshot_index``.
+        Return the new, healthy process, and the data once a snapshot covers ``snapshot_index``.
 
         :raises Refused: the previous release is unknown.
         :raises NotHealthy: the server did not become healthy, or took no snapshot.
@@ -67,7 +65,7 @@ class RaftSnapshot:
     def _wait_until_taken(self, release: str, before: ObservedData) -> ObservedData:
         """Wait until a raft snapshot covers the requested index, renewing the cluster lock.
 
-        Return ``before``, observed again. ``release`` is for the error message.
+        Return ``before``, observed again.
 
         :raises NotHealthy: there is no such snapshot after ``start_timeout``.
         """
@@ -83,11 +81,7 @@ class RaftSnapshot:
         )
 
     def is_being_taken(self, files: ObservedFiles) -> bool:
-        """Return whether the files are the temporary configuration for a raft snapshot, left by a killed run.
-
-        That is the case if ``previous/`` exists, and ``files`` has the previous release and the previous settings plus
-        a ``snapshot-count`` of any value.
-        """
+        """Return whether the files are the temporary configuration for a raft snapshot, left by a killed run."""
         previous = self.wait.context.files.previous()
         if previous is None or release_name(previous.release) != files.release:
             return False

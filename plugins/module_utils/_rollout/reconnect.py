@@ -44,9 +44,7 @@ def reconnect(
 ) -> list[str]:
     """Run a temporary server for this member, and update the member list to the ``present`` peer URLs.
 
-    Only members that this member's data lists with other URLs are changed. A relay redirects their old addresses to the
-    new addresses, so that the server can reach a quorum. If a new URL is an old URL of a moved member, an equivalent
-    spelling is set first. Return a description of each member's change.
+    Return a description of each member's change.
 
     :param environment: the member's settings.
     :param owner: the user and group ID of the temporary server, or ``None`` for the current user.
@@ -80,11 +78,7 @@ def reconnect(
 def _temporary_server(
     programs: Binaries, environment: t.Mapping[str, str], owner: tuple[int, int] | None, relay: Relay
 ) -> t.ContextManager[TemporaryServer]:
-    """Return a context manager that runs a temporary server with the member's data and ``relay`` as its proxy.
-
-    The server has the member's ``ETCD_*`` settings, except for the listen URLs, the log outputs and automatic client
-    TLS. It logs only errors, and always syncs its writes to disk.
-    """
+    """Return a context manager that runs a temporary server with the member's data and ``relay`` as its proxy."""
     own = {name: value for name, value in environment.items() if name.startswith("ETCD_")}
     settings = {name: value for name, value in own.items() if not name.startswith(_DROPPED_SETTINGS)}
     settings.update(ETCD_UNSAFE_NO_FSYNC="false", ETCD_LOG_LEVEL="error", HTTP_PROXY=relay.url, HTTPS_PROXY=relay.url)
@@ -93,11 +87,7 @@ def _temporary_server(
 
 
 def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: Waiting) -> None:
-    """Wait until the temporary server is healthy. ``former`` are the old addresses, for the error message.
-
-    :raises Refused: no leader was elected in time.
-    :raises SnapshotError: the temporary server has exited.
-    """
+    """Wait until the temporary server is healthy. ``former`` are the old addresses, for the error message."""
     for _attempt in attempts(waiting.seconds_left(time.monotonic()), _PAUSE_SECONDS):
         if server.healthy():
             return
@@ -112,12 +102,7 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: 
 def _update_peer_urls(
     server: TemporaryServer, clients: t.Sequence[Client], identifier: str, urls: Urls, waiting: Waiting
 ) -> None:
-    """Set the peer URLs of the member with the ID ``identifier``, and retry until the temporary server lists them.
-
-    The request is sent through any of the ``clients``. Nothing is sent if the URLs are already listed.
-
-    :raises Unavailable: the change was not applied in time.
-    """
+    """Set the peer URLs of the member with the ID ``identifier``, and retry until the temporary server lists them."""
     problem = "the member list does not show it"
     for _attempt in attempts(waiting.seconds_left(time.monotonic()), _PAUSE_SECONDS):
         if set(server.peer_urls().get(identifier, ())) == set(urls):
@@ -137,8 +122,7 @@ def _update_peer_urls(
 def address_redirects(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, str]:
     """Map each old ``HOST:PORT`` of a moved member to its first new ``HOST:PORT``, for the relay.
 
-    ``listed`` has the old peer URLs and ``moved`` has the new peer URLs, by member ID. A URL that the member keeps is
-    left out.
+    ``listed`` has the old peer URLs and ``moved`` has the new peer URLs, by member ID.
     """
     return {
         host_and_port(url): host_and_port(urls[0])

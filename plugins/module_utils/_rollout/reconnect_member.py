@@ -67,10 +67,7 @@ def reconnect_members(
 
 
 def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
-    """Return whether the service's etcd process is running and passes its health check.
-
-    The result is false if the server cannot be reached. ``connect`` returns a client for a URL.
-    """
+    """Return whether the service's etcd process is running and passes its health check."""
     process = process_observer(service)(service.observed().main_pid)
     url = local_url(process.environment) if process is not None else ""
     if not url:

@@ -24,7 +24,7 @@ PEER_PORT = 2380
 
 
 def reachable(urls: t.Iterable[str], timeout: float) -> frozenset[str]:
-    """Return the URLs that accept a TCP connection within ``timeout`` seconds. All URLs are tried in parallel.
+    """Return the URLs that accept a TCP connection within ``timeout`` seconds.
 
     A host name that this machine cannot resolve counts as reachable, because members in containers may resolve it. An
     invalid URL counts as reachable too.
@@ -33,7 +33,7 @@ def reachable(urls: t.Iterable[str], timeout: float) -> frozenset[str]:
 
 
 def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
-    """Return the URLs that this machine's packets do not reach, with the reasons. All URLs are tried in parallel.
+    """Return the URLs that this machine's packets do not reach, with the reasons.
 
     A refused connection does not count as blocked: it shows that packets arrive, and that no server listens yet. An
     invalid URL or an unresolvable host name does not count either.
@@ -46,10 +46,7 @@ def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
 
 
 def _attempts(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None]:
-    """Try a TCP connection to each URL in parallel, and return the error or ``None`` for each URL.
-
-    An invalid URL or an unresolvable host name does not count as an error.
-    """
+    """Try a TCP connection to each URL in parallel, and return the error or ``None`` for each URL."""
     todo = tuple(dict.fromkeys(urls))
     return dict(zip(todo, in_parallel(lambda url: _attempt(url, timeout), todo)))
 
@@ -89,11 +86,7 @@ class Relay:
     """
 
     def __init__(self, peers: t.Iterable[str] = ()) -> None:
-        """Bind the proxy to a free port on 127.0.0.1, without serving connections yet.
-
-        ``peers`` are the ``HOST:PORT`` addresses that clients may reach, in addition to the addresses given to
-        ``lead``.
-        """
+        """Bind the proxy to a free port on 127.0.0.1, without serving connections yet."""
         self._peers = frozenset(peers)
         self._places: Redirects = {}
         self._proxy = _Server(("127.0.0.1", 0), _ProxyHandler, self._place)
@@ -112,8 +105,7 @@ class Relay:
     def lead(self, places: Redirects) -> None:
         """Start to redirect each old ``HOST:PORT`` in ``places`` to its new address, and close open connections.
 
-        The mapping replaces any earlier mapping. Connections to other peers are forwarded unchanged. Go uses no proxy
-        for loopback, so the relay also listens on each old loopback address that is not a new address of a member.
+        The mapping replaces any earlier mapping.
 
         :raises OSError: an old address on loopback is in use.
         """
@@ -203,11 +195,7 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
     """A handler that proxies one HTTP request, or a CONNECT tunnel for TLS."""
 
     def handle(self) -> None:
-        """Read one proxy request, connect to its redirected destination, and copy data until either side closes.
-
-        ``CONNECT`` is answered with status 200, and tunnelled. Any other request is forwarded with only the path as its
-        target, and with ``Connection: close``.
-        """
+        """Read one proxy request, connect to its redirected destination, and copy data until either side closes."""
         server = t.cast("_Server", self.server)
         head, rest = self._head()
         line, _newline, fields = head.partition(b"\r\n")
@@ -229,8 +217,6 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
         """Read up to the end of the HTTP headers.
 
         Return the request line with the headers, and any bytes after them.
-
-        :raises ConnectionError: the connection was closed, or the headers are too long.
         """
         received = b""
         while b"\r\n\r\n" not in received:

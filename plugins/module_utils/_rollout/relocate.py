@@ -43,12 +43,8 @@ class Relocation:
     def observe(self, settings: t.Mapping[str, str], *, running: bool) -> ObservedData:
         """Observe the member's data, wherever it currently is.
 
-        That is normally in the directories in ``settings``, with which the server runs or would start. If the desired
-        directories differ from these, the first case that applies decides:
-
-        1. If the desired directories have data from a later restore, return that data.
-        2. If a person has moved the data, return it from its new place, unless it may be outdated.
-        3. If there is no data and no sign of a move, return the state of the desired directories.
+        The data is normally in the directories in ``settings``, with which the server runs or would start. A later
+        restore or a person may have put the data in other directories.
 
         :param running: whether the server is running, which is needed to judge a move by a person.
         """
@@ -64,8 +60,6 @@ class Relocation:
     def validate(self, data: ObservedData) -> tuple[DataMove, ...]:
         """Return the moves that bring the data to the desired directories.
 
-        The result is empty if there is no data, or if the data is already there.
-
         :raises Refused: a directory cannot be moved.
         """
         present = DataDirectories(data.path, data.wal_path)
@@ -79,9 +73,6 @@ class Relocation:
         """Stop the server, and link or copy its data to the desired directories.
 
         The current directories keep the data until ``finish`` is called.
-
-        For an adopted server, the original directories are recorded first. If the transfer fails, the partial copy is
-        cleaned up.
 
         :raises QuorumError: the data could not be transferred.
         """
@@ -97,7 +88,7 @@ class Relocation:
     def move_back(self, settings: t.Mapping[str, str]) -> None:
         """Transfer the data from the directories in ``etcd.env`` back to the directories in the previous ``settings``.
 
-        Nothing is done if the directories are the same. ``etcd.env`` is not changed, because the rollback restores it.
+        ``etcd.env`` is not changed, because the rollback restores it.
 
         :raises QuorumError: the data could not be transferred.
         """
@@ -108,8 +99,7 @@ class Relocation:
     def settle(self, settings: t.Mapping[str, str]) -> None:
         """Transfer the data to the directories in ``settings``, then write these settings to ``etcd.env``.
 
-        In this order, ``etcd.env`` always points to complete data. If the file already names these directories, nothing
-        is transferred or written.
+        In this order, ``etcd.env`` always points to complete data.
 
         :raises QuorumError: the data could not be transferred.
         """
@@ -120,9 +110,6 @@ class Relocation:
 
     def finish(self) -> None:
         """Clear the directories that the server no longer uses. Call this once the server is healthy.
-
-        Data that was copied to another file system is moved aside, which is recorded as an action. Data that was
-        hard-linked is removed.
 
         If an unfinished adoption has moved a container's data, put a file in place of the original ``member/snap``, so
         that the container cannot create an empty member there.
@@ -140,11 +127,7 @@ class Relocation:
                     )
 
     def _carry(self, before: DataDirectories, after: DataDirectories) -> None:
-        """Link or copy the data from ``before`` to ``after``, while holding the lock on the database.
-
-        First remove the placeholder file that ``finish`` may have left at the destination. Stop a server that starts
-        during the transfer.
-        """
+        """Link or copy the data from ``before`` to ``after``, while holding the lock on the database."""
         context = self._context
         if os.path.isfile(after.directories[0]):  # the placeholder that ``finish`` has written
             parent_path, name = os.path.split(after.directories[0])
@@ -163,11 +146,7 @@ class Relocation:
         return files.parse(files.environment() or "")
 
     def _places(self, settings: t.Mapping[str, str]) -> DataDirectories:
-        """Return the data and WAL directories in ``settings``.
-
-        If the settings have no absolute data directory, return the original directories of an interrupted adoption, or
-        else the desired directories.
-        """
+        """Return the data and WAL directories in ``settings``."""
         data = settings.get("ETCD_DATA_DIR", "")
         if os.path.isabs(data):
             return DataDirectories.of(data, settings.get("ETCD_WAL_DIR"))

@@ -90,8 +90,6 @@ def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: 
 
     The paths come from the environment of the server's process, which a compromised server can change.
 
-    Missing directories are skipped, and nothing is checked if the module is not root. ``owner`` is the service user.
-
     :raises Refused: a directory belongs to another user.
     """
     for directory in directories:

@@ -27,8 +27,7 @@ from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait,
 def _awaited_condition(log: t.Sequence[str]) -> str:
     """Return the condition under which a server that keeps exiting will start without help, or an empty string.
 
-    The condition is "there is room" if ``log`` reports a full disk, or else "the host has its address" if the server
-    could not bind to it. The service manager restarts such a server until then, unless the service is stopped.
+    The service manager restarts such a server until then, unless the service is stopped.
     """
     text = "\n".join(log)
     if reports_full_disk(text):
@@ -48,17 +47,7 @@ class Rollback:
     result: UpdateResult
 
     def undo(self, process: ObservedProcess | None, error: QuorumError) -> QuorumError:
-        """Roll back an update that could not write its files or start the server. Return the error to raise.
-
-        The first case that applies decides:
-
-        1. If there is no previous configuration, or it equals the current files, return ``error`` unchanged. If the old
-           ``process`` still runs, remove ``previous/``. If that process has been stopped, try to start the server
-           again.
-        2. If the old ``process`` is not running, leave the rollback and the error to ``fail``.
-        3. Otherwise restore the previous files and unit while the server keeps running, remove ``previous/``, and
-           return ``error`` with the outcome added to its message.
-        """
+        """Roll back an update that could not write its files or start the server. Return the error to raise."""
         context, previous = self.context, self.context.files.previous()
         runs = process is not None and context.observe(process.pid) is not None
         if previous is None or previous.blank or self._is_written(previous):
@@ -82,13 +71,7 @@ class Rollback:
     def fail(self, failure: NotHealthy, *, remedy: str = "") -> ServerFailed:
         """Roll back an update whose server did not become healthy, if that is possible. Return the error to raise.
 
-        A rollback stops the server, restores its files and data location, and waits until it is healthy again.
-        ``previous/`` is removed if that succeeds, or if the configuration has not changed.
-
-        There is no rollback after a first start, if the configuration has not changed, if the previous release must not
-        run again, or if systemd still has the start queued. Without a rollback, a server that is alive normally keeps
-        running, and so does a server that waits for disk space or its address. The server is stopped if it has exited,
-        has failed its first start, or rejects the leader's entries. The error has the outcome and the server's log.
+        Without a rollback, the server may be left stopped or running. The error says which, and has the server's log.
 
         :param remedy: replaces the default remedy, if the cause is not in etcd's log.
         """
@@ -132,7 +115,6 @@ class Rollback:
         """Return the error for a start that systemd still has queued, without rolling back.
 
         The new configuration has not been tried yet. The next run continues the update, as after an interruption.
-        ``previous/`` is removed if it equals the current files.
         """
         previous = self.context.files.previous()
         if previous is not None and self._is_written(previous):
@@ -151,17 +133,7 @@ class Rollback:
         )
 
     def _obstacle(self, previous: _instance.PreviousFiles) -> str:
-        """Return why the previous release must not run again, or an empty string if it may.
-
-        The first rule that applies decides:
-
-        1. It may run if the server was managed, and had the desired release or no recorded release.
-        2. It may run if its minor version is not older than the desired version.
-        3. It must not run if its version is unknown.
-        4. If this member or a peer reports the cluster version, it must not run if that minor version is newer.
-        5. Without a cluster version, it must not run if the request has peers and ``wait_for_quorum``.
-        6. Otherwise it may run.
-        """
+        """Return why the previous release must not run again, or an empty string if it may."""
         if previous.release in (None, self.request.release) and not previous.unmanaged:
             return ""
         desired = Version.parse_or_none(self.request.version)
@@ -188,9 +160,6 @@ class Rollback:
         """Restore the previous files and data location, restart the server, and wait until it is healthy.
 
         Return a sentence about the outcome, and whether the server is healthy.
-
-        If the server is healthy, remove ``previous/`` and the unused data directories. If the server rejects the
-        leader's entries, stop it.
         """
         context = self.context
         self.relocation.move_back(previous.variables)
@@ -226,10 +195,7 @@ class Rollback:
     def _error(
         self, failure: NotHealthy, log: tuple[str, ...], outcome: str, *, remedy: str, rolled_back: bool = False
     ) -> ServerFailed:
-        """Build the error for a failed update, with the failure, the ``outcome``, the log and the actions so far.
-
-        The error also has the pending changes, and always has ``changed=True``.
-        """
+        """Build the error for a failed update, with the failure, the ``outcome``, the log and the actions so far."""
         return ServerFailed(
             f"{failure.described(self.context.service.name, log)} {outcome}".rstrip(),
             remedy=remedy,
@@ -242,16 +208,7 @@ class Rollback:
         )
 
     def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
-        """Choose the remedy for a failed update, based on the kind of failure and the server's log.
-
-        The first remedy that applies is returned:
-
-        1. If the request names failed peers and the log reports no damaged data, fix the peers.
-        2. If the server rejects the leader's entries and was not ``rolled_back``, keep a copy of its data.
-        3. If the server is alive, has an empty log and was not ``rolled_back``, restart it.
-        4. If the log reports damaged data and the member's name is known, recover the data from what is left.
-        5. Otherwise fix the cause that etcd reports.
-        """
+        """Choose the remedy for a failed update, based on the kind of failure and the server's log."""
         is_damaged = bool(find_damage_message(log))
         if self.request.failed_peers and not is_damaged:
             return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."

@@ -39,10 +39,7 @@ class Unadoption:
     """
 
     def __init__(self, context: Context, *, check_mode: bool = False, **limits: t.Any) -> None:
-        """Read the server's settings from ``etcd.env``, and set up the quorum gate, the health wait and the data move.
-
-        These three use a restart request that is built from the settings and from ``limits``, such as the timeouts.
-        """
+        """Read the server's settings from ``etcd.env``, without changing anything."""
         self._settings = context.files.parse(context.files.environment() or "")
         request = UpdateRequest(
             action="restart",
@@ -63,7 +60,7 @@ class Unadoption:
         """Stop the server after the quorum gate, start its previous unit, and remove the collection's files.
 
         The data moves back to its original directories. If the previous unit fails, the collection's unit is started
-        again. Do nothing if the collection does not manage the server. Check mode only runs the checks.
+        again.
 
         :raises Refused: no previous unit is saved, or that unit could not read the data or connect to the cluster.
         :raises ServerFailed: the previous unit did not become healthy. The message says whether the collection's unit
@@ -76,12 +73,7 @@ class Unadoption:
     def _run(self) -> None:
         """Check the previous unit, switch the server to it, wait for health, and remove the collection's files.
 
-        If no previous unit is saved, raise ``Refused`` for a managed instance, and do nothing for any other instance.
-        ``Refused`` is also raised if the previous unit's etcd version, URL schemes or certificates no longer fit the
-        cluster. Check mode ends after these checks.
-
-        The switch is skipped if an interrupted run has already started the previous unit. If the start or the health
-        check fails, try to return to the collection's unit, and raise an error. The caller releases the cluster lock.
+        The caller releases the cluster lock.
         """
         context = self._context
         former = context.files.former()
@@ -124,11 +116,7 @@ class Unadoption:
         context.files.end_adoption(new_process.environment)
 
     def _previous_settings(self) -> dict[str, str]:
-        """Return the current settings with the data and WAL directories that the server had before the adoption.
-
-        ``ETCD_WAL_DIR`` is left out if the WAL was at its default location. If the original directories are unknown,
-        return the current settings unchanged.
-        """
+        """Return the current settings with the data and WAL directories that the server had before the adoption."""
         places = original_directories(self._context.files)
         if places is None:
             return self._settings
@@ -137,10 +125,7 @@ class Unadoption:
         return {**others, "ETCD_DATA_DIR": places.data, **log}
 
     def _refuse_upgraded(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
-        """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit.
-
-        The check passes if the server is not running, or if either version is unknown.
-        """
+        """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit."""
         before = Version.parse_or_none(former.version)
         urls = [local_url(process.environment)] if process is not None else []
         now = cluster_version(self._context.check_endpoints(self._servers.known(urls), CHECK_TIMEOUT_SECONDS))
@@ -154,8 +139,7 @@ class Unadoption:
     def _refuse_other_listeners(self, former: PreviousFiles, environment: t.Mapping[str, str]) -> None:
         """Raise ``Refused`` if the server now listens with a scheme, http or https, that its previous unit lacks.
 
-        Clients or members could then not connect to the previous unit. ``environment`` has the current settings. Client
-        and peer listeners are compared separately, and only if the previous unit's URLs for them are known.
+        Clients or members could then not connect to the previous unit. ``environment`` has the current settings.
         """
         for name, who in _CONNECTING.items():
             before, now = (_schemes(settings.get(name, "")) for settings in (former.listeners, environment))
@@ -168,11 +152,7 @@ class Unadoption:
                 )
 
     def _refuse_untrusted(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
-        """Raise ``Refused`` if the previous unit's peer certificates cannot connect to another member.
-
-        The check passes if the server is not running or cannot be queried, or if the previous unit's listeners are
-        unknown.
-        """
+        """Raise ``Refused`` if the previous unit's peer certificates cannot connect to another member."""
         if process is None or not former.listeners:
             return
         with contextlib.suppress(ClientError, InvalidInput):
@@ -197,10 +177,7 @@ class Unadoption:
     def _start(self, former: PreviousFiles) -> None:
         """Move the data back to its original directories, restore the previous unit file, and start the server.
 
-        The adoption is first marked as unfinished. A container is returned to its supervisor, and a unit is enabled and
-        started. The call does not wait until the server is healthy.
-
-        :raises QuorumError: the previous unit or container no longer exists, or the data cannot be moved.
+        The call does not wait until the server is healthy.
         """
         service = self._context.service
         self._context.files.reopen_adoption()
@@ -216,9 +193,6 @@ class Unadoption:
         """Start the collection's unit ``present`` again after the previous unit has failed.
 
         ``present`` is the text of that unit. Return the error to raise.
-
-        Nothing is started if an interrupted run has already replaced the collection's unit. The error has the outcome
-        and the server's log. If the rollback to the collection's unit fails too, the error describes both failures.
         """
         log = logged_since(self._context, failure.since)
         remedy = "Correct the previous unit or its files. Certificates or addresses may have changed since."
@@ -239,11 +213,8 @@ class Unadoption:
     def _start_again(self, present: str | None) -> str:
         """Stop the server, return its data to the collection's directories, and start the restored unit ``present``.
 
-        ``present`` is the text of the collection's unit, which is written and enabled. Wait until the server is
-        healthy, and then clean up the move and complete the update. Return a sentence that says whether the server is
-        healthy.
-
-        :raises QuorumError: a step other than the health check has failed.
+        ``present`` is the text of the collection's unit, which is written and enabled. Return a sentence that says
+        whether the server is healthy.
         """
         service = self._context.service
         service.stop()

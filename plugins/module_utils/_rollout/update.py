@@ -79,11 +79,7 @@ class ServerUpdate:
     def __init__(
         self, context: Context, request: UpdateRequest, *, phase: str = "turn", check_mode: bool = False
     ) -> None:
-        """Set up the quorum gate, the health wait, the raft snapshot, the data move and the rollback, without changes.
-
-        ``phase`` is ``turn`` for the whole update, ``start`` to omit the health wait, or ``wait`` for only that wait.
-        These parts share one result and one cache of clients. The expected process is derived from the request.
-        """
+        """Set up the stages of the update, without changing anything."""
         self._context = context
         self._request = request
         self._phase = phase
@@ -105,10 +101,6 @@ class ServerUpdate:
 
     def run(self) -> UpdateResult:
         """Bring the server to its desired state, starting or restarting it if necessary, and return what was done.
-
-        A restart passes the quorum gate first, and a failed update is rolled back. Once the server is healthy, NOSPACE
-        is disarmed if requested. The phase ``start`` returns without waiting for health, and the phase ``wait`` only
-        waits. Check mode predicts the actions.
 
         :raises Refused: the update is not safe. The server keeps its configuration, but an interrupted update may have
             been completed, or a downgrade enabled or canceled.
@@ -135,9 +127,6 @@ class ServerUpdate:
     def _observe_when_startable(self) -> _HostState:
         """Observe the host. If systemd would queue the server's start, or has done so, wait for its jobs first.
 
-        After a wait, the result's diff is cleared and the host is observed again. Check mode and the phase ``wait`` do
-        not wait.
-
         :raises Refused: systemd is still busy after ``start_timeout``.
         """
         host = self._observe()
@@ -152,10 +141,6 @@ class ServerUpdate:
 
     def _observe(self) -> _HostState:
         """Observe the service, process, files and data, and return them with the pending changes of a running server.
-
-        The pending changes are the differences between the process and the desired server or, if there are none, the
-        changes of its unit. During a bootstrap, a server without data is also compared with the bootstrap settings. A
-        server that is down has no pending changes.
 
         The pending changes, the member ID and the diff are recorded in the result.
         """
@@ -189,8 +174,7 @@ class ServerUpdate:
     def _record_diff(self, host: _HostState) -> None:
         """Add changes of the environment, release, unit and bootstrap to the result's ``before`` and ``after``.
 
-        Secrets are redacted. The bootstrap settings are only compared if the request has them, and the member has no
-        data or still has ``bootstrap.env``.
+        Secrets are redacted.
         """
         request = self._request
         present_and_desired: dict[str, tuple[t.Any, t.Any]] = {
@@ -214,13 +198,7 @@ class ServerUpdate:
         return host.process is not None and bool(host.pending)
 
     def _validate(self, host: _HostState) -> None:
-        """Check that the update is safe, before anything is changed.
-
-        :raises Refused: another run has changed the server since the plan, the data belongs to another member, or the
-            server is down and drained. If the server has to start or restart, also: it has neither data nor bootstrap
-            settings, its data cannot be moved, a port is in use, the binary has the wrong version, a drop-in overrides
-            its settings, or the action is only ``sync_files``.
-        """
+        """Check that the update is safe, before anything is changed."""
         self._refuse_outdated_plan(host)
         request, data = self._request, host.data
         if data.initialised and request.member_id and data.member_id and data.member_id != request.member_id:
@@ -270,10 +248,7 @@ class ServerUpdate:
     def _refuse_outdated_plan(self, host: _HostState) -> None:
         """Raise ``Refused`` if another run has changed the server since the plan, and the update may undo that.
 
-        The error is raised if another run has added an entry to ``changes.log`` after the request's ``last_change``,
-        and this update would change the environment or the release. Without ``last_change``, nothing is checked.
-
-        This run's own entries are ignored: it may have removed a member through this host.
+        This run's own entries in ``changes.log`` are ignored: the run may have removed a member through this host.
         """
         seen, run = self._request.last_change, self._request.run
         changes = [change for change in host.files.past_changes if not (run and change.run == run)]
@@ -303,9 +278,7 @@ class ServerUpdate:
     def _validate_binary(self, host: _HostState) -> None:
         """Raise ``Refused`` if the binary that is about to start reports no version, or not the requested version.
 
-        A newer binary could upgrade the data irreversibly. If the request has no version, any reported version passes.
-
-        The check is skipped if the running server keeps its release, or if the release is not installed.
+        A newer binary could upgrade the data irreversibly.
         """
         request = self._request
         programs = self._context.programs
@@ -329,10 +302,8 @@ class ServerUpdate:
     def _prepare(self, host: _HostState) -> _HostState:
         """Write the files, and start or restart the server if necessary, after the quorum gate.
 
-        First complete an interrupted update, and prepare the cluster for a change of version. Before a start or
-        restart, save the current files in ``previous/``, take a raft snapshot if the request needs it, and move the
-        data if its directories change. If a step fails after the files are saved, roll back and raise the error. The
-        call does not wait until the new server is healthy.
+        If a step of a start or restart fails, the update is rolled back. The call does not wait until the new server is
+        healthy.
 
         Return the host's state, which differs from ``host`` if the previous release was restarted to take a raft
         snapshot.
@@ -369,12 +340,7 @@ class ServerUpdate:
         return host
 
     def _is_unmanaged(self, host: _HostState) -> bool:
-        """Return whether another tool has run this server with its data, and could run it again after a rollback.
-
-        The server must have data, and neither ``etcd.env`` nor ``bootstrap.env``. It is then unmanaged if it is running
-        or has a supervisor. Otherwise it is unmanaged only if it has a unit that does not read the collection's files,
-        and its data does not come from a restore.
-        """
+        """Return whether another tool has run this server with its data, and could run it again after a rollback."""
         if not host.data.initialised or host.files.environment is not None or host.files.bootstrap is not None:
             return False
         if host.process is not None or host.keeper is not None:
@@ -384,14 +350,6 @@ class ServerUpdate:
 
     def _prepare_version_change(self, host: _HostState) -> None:
         """Enable or cancel a downgrade as requested, or wait until the cluster version allows a new release.
-
-        The first case that applies is run:
-
-        1. If the request cancels a downgrade, cancel it. Check mode only records that.
-        2. If the request has a downgrade and the server is about to start or restart, enable the downgrade. Check mode
-           only validates it.
-        3. If the request has a downgrade although the server keeps running, or if a server with data is about to start
-           with another release, wait until the cluster version allows the desired version. Check mode does not wait.
 
         :raises Refused: the cluster is not ready within ``gate_timeout``.
         """
@@ -417,11 +375,7 @@ class ServerUpdate:
                 change.wait_for_upgrade(desired)
 
     def _take_snapshot(self, host: _HostState) -> _HostState:
-        """Restart the previous release so that it takes a raft snapshot, and return the host's new state.
-
-        The cluster lock is confirmed before a running server stops. Check mode only records the action, and returns
-        ``host``.
-        """
+        """Restart the previous release so that it takes a raft snapshot, and return the host's new state."""
         self._record(f"restart {host.service.name} with its previous release to take a raft snapshot")
         if self._check_mode:
             return host
@@ -431,13 +385,7 @@ class ServerUpdate:
         return dataclasses.replace(host, process=process, pending=self._desired.differs(process), data=data)
 
     def _move_data(self, host: _HostState) -> None:
-        """Stop the server and transfer its data, if it has data outside the desired directories, and record the moves.
-
-        Before that, link the desired release if no release is linked yet, and confirm the cluster lock if the server is
-        running. Check mode only records the moves.
-
-        :raises Refused: a directory cannot be moved, or the cluster lock has expired.
-        """
+        """Stop the server and transfer its data, if it has data outside the desired directories."""
         moves = self._relocation.validate(host.data)
         if moves and not self._check_mode:
             if host.files.release is None:
@@ -451,10 +399,7 @@ class ServerUpdate:
             self._record(f"move {move}")
 
     def _start(self, host: _HostState) -> None:
-        """Start or restart the service without waiting for health. Stop an unmanaged server's supervisor first.
-
-        The cluster lock is confirmed before a running server stops. Check mode only records the actions.
-        """
+        """Start or restart the service without waiting for health. Stop an unmanaged server's supervisor first."""
         down = host.process is None and host.service.state in {"inactive", "failed"}
         if host.keeper is not None:
             self._record(f"let {host.keeper} stop its server for good")
@@ -477,11 +422,7 @@ class ServerUpdate:
     def _finish_interrupted(self, host: _HostState) -> None:
         """Complete a killed update if ``previous/`` exists and the server is healthy with the written files.
 
-        ``previous/`` and the unused data directories are removed, so the running configuration becomes the target of
-        the next rollback. After an adoption, ``previous/`` becomes ``adopted/``. Check mode only records the action.
-
-        Nothing is done if the process differs from the written environment or release, or if a change of the unit is
-        pending. The temporary configuration for a raft snapshot is not completed either.
+        The running configuration then becomes the target of the next rollback.
         """
         files = host.files
         if not files.previous or host.process is None or files.environment is None or files.release is None:
@@ -499,22 +440,16 @@ class ServerUpdate:
             self._record("complete an interrupted update")
 
     def _pass_gate(self, host: _HostState) -> None:
-        """Wait at the quorum gate if the server is running and its restart needs the gate. Skipped in check mode."""
+        """Wait at the quorum gate if the server is running and its restart needs the gate."""
         if host.process is not None and not self._check_mode and self._waits_for_quorum(host):
             self._gate.wait(host.process.environment, host.data.member_id)
 
     def _waits_for_quorum(self, host: _HostState) -> bool:
         """Return whether a restart must pass the quorum gate.
 
-        The first rule that applies decides:
+        If the plan did not expect a restart, the server's current health decides.
 
-        1. It must if the request has ``wait_for_quorum``.
-        2. It need not if the planned action is ``restart``, or if the server is down.
-        3. Otherwise the plan did not expect a restart. The server is queried, and must pass the gate if it may be
-           healthy: it is healthy, or a certificate problem prevents the check.
-
-        :raises Refused: in the last case, the server may be healthy, but the request is ``simultaneous``: other members
-            restart at the same time.
+        :raises Refused: the server may be healthy, but other members restart at the same time.
         """
         request = self._request
         if request.wait_for_quorum:
@@ -552,7 +487,7 @@ class ServerUpdate:
 
         The other files are the environment files, the etcdctl wrapper, the guard against package scripts, and
         ``etcd-away``. Also remove abandoned temporary files, enable or disable the service, and retire a supervisor
-        that could start a second server. Each change is recorded in the result.
+        that could start a second server.
 
         ``bootstrap.env`` is written before ``etcd.env``, because ``etcd.env`` alone means that the member has completed
         its first start.
@@ -589,11 +524,7 @@ class ServerUpdate:
             self._result.notes += [] if dry else context.keepers.retire(host.service.keeper)
 
     def _write_bootstrap(self, host: _HostState) -> None:
-        """Write or remove ``bootstrap.env`` according to the request's bootstrap settings, and record any change.
-
-        Settings are written if the member has no data, or still has that file. An empty mapping removes the file if the
-        member has data. ``None`` changes nothing.
-        """
+        """Write or remove ``bootstrap.env`` according to the request's bootstrap settings, and record any change."""
         desired, files = self._request.bootstrap, self._context.files
         stays_unformed = not host.data.initialised or host.files.bootstrap is not None
         if desired and stays_unformed and files.write_bootstrap(desired):
@@ -602,10 +533,7 @@ class ServerUpdate:
             self._record(f"remove {files.path(_instance.BOOTSTRAP)}, as there is data to start from")
 
     def _write_user(self) -> None:
-        """Create the server's system user and group if either is missing and this process is root.
-
-        The action is recorded in the result, which is all that check mode does.
-        """
+        """Create the server's system user and group if either is missing and this process is root."""
         owner = self._context.owner
         if not owner.missing():
             return
@@ -617,7 +545,7 @@ class ServerUpdate:
         """Create the data and WAL directories, or correct their owner and permissions.
 
         If the server is down and its data directory has no complete WAL, first stop the service from restarting, and
-        move that directory aside. Each change is recorded in the result, which is all that check mode does.
+        move that directory aside.
         """
         context, request = self._context, self._request
         if host.process is None and host.data.state == "incomplete":
@@ -643,11 +571,9 @@ class ServerUpdate:
     def _finish(self, host: _HostState) -> None:
         """Wait until the server is healthy and clean up, or roll back if it fails.
 
-        The result gets the PID and the member ID. After the request's ``return_after`` seconds (0 means never), only
-        mark the result as ``waiting``, with its progress.
+        After the request's ``return_after`` seconds (0 means never), only mark the result as ``waiting``, with its
+        progress.
 
-        :raises Refused: in the phase ``wait``, the running server needs a restart but ``previous/`` does not exist, or
-            ``etcd.env`` differs from the desired settings.
         :raises ServerFailed: the server did not become healthy.
         """
         old = host.process.pid if host.process is not None and self._needs_restart(host) else 0
@@ -680,8 +606,7 @@ class ServerUpdate:
     def _clean_up(self) -> None:
         """Remove what a healthy server no longer needs: old data directories, ``previous/`` and ``bootstrap.env``.
 
-        After an adoption, ``previous/`` becomes ``adopted/``. The removal of ``bootstrap.env`` is recorded as an
-        action, and that of ``previous/`` only if there is no other action. Check mode removes nothing.
+        After an adoption, ``previous/`` becomes ``adopted/``.
         """
         # Remove previous/ first: while it exists, a healthy server could be mistaken for a failed first start.
         files = self._context.files
@@ -695,12 +620,7 @@ class ServerUpdate:
             self._record("complete an interrupted update" if self._phase == "turn" else "wait until healthy")
 
     def _predict_finish(self, host: _HostState) -> None:
-        """Record, for check mode, the actions that would follow once the server is healthy.
-
-        A requested disarm of NOSPACE is always recorded. The rest applies only to a running server that needs no
-        restart: its PID is recorded and, if it is healthy now, so is the removal of a leftover ``bootstrap.env`` or
-        ``previous/``.
-        """
+        """Record, for check mode, the actions that would follow once the server is healthy."""
         if self._request.disarm:
             self._record("disarm NOSPACE if every member has space")
         if host.process is None or self._needs_restart(host):

@@ -69,8 +69,7 @@ class ExpectedProcess:
     def differs(self, process: ObservedProcess) -> tuple[Change, ...]:
         """Return how a process differs in flags, environment and executable. The result is empty if it matches.
 
-        Any command-line flag, or a binary that has been replaced on disk, counts as a difference. Bootstrap and
-        unmanaged variables are ignored. If ``unmanaged`` is set, every process matches.
+        Bootstrap and unmanaged variables are ignored.
         """
         if self.unmanaged:
             return ()
@@ -89,10 +88,7 @@ class NotHealthy(Exception):
     """
 
     def __init__(self, reason: str, *, alive: bool, since: float = 0.0) -> None:
-        """Store the arguments as attributes, and use ``reason`` as the exception's message.
-
-        ``alive`` is whether the server runs. ``since`` is the Unix time at which the previous process ended, or 0.
-        """
+        """Store the arguments as attributes, and use ``reason`` as the exception's message."""
         super().__init__(reason)
         self.reason = reason
         self.alive = alive
@@ -109,7 +105,7 @@ class StartQueued(NotHealthy):
     """systemd has not tried to start the server yet. Stopping the service would cancel that start."""
 
     def __init__(self, awaited: str, seconds: float) -> None:
-        """Build the reason from what systemd is waiting for, and for how many seconds. The server is not alive."""
+        """Build the reason from what systemd is waiting for, and for how many seconds."""
         super().__init__(f"systemd has been waiting for {awaited} for {seconds:.0f} s", alive=False)
 
     def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - nothing was logged yet
@@ -159,9 +155,6 @@ class Wait:
         """Wait until the expected process is healthy.
 
         Return the process and its member ID, which is empty if unknown.
-
-        The wait renews the cluster lock and, with ``commits_noops``, regularly commits an entry. Once the server is
-        healthy, the units that stopped together with it are started again.
 
         Before etcd answers, it receives and reads all keys. The request's ``start_timeout`` therefore counts only the
         seconds without progress in that work. The time in systemd's queue has a separate timeout.
@@ -255,12 +248,7 @@ class Wait:
     def _failure(
         self, waiting: Waiting, watch: _Watch, process: ObservedProcess | None, reason: str, rejected_term: int
     ) -> NotHealthy:
-        """Return the error for a wait that is over.
-
-        The error is ``StartQueued`` if systemd has not tried the start, ``NotHealthy`` that names the ``failed_peers``
-        if there are any, ``RejectsLeader`` if a running server has a ``rejected_term`` (a raft term, or 0), and
-        otherwise ``NotHealthy`` for the timeout, with ``reason``.
-        """
+        """Return the error for a wait that is over."""
         waited_seconds = self.context.clock.monotonic() - waiting.since
         if watch.fenced:
             return StartFenced(watch.fenced, waited_seconds)
@@ -309,10 +297,7 @@ class Wait:
     def _probe(self, expected: ExpectedProcess, url: str, timeout: float) -> tuple[bool, str]:
         """Check once whether the server is healthy and listed as a started member.
 
-        ``url`` is the server's client URL, and ``timeout`` limits only the health check, in seconds.
-
-        Return ``(True, member ID)`` or ``(False, reason)``. If a healthy server denies this user access, return
-        ``(True, "")`` without the remaining checks.
+        Return ``(True, member ID)`` or ``(False, reason)``.
 
         :raises NotHealthy: the server has the wrong version or member ID, so waiting will not help.
         """
@@ -366,8 +351,7 @@ class _Rejection:
     def check(self, process: ObservedProcess) -> int:
         """Return the raft term in which the server rejects the leader's entries, or 0, and store it in ``term``.
 
-        Until the check interval has passed, the stored value is returned. The data and the peers are examined only if
-        the log shows that the process has failed to publish itself. Otherwise the term is 0.
+        Until the check interval has passed, the stored value is returned.
         """
         context, request = self._wait.context, self._wait.request
         if context.clock.monotonic() - self._checked >= self._interval_seconds:
@@ -433,9 +417,7 @@ class _Watch:
     def step(self) -> ObservedProcess | None:
         """Poll once, and return the new main process, or ``None`` if it is not running or the old process still is.
 
-        When the old process is first seen to be gone, ``since`` is set to the current Unix time. The service manager is
-        queried only if no new process is known, or if the known process is gone. The query also counts exits and
-        restarts, and updates ``failed`` and ``queued_behind``.
+        The call also updates ``failed``, ``since``, ``queued_behind`` and ``fenced``.
         """
         if self.stopping:
             if self._context.observe(self._old) is not None:
@@ -466,11 +448,7 @@ class _Watch:
         return None
 
     def _note_failure(self, observed: ObservedService, *, had_process: bool) -> None:
-        """Set ``failed`` if a service without a main process will not start one.
-
-        A queued start is never a failure. Otherwise the service has failed if its state is ``failed``, or if it is
-        ``inactive`` and has had a process, has exited before, or has been inactive for ``MAX_INACTIVE_SECONDS``.
-        """
+        """Set ``failed`` if a service without a main process will not start one."""
         if observed.queued:
             self._idle_since = None
         elif observed.state == "failed":

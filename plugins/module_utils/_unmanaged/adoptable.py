@@ -60,9 +60,8 @@ class AdoptableService(Service):
     def observe(self, pid: int) -> ObservedProcess | None:
         """Return the state of the etcd process with a PID from ``observed``, or ``None`` if it has exited.
 
-        If the collection does not manage the instance, the paths in the settings are made absolute, and the result
-        includes the server's ``surroundings``, the runtime settings that an adoption would lose. If a supervisor is
-        known for the PID, the result includes it, and has paths and listen URLs as this host sees them.
+        The result for an unmanaged server has absolute paths, and includes its ``surroundings``, the runtime settings
+        that an adoption would lose. Paths and listen URLs in a container are given as this host sees them.
         """
         process, keeper = self._systemd.observe(pid), self._supervisor_by_pid.get(pid)
         if process is None:
@@ -89,8 +88,7 @@ class AdoptableService(Service):
     def pause(self) -> None:
         """Stop the unit and the server, but leave the restart policy of the server's container unchanged.
 
-        The supervisor is asked to stop the server only if no systemd unit runs the container. A static pod is stopped
-        permanently.
+        A static pod is stopped permanently.
         """
         observed = self.observed()
         self._systemd.stop()
@@ -147,15 +145,8 @@ class AdoptableService(Service):
     def _with_supervisor(self, observed: ObservedService) -> ObservedService:
         """Return the unit's state, adjusted for the supervisor of a server that has not been adopted yet.
 
-        The first case that applies decides:
-
-        1. If the unit's main process is etcd outside a container, the state is unchanged.
-        2. If a server in a container uses the instance's current, previous or original data directory and has a
-           supervisor, that server becomes the active main process, and its supervisor is remembered. The main process
-           of another tool's unit may only be waiting for that container.
-        3. If a rollback has asked a supervisor to restart the server and the unit has not failed, the state is
-           ``activating``, without a main process.
-        4. Otherwise the supervisor that could start the server, if any, is added to the state.
+        A server in a container counts as the main process, because the main process of another tool's unit may only be
+        waiting for that container.
         """
         if _process.is_etcd(observed.main_pid) and not _process.in_container(observed.main_pid):
             return observed
@@ -174,11 +165,6 @@ class AdoptableService(Service):
 
         For example, kubeadm rewrites the manifest, and the kubelet may then start before the unit at boot. Kubespray
         rewrites its unit.
-
-        The state is unchanged if no previous supervisor is on record, or if the unit's main process is etcd and the
-        supervisor has no active manifest. Otherwise, if a supervised server in a container has the instance's WAL open,
-        it becomes the active main process, and its supervisor is remembered. Without such a server, an active manifest
-        only adds the supervisor to the state.
         """
         keeper = self._previous_supervisor()
         has_manifest = keeper is not None and has_active_manifest(keeper)
@@ -211,7 +197,7 @@ class AdoptableService(Service):
 
     @functools.cached_property
     def _idle_supervisor(self) -> Supervisor | None:
-        """The kubelet or container of a stopped server with the current or previous data directory, if any. Cached."""
+        """The kubelet or container of a stopped server with the current or previous data directory, if any."""
         return next(
             filter(None, (find_idle_supervisor(path, self._systemd, self._run) for path in self._data_dirs)), None
         )

@@ -30,9 +30,7 @@ _SYSTEM_CONTAINER_CGROUP = re.compile(
 def find_owning_product(pid: int) -> Supervisor | None:
     """Return the product that a server is part of, as a supervisor whose ``problem`` prevents an adoption.
 
-    The products are, in order of precedence: k0s, a snap, a system container, RKE 2 or OpenShift, a Kubernetes pod that
-    is not static, and NixOS, which owns every other server on such a host. Return ``None`` for any other server, such
-    as a static pod of kubeadm.
+    Return ``None`` for a server that is not part of a product, such as a static pod of kubeadm.
     """
     words = _process.arguments(pid) or ()
     name = next((name for sign, name in _DISTRIBUTIONS.items() if sign in " ".join(words)), "")
@@ -54,7 +52,7 @@ def find_owning_product(pid: int) -> Supervisor | None:
 def find_embedding_process() -> Supervisor | None:
     """Find a process that embeds an etcd member, as k3s does, and return it as a supervisor that prevents an adoption.
 
-    Such a process is not etcd, but has a WAL file open. Return ``None`` if there is no such process.
+    Such a process is not etcd, but has a WAL file open.
     """
     for pid in _process.all_pids():
         if any("/member/wal/" in path for path in _process.open_files(pid)) and not _process.is_etcd(pid):
@@ -63,10 +61,7 @@ def find_embedding_process() -> Supervisor | None:
 
 
 def _binary_name(pid: int) -> str:
-    """Return the file name of a process's binary, or an empty string if it cannot be read.
-
-    The name stays the same if the binary has been removed or replaced.
-    """
+    """Return the file name of a process's binary, or an empty string if it cannot be read."""
     return os.path.basename(_process.without_deleted_suffix(_process.executable(pid)))
 
 

@@ -35,11 +35,8 @@ _PATH = re.compile(r"(?:(?<=^)|(?<=[,=]))/[^,]*")
 def with_host_paths(process: ObservedProcess, keeper: Supervisor) -> ObservedProcess:
     """Return a containerized process with the paths and listen URLs in its settings converted to the host's view.
 
-    A path that exists only in the container is unchanged, and so are the listen URLs if ``keeper.ports`` is ``None``.
-    ``ETCD_DATA_DIR`` is always set, to an empty string if it is unknown.
-
-    The result also has ``keeper`` as its supervisor. Its executable has the prefix ``container:``, and never counts as
-    replaced.
+    A path that exists only in the container is unchanged. ``ETCD_DATA_DIR`` is always set, to an empty string if it is
+    unknown.
     """
 
     def replaced(match: t.Match[str]) -> str:
@@ -60,10 +57,6 @@ def read_surroundings(
     pid: int, keeper: Supervisor | None, unit: str, drop_ins: str, run: RunCommand
 ) -> dict[str, tuple[str, ...]]:
     """Return the runtime settings that a server would lose if the collection's unit replaced its unit or container.
-
-    The settings come from ``unit``, the text of the unit file, and from the process's environment and output. Without a
-    ``keeper``, the other commands in the process's unit are added. With Docker or Podman as the ``keeper``, the
-    container's options and network neighbours are added instead. Nothing is added for the kubelet.
 
     The result maps each setting, such as a unit directive, to its values. Settings in the text ``drop_ins`` are left
     out, because drop-ins stay in effect.

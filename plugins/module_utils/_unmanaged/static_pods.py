@@ -31,8 +31,7 @@ def find_pod_by_arguments(arguments: t.Sequence[str]) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches.
 
     A manifest matches if it has the server's flags for the data directory, name and peer URLs, even if the manifest was
-    moved away. The supervisor's ``problem`` is set if the kubelet is down, or if a file exists at the path to which the
-    manifest would move.
+    moved away.
     """
     return _find_pod([word for word in arguments if _IDENTIFYING_FLAG.match(word)])
 
@@ -40,9 +39,7 @@ def find_pod_by_arguments(arguments: t.Sequence[str]) -> Supervisor | None:
 def find_pod_by_data_dir(data_dir: str) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this data directory, or ``None`` if no manifest matches.
 
-    A manifest matches if it contains ``--data-dir=`` and the volume ``path: DATA_DIR``. The server need not be running.
-    The ``problem`` is set if the kubelet is down or a file is in the way of moving the manifest. A manifest that was
-    moved away matches too, without a ``problem``.
+    The server need not be running. A manifest that was moved away matches too, without a ``problem``.
     """
     keeper = _find_pod(["--data-dir=", f"path: {data_dir}\n"])
     # If the manifest has already been moved away, no problem prevents an adoption.
@@ -60,8 +57,7 @@ def has_active_manifest(keeper: Supervisor) -> bool:
 def _find_pod(words: t.Sequence[str]) -> Supervisor | None:
     """Return the kubelet as a supervisor if a manifest, active or moved away, contains all ``words``, else ``None``.
 
-    The supervisor's ``name`` is the manifest's path in the manifest directory. Its ``problem`` is set if the kubelet is
-    down, or if a file exists at the path to which the manifest would move.
+    The supervisor's ``name`` is the manifest's path in the manifest directory.
     """
     commands = map(_process.arguments, _process.all_pids())
     kubelet = next((own for own in commands if own and os.path.basename(own[0]) == KUBELET), None)
@@ -83,11 +79,7 @@ def _find_pod(words: t.Sequence[str]) -> Supervisor | None:
 
 
 def manifest_directory(kubelet: t.Sequence[str]) -> str:
-    """Return the manifest directory of the kubelet with this command line.
-
-    The option ``--pod-manifest-path`` takes precedence over ``staticPodPath`` in the ``--config`` file. Without either,
-    return kubeadm's default.
-    """
+    """Return the manifest directory of the kubelet with this command line."""
     options: dict[str, str] = {}
     for word, following in zip(kubelet, [*kubelet[1:], ""]):
         match = _OPTION.match(word)
@@ -114,8 +106,6 @@ def remove_manifest(manifest: str) -> None:
 def restore(manifest: str) -> None:
     """Move a manifest back to the path ``manifest``, so that the kubelet runs its pod again.
 
-    Do nothing if the moved manifest is missing, or if a manifest is already in its place.
-
     :raises ServiceError: the manifest cannot be moved.
     """
     if os.path.exists(moved_manifest_path(manifest)) and not os.path.exists(manifest):
@@ -123,10 +113,7 @@ def restore(manifest: str) -> None:
 
 
 def _move(source: str, target: str) -> None:
-    """Rename a manifest, and sync the target directory.
-
-    :raises ServiceError: the manifest cannot be moved.
-    """
+    """Rename a manifest, and sync the target directory."""
     with reporting_os_errors(source, f"moved to {target}", ServiceError):
         os.rename(source, target)
         sync(os.path.dirname(target))
@@ -136,8 +123,6 @@ def _find_manifest(directory: str, words: t.Sequence[str]) -> str:
     """Return the name of the first file in ``directory`` that contains all ``words``, or an empty string.
 
     This is a plain text search, because not every host has a YAML parser.
-
-    Hidden files are ignored, and nothing matches if ``words`` is empty.
     """
     names = sorted(os.listdir(directory)) if words and os.path.isdir(directory) else []
     for name in names:

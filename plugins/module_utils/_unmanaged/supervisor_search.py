@@ -51,8 +51,7 @@ def find_containerized_server(directories: t.Iterable[str]) -> int:
 def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | None:
     """Return the supervisor of a running server in a container, with any problem that prevents an adoption.
 
-    The supervisor is the first that applies of: a product that owns the server, the kubelet, a Docker or Podman
-    container, and an unsupported runtime. The result is never ``None``.
+    The result is never ``None``.
 
     :param service: the name of the unit that would replace the supervisor, without ``.service``.
     """
@@ -71,10 +70,7 @@ def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | Non
 def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
     """Return the problem and remedy if a server would lose its data or its clients without its container.
 
-    The first problem that applies is returned: the data is only in the container, its volume is only mounted while the
-    container runs, its pod does not use the host's network, or its client port is not among the ``keeper``'s published
-    ports. The last check is skipped if the ``keeper`` has no port mapping (``None``). Without a problem, both strings
-    are empty.
+    Without a problem, both strings are empty.
     """
     if not host_data_dir(pid):
         return (
@@ -101,12 +97,8 @@ def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
 def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Supervisor | None:
     """Return the supervisor of a stopped server with this data directory, or ``None`` if there is no supervisor.
 
-    The supervisor is the kubelet if a manifest matches, or else a container, and may start the server again at any
-    time. The result includes any problem that prevents ``service`` from replacing it. A directory without member data
-    has no supervisor.
-
-    :param service: the unit that would replace the supervisor. If the unit file mentions the supervisor's kind and
-        name, this unit is recorded as the unit that runs the container.
+    The supervisor may start the server again at any time. The result includes any problem that prevents the unit
+    ``service`` from replacing the supervisor.
     """
     if not os.path.isdir(os.path.join(data_dir, "member")):
         return None
@@ -119,9 +111,7 @@ def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Su
 def _with_takeover_problem(keeper: Supervisor | None, service: str, run: RunCommand) -> Supervisor | None:
     """Return the supervisor with the problem, if any, that prevents the unit ``service`` from replacing it.
 
-    ``service`` has no ``.service`` suffix. There is a problem if a unit with another name runs the container, or if the
-    container would start at the next boot and that cannot be prevented. ``None``, and a supervisor that already has a
-    problem, are returned unchanged.
+    ``service`` has no ``.service`` suffix.
     """
     if keeper is None or keeper.problem:
         return keeper
@@ -138,10 +128,7 @@ def _with_takeover_problem(keeper: Supervisor | None, service: str, run: RunComm
 
 
 def _can_disable_restarts(keeper: Supervisor, run: RunCommand) -> bool:
-    """Return whether a container with a restart policy can be kept from starting at the next boot.
-
-    That is possible if the engine can change the restart policy, or if ``podman-restart.service`` is not enabled.
-    """
+    """Return whether a container with a restart policy can be kept from starting at the next boot."""
     if Engine(keeper.kind, run).can_set_restart_policy():
         return True
     return run(["systemctl", "is-enabled", "--quiet", _PODMAN_RESTART])[0] != 0
@@ -156,10 +143,7 @@ def host_data_dir(pid: int) -> str:
 def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:
     """Return the unmanaged Docker or Podman container in which a process runs, as a supervisor, or ``None``.
 
-    The result includes the unit that runs the container, and the first problem that prevents an adoption: a scheduler
-    would replace the container, its data is in an anonymous volume that is deleted with it, or it shares another
-    container's network. The published ports are included only if there is no problem and the container does not use the
-    host's network.
+    The result includes any problem that prevents an adoption.
     """
     ancestors = {pid, *_process.ancestors(pid)}
     for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
@@ -203,8 +187,7 @@ def _unsupported_supervisor(pid: int) -> Supervisor:
 def _find_container_by_data_dir(data_dir: str, run: RunCommand) -> Supervisor | None:
     """Return an unmanaged etcd container that mounts ``data_dir`` or an ancestor, as a supervisor, or ``None``.
 
-    Stopped containers count too. The first engine with such a container is used, and its most recently started
-    container is chosen.
+    Stopped containers count too.
     """
     path = os.path.realpath(data_dir)
     for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
@@ -229,12 +212,7 @@ def _runs_etcd(container: t.Mapping[str, t.Any]) -> bool:
 
 
 def _find_client_unit(engine: str, container: t.Mapping[str, t.Any]) -> str:
-    """Return the systemd unit whose engine client waits for a container, or an empty string.
-
-    The client is the first process named ``engine`` whose arguments have the container's name. Because the name may be
-    missing, a process also matches if its arguments end with the container's image, alone or followed by the
-    container's command.
-    """
+    """Return the systemd unit whose engine client waits for a container, or an empty string."""
     name, config = container["Name"].lstrip("/"), container["Config"]
     for pid in _process.all_pids():
         words = [*_process.arguments(pid)]

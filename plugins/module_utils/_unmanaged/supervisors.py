@@ -71,7 +71,7 @@ class ContainerDriver:
     service: Service
 
     def retire(self) -> list[str]:
-        """Disable the container's restart policy and stop the container, if it still exists. Return no notes.
+        """Disable the container's restart policy and stop the container, if it still exists.
 
         :raises ServiceError: the engine failed. If the container did not stop, its restart policy is restored.
         """
@@ -113,8 +113,6 @@ class SupervisorControl:
     def stop(self, keeper: Supervisor, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
         """Stop a server permanently, and wait until its process has exited. Return notes for the user.
 
-        Without a PID, wait for as long as the supervisor may still start the server.
-
         :param pid: the PID of the server, or 0 for a server that is down but that its supervisor might start again.
         :param keep: a keep-alive callback, which is called repeatedly during the wait.
         :raises ServiceError: the supervisor failed, or the server did not stop within ``STOP_TIMEOUT_SECONDS``. After a
@@ -152,8 +150,6 @@ class SupervisorControl:
 
     def restore(self, keeper: Supervisor) -> None:
         """Move a static pod's manifest back, or restore a container's restart policy and start the container.
-
-        If a systemd unit runs the container, the unit is restarted instead.
 
         :raises ServiceError: the supervisor cannot start the server.
         """

@@ -42,10 +42,7 @@ class Access:
 
     @classmethod
     def of(cls, database: Database) -> Access:
-        """Read the users, roles and authentication status from a database.
-
-        The result has each user's roles, each role's key ranges, and the authentication revision, which defaults to 1.
-        """
+        """Read the users, roles and authentication status from a database."""
         about = {entry.key: entry.value for entry in database.entries(b"auth")}
         users = {entry.key: frozenset(_repeated(entry.value, 3)) for entry in database.entries(b"authUsers")}
         roles = {
@@ -56,11 +53,7 @@ class Access:
         return cls(about.get(b"authEnabled") == b"\x01", revision or 1, users, roles)
 
     def apply(self, request: Request) -> bool:
-        """Apply a request as etcd does, and return whether it changed anything.
-
-        Nothing changes for a request that does not concern authentication, or whose sender lacks the role root while
-        authentication is enabled. A change advances ``revision``, unless it enables authentication.
-        """
+        """Apply a request as etcd does, and return whether it changed anything."""
         change = _CHANGES.get(request.field)
         if change is None or (self.enabled and _ROOT not in self.users.get(request.user.encode(), ())):
             return False
@@ -90,10 +83,7 @@ class Access:
         return message(asked, 1) in self.users
 
     def grant_role(self, asked: Fields) -> bool:
-        """Grant a role to an existing user, and return whether the user gained the role.
-
-        The role must exist too, except for the role root, which can always be granted.
-        """
+        """Grant a role to an existing user, and return whether the user gained the role."""
         name, role = message(asked, 1), message(asked, 2)
         if name not in self.users or role in self.users[name] or (role != _ROOT and role not in self.roles):
             return False
@@ -106,10 +96,7 @@ class Access:
         return not (self.enabled and name == role == _ROOT) and _revoke(self.users, name, role)
 
     def delete_role(self, asked: Fields) -> bool:
-        """Delete a role from the store and from all users, and return whether it was deleted.
-
-        Nothing changes if the role does not exist, or if it is the role root and authentication is enabled.
-        """
+        """Delete a role from the store and from all users, and return whether it was deleted."""
         name = message(asked, 1)
         if (self.enabled and name == _ROOT) or self.roles.pop(name, None) is None:
             return False
@@ -117,12 +104,7 @@ class Access:
         return True
 
     def grant_permission(self, asked: Fields) -> bool:
-        """Add a key range to a role, and return true, even if the role already had the range.
-
-        Return false without a change if the role does not exist or, unless ``any_range`` is set, if the range is
-        invalid. A valid range has a non-empty first key, and an end that is empty, a zero byte, or greater than the
-        first key.
-        """
+        """Add a key range to a role, and return true, even if the role already had the range."""
         role, keys = message(asked, 1), _permission_range(message(asked, 2))
         first, end = keys
         is_valid = bool(first) and (end in (b"", b"\0") or end > first)
@@ -133,10 +115,7 @@ class Access:
 
 
 def _add(entries: dict[bytes, frozenset[t.Any]], name: bytes) -> bool:
-    """Add ``name`` to the users or roles in ``entries``. Return false if the name is empty or exists.
-
-    A new user has no roles, and a new role has no permissions.
-    """
+    """Add ``name`` to the users or roles in ``entries``. Return false if the name is empty or exists."""
     if not name or name in entries:
         return False
     entries[name] = frozenset()
@@ -198,9 +177,6 @@ class Membership:
     def apply(self, request: Request) -> bool | None:
         """Apply a membership change as etcd does, and return whether it succeeded.
 
-        The change adds, promotes, updates or removes a member. It fails without an effect for a removed ID, an ID that
-        is added twice or is unknown, the peer URL of another member, and the promotion of a voter.
-
         A learner that is added while there is another learner is recorded, but the result is ``None``, because etcd's
         setting ``max-learners`` decides in that case.
         """
@@ -254,12 +230,8 @@ def is_simulated(request: Request) -> bool:
 def find_applied(requests: t.Iterable[Request], before: State, after: State) -> dict[int, bool]:
     """Map the raft index of each applied authentication or membership request to whether that result is certain.
 
-    The requests are simulated on a copy of ``before``. A second simulation also allows the invalid key ranges that etcd
-    3.4 accepts, and is used if only that simulation leads to the state ``after``.
-
-    Membership and authentication are then compared with ``after`` separately. If a part differs, all its requests are
-    included as uncertain (``False``). If a part matches, its rejected requests are omitted, and its other requests are
-    certain, except for the addition of a learner while there is another learner.
+    A second simulation also allows the invalid key ranges that etcd 3.4 accepts. If the simulated membership or
+    authentication differs from ``after``, all requests for that part are included as uncertain (``False``).
     """
     own = [request for request in requests if is_simulated(request)]
     states = [copy.deepcopy(before), copy.deepcopy(before)]

@@ -34,11 +34,7 @@ _MAX_AMBIGUOUS_WRITES = 6  # how many consecutive writes may be ambiguous betwee
 
 
 def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.Iterator[Write]:
-    """Group key changes that are sorted by revision, and yield one ``Write`` for each revision.
-
-    ``Write.changes`` is limited to ``_MAX_COMPARED_CHANGES``. The changes of keys that begin with one of ``prefixes``
-    are counted, their common prefix is determined, and the first ``MAX_SHOWN_CHANGES`` are collected in ``Write.own``.
-    """
+    """Group key changes that are sorted by revision, and yield one ``Write`` for each revision."""
     for revision, of_write in itertools.groupby(changes, key=lambda change: change.revision):
         first: list[KeyRevision] = []
         own: list[KeyRevision] = []
@@ -103,11 +99,7 @@ def match_writes(
     ends = {0}  # how many writes the requests so far can have made
 
     def outcome_after(made: int, request: Request) -> Outcome:
-        """Return what a request can have done if the requests before it have made ``made`` writes.
-
-        A lease revocation is checked against the leases after those writes. If no write is left, the request has
-        changed nothing.
-        """
+        """Return what a request can have done if the requests before it have made ``made`` writes."""
         of_keys: t.Mapping[bytes, int] = leases
         if request.field == REVOKE:
             before = (write for number, write in ahead.items() if number < made)
@@ -157,9 +149,8 @@ class _Step(t.NamedTuple):
 def _possible_requests(steps: t.Sequence[_Step], ends: t.Collection[int]) -> dict[int, list[Request]]:
     """Map the number of each write to the requests that can have made it, in the order of the requests.
 
-    Each step has a request and, for each possible number of earlier writes, whether the request can have made the next
-    write or can have changed nothing. The steps are traced backwards, so that a request only counts if the total number
-    of writes after the last step can then be in ``ends``.
+    The steps are traced backwards, so that a request only counts if the total number of writes after the last step can
+    then be in ``ends``.
     """
     found: dict[int, list[Request]] = {}
     for request, outcomes in reversed(steps):

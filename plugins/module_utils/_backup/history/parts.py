@@ -34,12 +34,10 @@ def choose_parts(
 ) -> tuple[list[Part], list[Span]]:
     """Return the parts to replay for the time from ``since`` to ``until``, and the gaps between them, both in order.
 
-    The times, including each gap's ``(begin, end)``, are in seconds since the epoch. Starting at ``since``, the chain
-    that can restore the earliest remaining time is used to its end. Among several such chains, the chain that continues
-    longest wins. Each chain is used at most once, and is skipped if no replay can be planned for it.
+    The times, including each gap's ``(begin, end)``, are in seconds since the epoch.
 
-    Each part starts at the last snapshot before its time, so it also contains earlier entries. The gaps include
-    uncovered time at both ends. Gaps of less than a second are ignored.
+    Each part starts at the last snapshot before its time, so it also contains earlier entries. Gaps of less than a
+    second are ignored.
 
     :raises SnapshotError: piece 0 of a chosen chain is damaged, even if the replay does not need that piece.
     """
@@ -66,14 +64,7 @@ def choose_parts(
 
 
 def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: float) -> Replay | None:
-    """Plan a chain's replay from the last intact snapshot before ``since``, or return ``None`` if there is no base.
-
-    ``since`` is raised to the end of the chain's first piece if it is earlier. A chain that starts at the bootstrap
-    needs no snapshot. The replay ends with the first piece that reaches ``until`` and whose end can be restored, or
-    else at the end of the chain.
-
-    The result is also ``None`` if ``since`` cannot be restored because a piece is damaged.
-    """
+    """Plan a chain's replay from the last intact snapshot before ``since``, or return ``None`` if there is no base."""
     first = None
     with contextlib.suppress(SnapshotError):
         # A snapshot is saved slightly later than its timestamp, so a snapshot from just before can have wanted changes.
@@ -107,7 +98,7 @@ def _first_replay(chain: Chain, taken: t.Sequence[Snapshot], since: float) -> Re
 def _first_read_time(chain: Chain) -> float:
     """Return when the archiver first read this chain's WAL, or 0 if the first piece is gone or has no entries.
 
-    The time is in seconds since the epoch. A damaged first piece raises ``SnapshotError``.
+    The time is in seconds since the epoch.
     """
     moments = _read_cached_content(chain.pieces[0].path).moments if not chain.pieces[0].number else ()
     return moments[0][0] if moments else 0.0
@@ -138,8 +129,7 @@ def find_entry_time(all_chains: t.Iterable[Chain], entry: str) -> float | None:
 
     ``entry`` has the form ``CLUSTER_ID-INDEX``, with a decimal index, or is empty, which gives ``None``. The time is in
     seconds since the epoch. Of several entries with this index, the last entry counts, because a new leader has
-    replaced the others. A time is not exact if it is from the archiver's first read of the chain, or is before the
-    piece's ``timed_from``.
+    replaced the others.
 
     :raises SnapshotError: a piece is damaged.
     """

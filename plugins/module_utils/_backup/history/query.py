@@ -62,11 +62,7 @@ class HistoryRequest:
 def build_filter(request: HistoryRequest, now: float) -> Wanted:
     """Build the filter for changes from the module's options. Relative times such as ``2h`` count back from ``now``.
 
-    The default range is the last hour. Without ``kinds``, the filter selects only changes of keys if ``keys`` is set,
-    and otherwise everything except compactions.
-
     :param now: the current time in seconds since the epoch, which is also the default of ``until``.
-    :raises InvalidInput: a time cannot be parsed, ``since`` is not before ``until``, or ``limit`` is less than 1.
     """
     try:
         since = parse_point_in_time(request.since or "1h", now)
@@ -93,13 +89,7 @@ def build_filter(request: HistoryRequest, now: float) -> Wanted:
 
 
 def find_binaries(request: HistoryRequest) -> Binaries:
-    """Return the etcd binaries with which the WAL is replayed.
-
-    If the option ``programs`` is set, only that directory is tried. Otherwise the binaries of the instance in
-    ``config_dir`` are used if they are available, or else those in ``PATH``.
-
-    :raises Refused: no etcd binary was found.
-    """
+    """Return the etcd binaries with which the WAL is replayed."""
     if request.config_dir and not request.programs:
         with contextlib.suppress(SnapshotError):
             return instance_binaries(request.config_dir)
@@ -113,9 +103,7 @@ def find_binaries(request: HistoryRequest) -> Binaries:
 def find_cluster_ids(request: HistoryRequest) -> tuple[str, ...]:
     """Return the IDs that identify the cluster, or an empty tuple if no ID is known.
 
-    If the option ``cluster_id`` is set, it is the only ID. Otherwise, the current ID and the IDs from before restores
-    are read from the data directory that ``etcd.env`` in ``config_dir`` names. The ID that all unconfigured servers
-    share is never returned.
+    The ID that all unconfigured servers share is never returned.
     """
     settings = read_variables(os.path.join(request.config_dir, "etcd.env")) if request.config_dir else {}
     if request.cluster_id or not settings.get("ETCD_DATA_DIR"):
@@ -135,8 +123,7 @@ def open_repository(request: HistoryRequest, ids: tuple[str, ...]) -> OwnBackups
 def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) -> list[str]:
     """Return a warning if another cluster of the same name has backups in the repository that overlap one of ``gaps``.
 
-    Such a cluster may be a lost predecessor of this cluster. The list is empty if there is no such cluster or no
-    repository, or if the repository cannot be read.
+    Such a cluster may be a lost predecessor of this cluster.
 
     :param gaps: the uncovered time ranges as ``(since, until)``, in seconds since the epoch.
     """
@@ -165,7 +152,6 @@ def iter_backup_sets(
 
     :param ids: the cluster's current and previous IDs.
     :param since: the start of the requested time range, in seconds since the epoch.
-    :raises SnapshotError: no snapshot can be downloaded from the repository.
     """
     yield find_cluster_backups(request.path, request.cluster, ids)
     if repository is not None:
@@ -182,19 +168,10 @@ def iter_backup_sets(
 def read_history(request: HistoryRequest, run: RunCommand) -> Result:
     """Read the requested changes from the WAL archive, and return the module's result.
 
-    If ``service`` and ``config_dir`` are set, the archiver is first restarted to archive the latest entries.
+    With the option ``entries``, read no changes, and return the time at which this host's archive received each entry.
 
-    With the option ``entries``, read no changes. Return the time at which this host's archive received each entry, and
-    how much of the time range the archive covers.
-
-    Otherwise, if the local backups have gaps, further backups are downloaded from the restic repository into a
-    temporary directory, and the set that misses the least time is read. A failed download is ignored if a part of the
-    range is already covered. The backup directory is created if needed, and is locked during the read. The result has
-    up to ``limit`` changes, whether there are more, the gaps that remain, and a warning if another cluster of the same
-    name has backups for a gap.
-
-    :raises SnapshotError: the archive cannot be read, or fetching backups has failed and no part of the range is
-        covered.
+    If the local backups have gaps, further backups are downloaded from the restic repository, and the set that misses
+    the least time is read.
     """
     wanted = build_filter(request, time.time())
     span: Result = {"since": wanted.since, "until": wanted.until}

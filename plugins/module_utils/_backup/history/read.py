@@ -173,10 +173,8 @@ class _Portion:
     def adapt(self, _piece: Piece, content: Content, records: bytes) -> bytes:
         """Record the requests, member names and times of a piece, and return its records for the replay.
 
-        The requests and times of entries that a new leader has replaced are dropped. A time is recorded as exact if it
-        is after the archiver's first read of the WAL and not before the piece's ``timed_from``. An earlier time is
-        raised to ``timed_from``. Compactions that would remove revisions of this portion are left out of the returned
-        records.
+        The requests and times of entries that a new leader has replaced are dropped. Compactions that would remove
+        revisions of this portion are left out of the returned records.
         """
         while content.first and self._times and self._times[-1].last >= content.first:
             self._times.pop()
@@ -188,11 +186,7 @@ class _Portion:
         return adapt_for_replay(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
 
     def _keeps(self, entry: Fields) -> bool:
-        """Record an entry's request and member name. Return false if it compacts revisions of this portion.
-
-        Recorded requests at this index or later are dropped first, because a new leader has replaced them. A request
-        that was applied before this portion is not recorded.
-        """
+        """Record an entry's request and member name. Return false if it compacts revisions of this portion."""
         index = number(entry.get(3))
         while index and self.requests and self.requests[-1].entry >= index:
             self.requests.pop()  # a new leader has replaced this entry
@@ -205,10 +199,7 @@ class _Portion:
         return request is None or compaction_revision(request) <= self._revision
 
     def time_of(self, index: int) -> _Time:
-        """Return when the WAL first reached a raft index, or the last known time if the index is later.
-
-        :raises IndexError: the portion has not recorded any time.
-        """
+        """Return when the WAL first reached a raft index, or the last known time if the index is later."""
         place = bisect.bisect_left(self._times, (index,))
         return self._times[min(place, len(self._times) - 1)]
 
@@ -235,9 +226,6 @@ class Reader:
 
     def read(self, part: Part) -> None:
         """Replay a part of the WAL, and add its matching changes to ``changes``.
-
-        A temporary etcd server applies the WAL in portions, in a scratch directory. Reading stops early once
-        ``is_full`` is true. ``total`` and the known member names are updated too.
 
         :raises SnapshotError: the part is damaged, or etcd does not start with it.
         """
@@ -267,10 +255,6 @@ class Reader:
     def _skip(self, programs: Binaries, replay: Replay, data_dir: str, reached: int) -> int:
         """Replay the pieces from before the wanted time without reading their changes. Return the index reached.
 
-        A temporary etcd server applies these pieces to ``data_dir`` in portions, until at most three of their committed
-        entries remain. Nothing is replayed if no piece or every piece is that early, or if the early pieces already
-        reach the replay's last index.
-
         :param reached: the raft index that ``data_dir`` has already applied.
         """
         since = self._wanted.since - _POLL_SECONDS - 1  # the names of pieces have whole seconds
@@ -289,7 +273,7 @@ class Reader:
         """Read the starting state from the database at ``path``, which may not exist yet, and record the member names.
 
         Return the applied index and revision, the users, roles and members, and the lease ID of each key that has a
-        lease. Without a database, these are zeros or empty.
+        lease.
         """
         leases: dict[bytes, int] = {}
         if not os.path.exists(path):
@@ -321,10 +305,7 @@ class Reader:
     ) -> t.Iterator[_Event]:
         """Return the events that the requests caused, in WAL order.
 
-        There is an event for each write in the database after ``revision``, with the requests that can have made it,
-        and for each request that does not concern keys. Requests in ``refusals`` are skipped, as are authentication and
-        membership requests that are not in ``done``. An event is uncertain if ``done`` says so, or if it is a
-        compaction and ``refusals`` is incomplete. ``leases`` is updated while the result is consumed.
+        ``leases`` is updated while the result is consumed.
 
         :param done: the result of ``find_applied`` for these requests.
         :param revision: the revision before the first request.
@@ -349,16 +330,7 @@ class Reader:
         )
 
     def _add(self, portion: _Portion, events: t.Iterable[_Event], database: Database) -> None:
-        """Convert the events that match the filter to ``Effect`` objects, and add them to ``changes``.
-
-        Events that an earlier part has covered are skipped. Each match increases ``total``, but is only added while
-        ``is_full`` is false, and only the last ``limit`` matches of a call are added.
-
-        An effect has the event's time, users and members and, for a write, its keys with their previous revisions. An
-        event without a write gets the revision of the last write before it in ``events``, or 0. If the requests that
-        can have caused an event are ``_POLL_SECONDS`` or more apart, the effect has no WAL entry, and its time is not
-        exact.
-        """
+        """Convert the events that match the filter to ``Effect`` objects, and add them to ``changes``."""
         picked: collections.deque[tuple[_Event, _Time, int]] = collections.deque(maxlen=self._wanted.limit)
         revision, former_part = 0, self._reached.get(portion.cluster_id, -1)
         for event in events:
@@ -384,11 +356,7 @@ class Reader:
             self.changes.append(self._with_keys(change, event.write, former, database) if event.write else change)
 
     def _is_wanted(self, event: _Event, moment: _Time) -> bool:
-        """Return whether an event matches the wanted kinds, time span, key prefixes and user.
-
-        The time span is extended by ``_POLL_SECONDS`` at its start. The prefixes only apply to writes, which need at
-        least one matching key. If a user is wanted, any of the event's possible requests must be from that user.
-        """
+        """Return whether an event matches the wanted kinds, time span, key prefixes and user."""
         wanted = self._wanted
         return (
             event.kind in wanted.kinds
@@ -402,9 +370,6 @@ class Reader:
         self, change: Effect, write: Write, former: t.Mapping[KeyRevision, KeyRevision], database: Database
     ) -> Effect:
         """Return ``change`` with a write's matching keys: their common prefix, their count, and the shown key changes.
-
-        Each change in ``write.own`` is ``deleted``, ``created`` or ``changed``, and has its new and previous size. The
-        values are only read from the database if they are wanted.
 
         :param former: the previous revision of the key for each key change.
         """
@@ -425,10 +390,7 @@ class Reader:
 
 
 def _key_events(made: t.Iterable[Made]) -> t.Iterator[_Event]:
-    """Convert each write and its possible requests to an event with the raft index of the last of these requests.
-
-    A write without a request has the index of the previous event, or 0 if it is the first.
-    """
+    """Convert each write and its possible requests to an event with the raft index of the last of these requests."""
     index = 0
     for write, requests in made:
         index = requests[-1].entry if requests else index

@@ -113,8 +113,7 @@ def decode_request(entry: Fields) -> Request | None:
 def decode_member_name(entry: Fields) -> tuple[str, str]:
     """Return the hexadecimal ID and the name of the member that an entry publishes or changes.
 
-    The entry may be a v3 or v2 request that publishes a member's attributes, or a raft configuration change. The name
-    is empty if the entry has none. Any other entry gives two empty strings.
+    A value that the entry does not have is an empty string.
     """
     data = fields(message(entry, 4))
     published, former = fields(message(data, PUBLISHED)), _V2_PUBLISH_PATH.match(message(data, 3))
@@ -151,13 +150,6 @@ def outcome(
 ) -> Outcome:
     """Determine whether a request can have made ``write``, the next write in the database, or can have changed nothing.
 
-    A lease revocation has made the write if all changes delete keys of that lease, and has otherwise changed nothing.
-
-    A put, delete or transaction can have made the write if its operations explain all changes. It can have changed
-    nothing if its operations allow that, as an empty branch does, or if etcd may have rejected it: ``accepted`` is
-    false, and the request is from a user other than root or is a put that needs an existing key. Other requests change
-    no keys.
-
     :param leases: the lease ID by key before the write.
     :param read: a function that reads bytes from the database file by offset and size.
     :param accepted: whether it is certain that etcd did not reject the request.
@@ -178,10 +170,7 @@ def outcome(
 
 
 def _is_always_accepted(request: Request) -> bool:
-    """Return whether etcd can only reject a request for a reason that the database shows too, such as a missing lease.
-
-    That is true for requests of root or without a user, except for a put that needs an existing key.
-    """
+    """Return whether etcd can only reject a request for a reason that the database shows too."""
     needs_key = request.field == _PUT and not {5, 6}.isdisjoint(fields(request.body))
     return request.user in ("", "root") and not needs_key
 
@@ -192,9 +181,7 @@ Ends = t.Set[int]  # the possible numbers of a write's changes that the operatio
 def _after_put(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, int], bytes]) -> Ends:
     """Advance each position in ``begins`` at which the write's next change matches this put. Drop the others.
 
-    The positions are indexes into ``write.changes``. A change matches if it is not a deletion, and has the put's key,
-    lease and value. The lease is not compared if the put has ``ignore_lease``, nor the value if it has
-    ``ignore_value``.
+    The positions are indexes into ``write.changes``.
     """
     put = fields(body)
     key, value, lease = message(put, 1), message(put, 2), number(put.get(3))
@@ -249,9 +236,6 @@ def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str,
     """Return the kind and a description of a request that changes no keys, or two empty strings if it is not reported.
 
     ``names`` are the member names by hexadecimal ID. The kind is one of ``KINDS``.
-
-    Reported requests are changes of members, users, roles, permissions, authentication, alarms and the cluster version,
-    and compactions.
     """
     asked = fields(request.body)
     if request.field == 0:
@@ -276,11 +260,7 @@ def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str,
 
 
 def _describe_member_change(change: Fields, names: t.Mapping[str, str]) -> str:
-    """Describe a membership change for users, such as ``member etcd3 added as a learner``.
-
-    The member is called by its name in the change, or else its name in ``names`` (by hexadecimal ID), its peer URLs, or
-    its ID.
-    """
+    """Describe a membership change for users, such as ``member etcd3 added as a learner``."""
     member = format(number(change.get(3)), "x")
     about = json.loads(message(change, 4) or b"{}")
     name = about.get("name") or names.get(member) or ", ".join(about.get("peerURLs") or ()) or member

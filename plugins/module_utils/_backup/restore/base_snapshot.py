@@ -38,10 +38,9 @@ def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str
 def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
     """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
 
-    Nothing happens if backups are not scheduled, or if another user can change the backup directory. Otherwise, any
-    earlier pending snapshot is deleted. The new snapshot and its description are written to a hidden subdirectory of
-    the backup directory, where they stay until ``publish_base_snapshot`` moves them. If there is not enough space, no
-    snapshot is written, and the member takes its own base snapshot later.
+    The new snapshot and its description are written to a hidden subdirectory of the backup directory, where they stay
+    until ``publish_base_snapshot`` moves them. If there is not enough space, no snapshot is written, and the member
+    takes its own base snapshot later.
 
     :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
     """
@@ -85,10 +84,7 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
 
 
 def publish_base_snapshot(config_dir: str, data_dir: str) -> None:
-    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first.
-
-    The pending directory is removed afterwards. Nothing happens if there is no pending snapshot.
-    """
+    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first."""
     waiting = _pending_snapshot_location(config_dir, data_dir)[1]
     for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
         move_atomically(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))

@@ -38,9 +38,8 @@ def list_backups(request: RestoreRequest) -> Result:
 def first_start_text(cluster: str, found: t.Sequence[Trace], problem: str = "") -> str:
     """Return the notice that a new, empty cluster is starting although the repository has the backups in ``found``.
 
-    If ``problem`` is set, the notice only says that the repository could not be checked, and ``found`` is ignored.
-    Otherwise, it lists the backups and the command that restores the first entry. Returns an empty string if there is
-    neither a problem nor a backup.
+    ``problem`` is why the repository could not be checked. The notice is empty if there is neither a problem nor a
+    backup.
     """
     if problem:
         return f"cluster {cluster}: could not check the repository for backups of a previous cluster. {problem}"

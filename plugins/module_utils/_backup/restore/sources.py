@@ -110,7 +110,6 @@ def verify_age(reached: float, now: float, service: str) -> None:
     """Check that the WAL archive, which ends at the time ``reached``, is at most a minute behind ``now``.
 
     :param reached: a time in seconds since the epoch, like ``now``.
-    :param service: the name of the etcd service, which is only used in the remedy.
     :raises Refused: the archive ends earlier, so restoring it would lose writes.
     """
     if reached < now - _MAX_ARCHIVE_AGE_SECONDS:
@@ -123,8 +122,6 @@ def verify_age(reached: float, now: float, service: str) -> None:
 
 def _build_from_repository(request: RestoreRequest, programs: Binaries, file: str) -> Result:
     """Build the snapshot from the restic repository, and write the new cluster's history next to ``file``.
-
-    The result's ``progress`` names the snapshot's cluster, and other backups that the user may have meant.
 
     :raises Refused: a copy would overwrite its original.
     """
@@ -156,9 +153,7 @@ def _build_from_repository(request: RestoreRequest, programs: Binaries, file: st
 def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str:
     """Return a note about a backup that has a later timestamp than the restored snapshot, but a lower revision.
 
-    Backups with an unknown revision, or that are later only within the allowed clock skew, do not count. Among several
-    backups, a WAL archive is preferred to a snapshot, and then the latest timestamp. The note says how to restore that
-    backup instead, and is meant to be appended to a sentence. Returns an empty string if there is no such backup.
+    The note is meant to be appended to a sentence, and is empty if there is no such backup.
     """
     behind = (each for each in compared if 0 < each.revision < restored.revision)
     later = [each for each in behind if each.time > restored.time + CLOCK_SKEW_SECONDS]

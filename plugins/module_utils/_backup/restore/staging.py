@@ -68,9 +68,7 @@ def prepare(
 
     The current data is not changed.
 
-    Previously staged data is discarded. The WAL only gets its own staging directory if ``wal_dir`` is set. The new data
-    belongs to ``owner``, and gets a restore note with the previous cluster IDs and the members that the current data
-    knows.
+    Previously staged data is discarded.
 
     With ``rehearse``, first start etcd with the snapshot as a test, and return the hash of its content. Otherwise
     return ``None``.
@@ -112,7 +110,7 @@ def _move_wal(source: str, target: str) -> None:
 def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
     """Check that the disk of ``data_dir`` has room for ``copies`` restores of a snapshot of ``size`` bytes.
 
-    Each restore also needs space for a new WAL. The parent of the staging directory is created if it is missing.
+    The parent of the staging directory is created if it is missing.
 
     :raises Refused: there is not enough disk space.
     """
@@ -176,11 +174,10 @@ def discard(data_dir: str, wal_dir: str) -> None:
 def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
     """Move the current data and WAL aside, and move the staged directories into place. Return the actions.
 
-    The server must be stopped. The WAL is moved first, and is skipped if no separate WAL directory is staged.
+    The server must be stopped.
 
     :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
     :param now: seconds since the epoch, for the names of the directories that are moved aside.
-    :raises DataError: no data was staged, or a directory cannot be moved.
     """
     if not os.path.isdir(datadir.staging_path(data_dir)):
         raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")

@@ -41,11 +41,9 @@ def verify_restored_cluster(clients: t.Sequence[Client]) -> list[str]:
 def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> list[str]:
     """Check a restored cluster, and return the actions.
 
-    Through the first client, disarm the alarms of members that no longer exist, and write, read and delete a test key.
-    Then compare the hashes of the members, which each have one client, for at most ``limit`` seconds. Members that have
-    not answered by then, or that would be asked after a member that took more than ``MAX_STALL_SECONDS``, are not
-    compared. A database above ``_MAX_COMPARED_BYTES`` is not compared, because hashing would block the members for up
-    to minutes. All members have restored the same file, whose checksum was verified.
+    Stale alarms are disarmed, and a test key is written. The members, which each have one client, are then compared for
+    at most ``limit`` seconds. A database above ``_MAX_COMPARED_BYTES`` is not compared, because hashing would block the
+    members for up to minutes. All members have restored the same file, whose checksum was verified.
 
     :raises ClientError: the cluster does not accept writes.
     :raises DataError: the members have different data.
@@ -75,9 +73,8 @@ def _collect_hashes(
 ) -> dict[str, tuple[int, int]]:
     """Return the hash at ``revision`` and the compacted revision by endpoint, asking one member at a time.
 
-    Failed requests are retried. A member accepts no writes while it computes the hash. The remaining members are
-    therefore skipped once a member has taken more than ``MAX_STALL_SECONDS``, or after ``limit`` seconds in total. The
-    hashes collected until then are returned.
+    A member accepts no writes while it computes the hash. The remaining members are therefore skipped once a member has
+    taken more than ``MAX_STALL_SECONDS``, or after ``limit`` seconds in total.
     """
     hashes: dict[str, tuple[int, int]] = {}
     waiting = Waiting("the hashes of the members", clock.monotonic(), limit)

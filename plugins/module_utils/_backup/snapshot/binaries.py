@@ -79,12 +79,7 @@ class Binaries:
         image: str = "",
         owner: Ids | None = None,
     ) -> None:
-        """Store the arguments, and prepare etcdctl's environment without inherited ``ETCD*`` variables or a proxy.
-
-        ``directory`` has the binaries, and ``environment`` has the ``ETCDCTL_*`` variables. ``owner`` defaults to the
-        result of ``find_owner`` for ``data_dir``. ``endpoint`` is the first of ``ETCDCTL_ENDPOINTS``, or
-        ``http://127.0.0.1:2379``.
-        """
+        """Prepare etcdctl's environment without inherited ``ETCD*`` variables or a proxy."""
         self.owner = owner or find_owner(data_dir)
         self.directory, self.data_dir, self.image = directory, data_dir, image
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
@@ -102,8 +97,7 @@ class Binaries:
     def ask(self, *words: str, endpoint: str = "") -> t.Any:
         """Run ``etcdctl`` with these arguments, and return its parsed JSON output.
 
-        An empty ``endpoint`` means ``self.endpoint``. The exit code is ignored, so if some endpoints fail, the answers
-        of the other endpoints are returned.
+        The exit code is ignored, so if some endpoints fail, the answers of the other endpoints are returned.
 
         :raises SnapshotError: etcdctl printed no JSON, cannot be run, or makes no progress.
         """
@@ -138,10 +132,8 @@ class Binaries:
     def restore(self, path: str, data_dir: str, *options: str) -> None:
         """Create a data directory from a snapshot, and verify the snapshot's checksum.
 
-        etcdutl, or etcdctl if etcdutl is missing, runs as ``owner`` and restores into a temporary directory, which only
-        becomes ``data_dir`` after a success. If the binary does not know ``--bump-revision``, as in etcd 3.4, it runs
-        again without that option and ``--mark-compacted``. The parent of ``data_dir`` must be private, see
-        ``scratch_directory``.
+        If the binary does not know ``--bump-revision``, as in etcd 3.4, it runs again without that option and
+        ``--mark-compacted``. The parent of ``data_dir`` must be private, see ``scratch_directory``.
 
         :param options: further arguments for ``snapshot restore``.
         :raises SnapshotError: the snapshot is damaged or unreadable, there is not enough disk space, or the binary
@@ -175,11 +167,7 @@ class Binaries:
             raise SnapshotError(f"{path} cannot be restored: {failure_reason(problem, code)}")
 
     def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
-        """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr.
-
-        :param endpoint: the endpoint for etcdctl; if empty, ``self.endpoint``.
-        :raises SnapshotError: the binary is not trusted, cannot be started, or makes no progress.
-        """
+        """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr."""
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
         with self._reporting(name, words[0]):
             require_trusted_binary(self.path(name))
@@ -192,7 +180,6 @@ class Binaries:
         The process inherits no variables, because that user can read its environment.
 
         :param shared: the files and directories whose descriptors the process inherits.
-        :raises SnapshotError: the binary cannot be started, or makes no progress.
         """
         with self._reporting(name, words[0]), executable_file(self.path(name), self.owner) as binary:
             done = run(
@@ -226,7 +213,6 @@ def require_trusted_binary(path: str) -> None:
     etcdctl runs as root, because it reads the client key and receives the password.
 
     :raises SnapshotError: another user can change the binary.
-    :raises OSError: the path cannot be examined.
     """
     try:
         if os.geteuid() == 0:
@@ -238,9 +224,7 @@ def require_trusted_binary(path: str) -> None:
 def instance_binaries(config_dir: str) -> Binaries:
     """Return the etcd binaries of an instance, with the connection from its ``etcdctl.env``.
 
-    The binaries are in ``release`` in ``config_dir``. If that directory does not exist, they are copied from the image
-    in ``container.env``. The user and password come from this process's environment, and the data directory from
-    ``etcd.env``.
+    The user and password come from this process's environment, and the data directory from ``etcd.env``.
 
     :raises SnapshotError: no instance is installed in ``config_dir``.
     """
@@ -260,8 +244,6 @@ def scheduled_binaries(path: str, config: t.Mapping[str, t.Any]) -> Binaries:
 
     ``config`` is the content of ``backup.json``, and ``path`` is its path. The user and password come from this
     process's environment.
-
-    :raises SnapshotError: ``config`` names no binaries, and no instance is installed in the directory of ``path``.
     """
     if config.get("programs"):
         return Binaries(config["programs"], {**config["connection"], **_login()}, config["data_dir"])
@@ -276,12 +258,7 @@ def _login() -> dict[str, str]:
 def copy_image_binaries(image: str, config_dir: str) -> str:
     """Return the directory below ``config_dir`` with the etcd binaries of an image, copying them on first use.
 
-    An existing copy is used unless it has an empty file. It is then marked as used, and copies from other images that
-    were not used for a day are removed.
-
-    Otherwise, etcd, etcdctl and, if present, etcdutl are copied from the image's ``PATH`` in a temporary container,
-    with Podman or else Docker. The image is never pulled. In the sandbox of the backup units, a transient systemd unit
-    makes the copy.
+    The image is never pulled. Copies from other images that were not used for a day are removed.
 
     :raises SnapshotError: no container engine has the image, the container cannot be created, or the image lacks etcd
         or etcdctl.
@@ -329,10 +306,7 @@ def copy_image_binaries(image: str, config_dir: str) -> str:
 def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
     """Copy the binaries of the instance's image in a transient systemd unit, and return ``directory``.
 
-    The unit runs the host tool's ``copy-binaries`` for ``config_dir``, and ``directory`` is where the copy must appear.
-    podman cannot work in the sandbox of the backup units.
-
-    :raises SnapshotError: the binaries were not copied.
+    Podman cannot work in the sandbox of the backup units.
     """
     tool = (sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], "copy-binaries", config_dir)
     command = ["systemd-run", "--collect", "--property=Type=oneshot", *tool]
@@ -345,10 +319,7 @@ def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
 def _publish(temporary: str, directory: str) -> None:
     """Move copied binaries to their directory, so that a power cut leaves either all of them or no directory.
 
-    An existing directory with an empty binary is removed first. If another process has published a complete copy in the
-    meantime, that copy stays, and ``temporary`` is not moved.
-
-    :raises OSError: the binaries cannot be synced or moved.
+    If another process has published a complete copy in the meantime, that copy stays, and ``temporary`` is not moved.
     """
     for entry in os.scandir(temporary):
         if entry.is_file(follow_symlinks=False):
@@ -378,21 +349,14 @@ def _make_root_owned(directory: str) -> None:
 
 
 def _remove_unused(directory: str) -> None:
-    """Remove the copies of binaries in ``directory`` that were not used for a day, according to their mtime.
-
-    :raises OSError: ``directory`` cannot be read.
-    """
+    """Remove the copies of binaries in ``directory`` that were not used for a day, according to their mtime."""
     for copy in os.scandir(directory):
         if time.time() - copy.stat().st_mtime > _MAX_UNUSED_SECONDS:
             shutil.rmtree(copy.path, ignore_errors=True)
 
 
 def _run_engine(name: str, *words: str) -> tuple[int, str, str]:
-    """Run ``podman`` or ``docker``, and return the exit code, stdout without surrounding whitespace, and stderr.
-
-    :raises SnapshotError: the command made no progress for a minute, and was terminated.
-    :raises OSError: the command cannot be started.
-    """
+    """Run ``podman`` or ``docker``, and return the exit code, stdout without surrounding whitespace, and stderr."""
     try:
         done = run([name, *words], _ENGINE_STALL_SECONDS)
     except subprocess.TimeoutExpired:
@@ -413,11 +377,7 @@ def read_variables(path: str) -> dict[str, str]:
 
 
 def failure_reason(problem: str, code: int) -> str:
-    """Return the last line of a binary's stderr (``problem``) as a sentence, ignoring stack traces and empty lines.
-
-    If the line is in etcd's JSON log format, its field ``error``, or else ``msg``, is used. Without any output, the
-    exit code is reported.
-    """
+    """Return the last line of a binary's stderr (``problem``) as a sentence, ignoring stack traces and empty lines."""
     lines = [line.strip() for line in _TRACE.sub("", problem).splitlines() if line.strip()]
     last = lines[-1] if lines else f"exit code {code}"
     with contextlib.suppress(ValueError, AttributeError):

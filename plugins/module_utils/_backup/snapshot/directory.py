@@ -47,13 +47,8 @@ def require_mounted(path: str) -> None:
 def is_safe(path: str) -> bool:
     """Return whether only root can change the directory that ``path`` leads to.
 
-    The result is true if ``find_untrusted`` finds nothing. Otherwise, the directory may be on a network share that
-    stores root's files under another owner (``root_squash``, ``uid=``). That owner is determined by creating a
-    temporary file. The result is false if that fails, or if the file belongs to this process's user.
-
-    On such a share, each directory from the nearest existing directory up to the untrusted directory must belong to
-    root or to the mapped owner. It must not be writable by all users or by a group other than root's and the mapped
-    group, unless it is a parent directory with the sticky bit.
+    The directory may be on a network share that stores root's files under another owner (``root_squash``, ``uid=``).
+    That owner is determined by creating a temporary file.
     """
     untrusted = find_untrusted(path)
     if untrusted is None:
@@ -84,10 +79,8 @@ def is_safe(path: str) -> bool:
 def verify_directory(path: str, service_user: str = "") -> bool:
     """Verify a backup directory without changing it. Return whether ``make_directory`` has to give it to root.
 
-    The result is false if ``is_safe`` accepts the directory. It is true if the only problem is the directory itself,
-    which belongs to ``service_user`` or to this process's user, and has no sticky bit.
-
-    :raises Refused: a user other than root can change the directory or a directory above it in any other case.
+    :raises Refused: a user other than root can change the directory or a directory above it, and giving the directory
+        to root is not allowed or does not help.
     """
     untrusted = None if is_safe(path) else find_untrusted(path)
     if untrusted is None:
@@ -100,9 +93,6 @@ def verify_directory(path: str, service_user: str = "") -> bool:
 
 def make_directory(path: str, service_user: str = "") -> None:
     """Create a backup directory, or verify an existing directory. If ``service_user`` owns it, give it to root.
-
-    A new directory has mode 0700. When a directory is given to root, so are its WAL archives, and the previous owner's
-    lock file is removed.
 
     :raises SnapshotError: another user can change the directory, or it cannot be created.
     """
@@ -126,8 +116,7 @@ def service_user_name(owner: tuple[int, int] | None) -> str:
 def locked(directory: str, service_user: str = "") -> t.Iterator[None]:
     """Hold the lock of a backup directory for a ``with`` block, and remove the partial files of killed processes.
 
-    The directory is first verified, and is given to root if ``service_user`` owns it. The wait for the lock lasts up to
-    ``LOCK_TIMEOUT_SECONDS``.
+    The directory is first verified, and is given to root if ``service_user`` owns it.
 
     :raises SnapshotError: the directory is missing, another user can change it, or the lock is not released in time.
     """

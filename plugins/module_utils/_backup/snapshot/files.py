@@ -171,9 +171,7 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
 def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
     """Return how many of the snapshots with these times must be kept: ``least``, or all but one after a clock jump.
 
-    All times are in seconds since the epoch. A clock jump is assumed if a gap between two consecutive times is longer
-    than both ``keep`` seconds and three times the median gap, and ended at most ``keep`` seconds before ``now``. The
-    result is never less than ``least``.
+    All times are in seconds since the epoch.
     """
     gaps = [later - earlier for later, earlier in zip(newest_first, newest_first[1:])]
     usual = sorted(gaps)[(len(gaps) - 1) // 2] if gaps else 0
@@ -200,9 +198,7 @@ def _prunable_snapshots(directory: str, newest: Snapshot, keep: float, now: floa
 def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     """Move a snapshot into ``directory`` with mode 0600, write its description, and return it with its new path.
 
-    The description is written first, and the snapshot only counts once both files exist. The first of ``snapshot.ids``
-    is appended to the file name if the snapshot has no ``cluster_id``, as after a WAL replay, or if a snapshot without
-    any of these IDs has the same file name. Any other file with that name is replaced.
+    The description is written first, and the snapshot only counts once both files exist.
     """
     target_path = os.path.join(directory, os.path.basename(snapshot.path))
     of_others = {other.path for other in snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
@@ -221,9 +217,7 @@ def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
 def plain_name(name: str) -> str:
     """Convert a cluster or member name to a string that is safe in file names.
 
-    Each run of characters other than ASCII letters, digits, ``.`` and ``_`` becomes one ``_``, and dots at both ends
-    are removed. If any character but ``-`` is replaced, or nothing is left, the name is cut to 60 characters and a
-    digest is appended, because names in non-Latin scripts would otherwise all look the same.
+    A name with unusual characters gets a digest, because names in non-Latin scripts would otherwise all look the same.
     """
     plain = re.sub(r"[^A-Za-z0-9._]+", "_", name).strip(".")
     if re.search(r"[^A-Za-z0-9._-]", name) or not plain:

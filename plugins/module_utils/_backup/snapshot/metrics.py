@@ -35,8 +35,8 @@ _VALIDITY = re.compile(rb"\x30.(?:\x17\x0d\d{12}Z|\x18\x0f\d{14}Z)(?:\x17\x0d(\d
 def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -> None:
     """Write the time, size and revision of a successful snapshot, and the backup interval, as metrics.
 
-    ``config`` is the content of ``backup.json``. Nothing is written if its metrics directory is missing. Errors that
-    another user's files there can cause are only logged, unless the call is ``strict``. Other errors raise ``OSError``.
+    Errors that another user's files there can cause are only logged, unless the call is ``strict``. Other errors raise
+    ``OSError``.
     """
     values = {
         "last_success_timestamp_seconds": snapshot.time,
@@ -48,10 +48,7 @@ def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -
 
 
 def write_certificate_metrics(config: Config, config_dir: str) -> None:
-    """Write the earliest expiry of an instance's server and peer certificates, or remove the metric without them.
-
-    Only ``tls/server.crt`` and ``tls/peer.crt`` in ``config_dir`` are read. An unreadable file counts as missing.
-    """
+    """Write the earliest expiry of an instance's server and peer certificates, or remove the metric without them."""
     ends = [certificate_expiry(os.path.join(config_dir, "tls", name)) for name in ("server.crt", "peer.crt")]
     if any(ends):
         write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})
@@ -75,11 +72,8 @@ def write_gauges(
 ) -> None:
     """Write ``values`` as the gauges ``etcd_SUBJECT_NAME`` to the instance's metrics file, if its directory exists.
 
-    The values are rounded to integers, and have the label ``cluster``. Several clusters may have the same name. The
-    label ``service`` distinguishes them on one host, and the label ``cluster_id`` across hosts. Both are omitted if
-    empty.
-
-    The file is replaced atomically, and files of earlier releases for the same subject are removed.
+    Several clusters may have the same name. The label ``service`` distinguishes them on one host, and the label
+    ``cluster_id`` across hosts.
 
     The exporter's user may own the directory. Files that this user puts there must not stop backups, so an unsafe path
     and the errors in ``_INTERFERENCE`` are only logged, unless the call is ``strict``.
@@ -112,8 +106,7 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
     """Remove an instance's metrics files for these subjects.
 
     Files of earlier releases are removed too. Those releases wrote a file for each cluster name and member name, which
-    is recognized by having this cluster's name as its only label. A missing or unsafe directory and unreadable files
-    are ignored.
+    is recognized by having this cluster's name as its only label.
 
     :param except_of: if not empty, keep the files with this cluster ID.
     :param except_file: keep the file with this name.

@@ -48,8 +48,7 @@ def storing(
 ) -> t.Iterator[None]:
     """Verify the repository before a ``with`` block that stores a backup, and record the outcome afterwards.
 
-    A ``SnapshotError`` is recorded as the problem and raised again. After a success, the repository's ID is saved next
-    to ``note``. The verification may create the repository and write its ID to the cluster, see ``verify``.
+    The verification may create the repository and write its ID to the cluster, see ``verify``.
 
     :param note: the path of the file that records the outcome, see ``note_path``.
     :param metrics: the content of ``backup.json``, if the outcome should also be written as metrics.
@@ -72,13 +71,8 @@ def check_new_variables(
 ) -> str:
     """Test new restic variables. Return why backups cannot be stored, or an empty string if no problem is known.
 
-    If a repository is configured and restic is installed, check that the repository is the cluster's own, without
-    creating it. Outside check mode, also check that an existing repository is writable. The error that occurs while
-    several hosts create the repository at once is ignored.
-
-    Outside check mode, the host's repository metrics are then removed, even if nothing was tested. If there is or was a
-    problem and the backup directory is safe, the result replaces the recorded problem, and a new problem is also
-    written as metrics.
+    The repository is never created. Outside check mode, the test writes to the repository, and updates the host's
+    recorded problem and repository metrics.
 
     :param config: the content of ``backup.json``.
     """
@@ -108,10 +102,7 @@ def _id_file(note: str) -> str:
 
 
 def _used_id(note: str) -> str:
-    """Return the ID of the repository in which this host has last stored a backup, or an empty string.
-
-    ``note`` is the path of the host's outcome file, next to which the ID is saved.
-    """
+    """Return the ID of the repository in which this host has last stored a backup, or an empty string."""
     return read_text(_id_file(note))
 
 
@@ -128,21 +119,13 @@ def verify(
 ) -> str:
     """Check that a repository is the one that the cluster remembers. Return its ID, or ``""`` if there is none yet.
 
-    The cluster remembers a repository ID for each location in an etcd key.
-
-    * A missing repository is created with ``new``, or for the cluster's very first backup: ``begun`` is false, and the
-      member answers that the cluster remembers no repository at any location. Otherwise it is an error.
-    * An ID that differs from the remembered ID is an error without ``new``, unless it is ``used``. In that case it is
-      returned without being written to the cluster.
-    * Any other ID that the cluster does not remember is written to the cluster if the member answers. A failure to
-      write is ignored.
+    For the cluster's very first backup, a missing repository is created. An accepted ID is written to the cluster.
 
     :param begun: whether this host has stored backups before, even at another location.
-    :param used: the ID of the repository that this host has last used. That repository is accepted whatever the cluster
-        remembers, because clients can write the cluster's keys.
+    :param used: the ID of the repository that this host has last used. That repository is accepted whatever the
+        cluster remembers, because clients can write the cluster's keys.
     :param new: accept a different repository than before, or create a missing repository.
-    :param looks: only check, and write no ID. For a missing repository, return ``""`` if it would be created, or if the
-        member does not answer.
+    :param looks: only check, and change neither the repository nor the cluster.
     :raises SnapshotError: the repository is missing, or is a different repository.
     """
     location = repository.masked_place
@@ -171,10 +154,6 @@ def verify(
 
 def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None, remembered: str) -> str:
     """Return the error message for a missing repository, with restic's ``reason``.
-
-    If ``known`` is ``None``, the message says that it is unknown whether the cluster has a repository. If the cluster
-    only remembers repositories at other locations, the message lists their IDs. Otherwise, it says that the cluster's
-    repository was not found.
 
     :param known: the repository IDs that the cluster remembers, by etcd key; ``None`` if the member did not answer.
     :param remembered: the ID that the cluster remembers for ``location``, or an empty string.

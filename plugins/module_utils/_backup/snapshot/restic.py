@@ -140,11 +140,7 @@ class Restic:
     ) -> None:
         """Prepare restic's environment and find its binary in that environment's ``PATH``, without running restic.
 
-        The variables in ``environment`` replace this process's variables of the same name in any letter case. Periodic
-        progress output is turned off by default. ``cluster`` is the cluster's name, which entries have as their host.
-
-        :param patience: how many seconds to wait for a lock that is not renewed.
-        :param silence: after how many seconds without progress a call is terminated.
+        ``cluster`` is the cluster's name, which entries have as their host.
         """
         own = {name.lower() for name in environment}  # restic reads proxy variables in both cases
         inherited = {name: value for name, value in os.environ.items() if name.lower() not in own}
@@ -163,8 +159,6 @@ class Restic:
 
         Credentials in a URL are only removed up to the first ``@``. This must not change, because the result's hash is
         part of the etcd key that holds the repository's ID. Use ``masked_place`` in messages.
-
-        :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
         """
         return re.sub("//[^/@]*@", "//", self._read_location())
 
@@ -181,10 +175,7 @@ class Restic:
 
     @property
     def masked_place(self) -> str:
-        """The location for messages: a URL has no user name and no password.
-
-        :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
-        """
+        """The location for messages: a URL has no user name and no password."""
         location = self._read_location()
         return without_credentials(location) if has_ambiguous_password(location) else re.sub("//[^/]*@", "//", location)
 
@@ -206,10 +197,7 @@ class Restic:
         return str(parse_json_output(out)["id"])
 
     def verify_writable(self) -> None:
-        """Check that the credentials allow writing, by letting restic create and remove a lock.
-
-        :raises SnapshotError: restic cannot create the lock, and not because of another lock.
-        """
+        """Check that the credentials allow writing, by letting restic create and remove a lock."""
         code, _out, problem = self._run("cat", "config")
         if code and self._LOCKED not in problem:
             raise self._failure("The restic repository cannot be written to", problem, code)
@@ -224,9 +212,6 @@ class Restic:
 
     def create(self) -> str:
         """Create the repository, and return its ID. Other hosts may be creating it at the same time.
-
-        After ``restic init``, wait at least ``_INIT_WAIT_SECONDS`` for those hosts, and remove their keys that keep the
-        repository from opening. A failure of ``restic init`` is ignored if the repository opens afterwards.
 
         :raises SnapshotError: the repository cannot be opened in the end, or a key cannot be removed.
         """
@@ -246,11 +231,8 @@ class Restic:
     def store(self, snapshot: Snapshot, keep: float, least: int = 1) -> str | None:
         """Add a snapshot to the repository, and prune the cluster's snapshots that are older than ``keep`` seconds.
 
-        The entry holds the snapshot and its description file, and records the cluster IDs and the raft state.
-
         The newest ``least`` snapshots always stay, and nothing is pruned if ``keep`` is 0. Pruning locks other clusters
-        out, so it is only due with the first snapshot of a day, and only once the oldest snapshot is overdue by a day,
-        or by ``keep`` seconds if that is shorter.
+        out, so it is only due with the first snapshot of a day.
 
         Return ``None`` if pruning was not due, an empty string if it succeeded, and otherwise why it failed, for
         example in an append-only repository.
@@ -269,11 +251,6 @@ class Restic:
 
     def _forget_old(self, newest: Snapshot, keep: float, least: int) -> str | None:
         """Forget and prune the cluster's snapshots from more than ``keep`` seconds before ``newest``, if that is due.
-
-        Only the entries that ``History.prunable`` allows count, and entries from the future of ``newest`` are
-        ignored. Pruning is due if the two latest snapshots are not from the same UTC day, and the oldest snapshot is
-        overdue by a day, or by ``keep`` seconds if that is shorter. The latest ``least`` snapshots stay. After an
-        apparent clock jump, at most the oldest snapshot is removed.
 
         Return ``""`` if pruning was due, even if nothing was removed, and otherwise ``None``.
 
@@ -317,9 +294,8 @@ class Restic:
     ) -> None:
         """Add ``directory``, the whole WAL archive of a member, to the repository as a new entry.
 
-        The entry is tagged with ``member`` (a member ID), ``timeline`` unless it is empty, the cluster IDs in
-        ``ids`` and the ``branches``. ``numbers`` are stored with the entry for ``stored_numbers``.
-
+        :param member: a member ID.
+        :param numbers: stored with the entry for ``stored_numbers``.
         :raises SnapshotError: there is no repository yet, or restic failed.
         """
         tags = [word for tag in (member, timeline) if tag for word in ("--tag", tag)]
@@ -337,8 +313,6 @@ class Restic:
         """Forget entries with WAL archives. restic's exit code is ignored, and a locked repository is not waited for.
 
         A large snapshot can hold a lock for hours, and the WAL archive must still be stored in that time.
-
-        :raises SnapshotError: restic cannot be started.
         """
         if entry_ids:
             self._run("forget", *entry_ids)
@@ -395,9 +369,8 @@ class Restic:
     def _snapshot_from_tags(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
         """Describe an entry as a ``Snapshot`` from the list of entries alone, without a call of restic.
 
-        The result's ``path`` is the entry's ID, and ``former_ids`` are all tagged cluster IDs. The revision is the
-        first stored number, or 0. ``time`` is the time in the file name plus one second, because file names have whole
-        seconds. Apart from the cluster's name and the branches, the other fields are empty.
+        The result's ``path`` is the entry's ID, and ``former_ids`` are all tagged cluster IDs. ``time`` is the time in
+        the file name plus one second, because file names have whole seconds.
         """
         revision = next(iter(stored_numbers(entry)), 0)
         return Snapshot(
@@ -416,8 +389,7 @@ class Restic:
     def _snapshot_with_ids(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
         """Describe an entry as a ``Snapshot`` from its tags, or from its description file if it has no ID tags.
 
-        The result's ``path`` is the entry's ID. Entries of earlier releases have no ID tags. If ``read`` is false, the
-        description file is never read.
+        The result's ``path`` is the entry's ID. Entries of earlier releases have no ID tags.
         """
         tagged = self._snapshot_from_tags(entry)
         return self._read_description(entry) if read and not tagged.ids else tagged
@@ -442,10 +414,7 @@ class Restic:
 
         Each host adds a key, and only the key of the host that wrote the configuration last opens the repository.
         restic uses the first key that accepts the password, unless it is given a unique prefix of another key's ID. So,
-        as long as restic chooses a wrong key, try prefixes until the repository opens, and remove the wrong key. While
-        the repository is locked, the removal is retried for up to ``patience`` seconds in total.
-
-        :raises SnapshotError: no key opens the repository, or a key cannot be removed.
+        as long as restic chooses a wrong key, try prefixes until the repository opens, and remove the wrong key.
         """
         hint = ""
         waiting = Waiting("the removal of other keys", time.monotonic(), self._patience)
@@ -467,14 +436,7 @@ class Restic:
         return next(iter(self.OTHER_KEY.findall(self._open()[2])), "")
 
     def _call(self, *words: str) -> str:
-        """Run restic and return its stdout. While the repository is locked, retry, and remove abandoned locks.
-
-        A lock is abandoned if it is at least 30 minutes old, or if it belongs to a process of this machine that has
-        ended. Each different or renewed lock is awaited for ``patience`` seconds.
-
-        :raises SnapshotError: restic failed for another reason, did not name the lock's holder, or the lock was not
-            released in time.
-        """
+        """Run restic and return its stdout. While the repository is locked, retry, and remove abandoned locks."""
         waiting: Waiting | None = None
         while True:
             code, out, problem = self._run(*words)
@@ -500,12 +462,7 @@ class Restic:
         return SnapshotError(f"{what}: {self._reason(problem, code)}")
 
     def _reason(self, problem: str, code: int) -> str:
-        """Extract the reason for a failure from restic's stderr (``problem``), with secrets masked.
-
-        The reason is the first line about a fatal error or a lock, or else the last line, or else the exit code. Unless
-        the repository is locked, the back end's answer to the last retry is added. The values of secret environment
-        variables and passwords in URLs become ``***``.
-        """
+        """Extract the reason for a failure from restic's stderr (``problem``), with secrets masked."""
         lines = [line for line in problem.splitlines() if line.startswith("Fatal: ") or self._LOCKED in line]
         reason = failure_reason("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
         # The last line may only name the step that failed. The back end's answer is in the lines about retries.
@@ -524,12 +481,9 @@ class Restic:
     def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:
         """Run restic once, and return its exit code, stdout and stderr.
 
-        After ``silence`` seconds without progress, restic is terminated, and the result is the exit code 1 with a
-        message that the repository has not answered. restic is also interrupted if this process ends. If the kernel
-        allows it, restic runs with its own hostname: ``hostname``, or by default the ``_lock_hostname`` for its process
-        ID.
+        A stall is reported as the exit code 1.
 
-        :raises SnapshotError: restic cannot be started.
+        :param hostname: the hostname that restic sees, by default the ``_lock_hostname`` for its process ID.
         """
 
         def prepare() -> None:
@@ -551,10 +505,7 @@ class Restic:
 
 
 def parse_json_output(output: str) -> t.Any:
-    """Parse the JSON in restic's output, skipping progress lines before it, such as restic 0.19.0 prints.
-
-    :raises SnapshotError: the output has no JSON.
-    """
+    """Parse the JSON in restic's output, skipping progress lines before it, such as restic 0.19.0 prints."""
     lines = output.splitlines()
     for number in range(len(lines)):
         with contextlib.suppress(ValueError):
@@ -566,8 +517,6 @@ def _key_prefixes(other: str, first: str) -> list[str]:
     """List the hexadecimal ID prefixes with which to search for the key that opens the repository, without duplicates.
 
     restic ignores a prefix that matches several keys. ``other`` is the ID of a key that does not open the repository.
-    The order is ``first`` if it is set, all single digits, all pairs of digits (starting with the first digit of
-    ``other``), and the three-digit prefixes that share two digits with ``other``.
     """
     digits = "0123456789abcdef"
     stems = ("", other[:1], *digits, other[:2])

@@ -37,16 +37,11 @@ _WATCHED_FILES = (
 def main(path: str, taken: str = "", mark: str = "") -> str:
     """Take and store the current period's snapshot if it is this member's turn, and return a message for the journal.
 
-    Old snapshots are pruned. The certificate metrics are updated even if it is another member's turn. Without a restic
-    repository, storing only writes the backup metrics.
-
     With a repository, a child process uploads each snapshot, so that later snapshots do not wait for the upload. The
-    child calls this function with the snapshot's path in ``taken``, and then only stores that snapshot. If the snapshot
-    has been removed in the meantime, the child only returns a message.
+    child calls this function with the snapshot's path in ``taken``, and then only stores that snapshot.
 
     :param path: the path of ``backup.json``.
     :param mark: ``late`` if a newer snapshot than ``taken`` is already stored.
-    :raises SnapshotError: a snapshot could not be taken or stored.
     """
     with open(path, encoding="utf-8") as stream:
         config = json.load(stream)
@@ -71,14 +66,10 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
 def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, first: Snapshot) -> None:
     """Upload a snapshot to the repository, and take and upload the snapshots that become due in the meantime.
 
-    The timer cannot take those snapshots, because it cannot start a unit that is still running. A child process uploads
-    one snapshot at a time. The newest waiting snapshot is always next, and older snapshots are marked as late. A
-    failure to take a snapshot is only logged.
+    The timer cannot take those snapshots, because it cannot start a unit that is still running.
 
     Once ``backup.json`` at ``path`` or one of ``_WATCHED_FILES`` is modified, no more snapshots are taken, so that the
     unit ends and starts again with the new schedule.
-
-    :raises SnapshotError: an upload failed. The waiting snapshots are then not uploaded.
     """
     files = [path, *(os.path.join(os.path.dirname(path), name) for name in _WATCHED_FILES)]
     written = [modification_time(file) for file in files]
@@ -106,11 +97,7 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, fir
 
 
 def _ends_in_this_period(process: subprocess.Popen[bytes], config: t.Mapping[str, t.Any]) -> bool:
-    """Wait until a process ends or the next period begins. Return whether the process has ended.
-
-    ``config`` is the content of ``backup.json``. Periods last ``every`` seconds, and start at the epoch plus
-    ``offset``.
-    """
+    """Wait until a process ends or the next period begins. Return whether the process has ended."""
     try:
         process.wait(config["every"] - (time.time() - config["offset"]) % config["every"])
     except subprocess.TimeoutExpired:
@@ -126,8 +113,7 @@ def host_tool_command(*words: str) -> list[str]:
 def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | None:
     """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn.
 
-    ``config`` is the content of ``backup.json``. The snapshot is not stored in the repository or reported yet.
-    Whoever's turn it is, backup metrics with a cluster ID from before a restore are removed.
+    The snapshot is not stored in the repository or reported yet.
 
     :raises SnapshotError: the member does not answer or has no quorum, or the snapshot could not be taken.
     """
@@ -154,8 +140,7 @@ def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> s
 def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot, *, is_late: bool = False) -> None:
     """Store a snapshot in the restic repository if there is one, and then report it in the metrics as a backup.
 
-    The repository is configured by this process's environment. It is verified first and pruned afterwards, and both
-    outcomes are recorded. A failure to prune is only logged and reported in the metrics.
+    The repository is configured by this process's environment.
 
     :param is_late: whether a newer snapshot was already reported. If so, pruning and the backup metrics are skipped.
     :raises SnapshotError: the snapshot could not be stored.
@@ -190,13 +175,12 @@ def take_and_prune(
 ) -> tuple[Snapshot, list[str]]:
     """Take a snapshot, and ``prune`` old snapshots unless ``keep`` is 0. Return the snapshot and the removed paths.
 
-    If the snapshot fails for lack of space and ``keep`` is not 0, the cluster's old snapshots are pruned first. If that
-    removes any, the snapshot is attempted once more. Otherwise a shorter ``keep`` would never free any space.
+    If the snapshot fails for lack of space, old snapshots are pruned before a second attempt. Otherwise a shorter
+    ``keep`` would never free any space.
 
+    :param keep: the retention time in seconds.
     :param least: how many snapshots are kept whatever their age.
     :param prove: whether to verify the snapshot against the members.
-    :param cluster: the cluster's name.
-    :param keep: the retention time in seconds.
     :raises SnapshotError: the snapshot could not be taken.
     """
     removed: list[str] = []

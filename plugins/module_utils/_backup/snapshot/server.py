@@ -70,10 +70,7 @@ class _UnixConnection(http.client.HTTPConnection):
         self._path, self._uid = path, uid
 
     def connect(self) -> None:
-        """Connect to the Unix socket, and check which user is listening.
-
-        :raises SnapshotError: the listener is not the user ``uid``.
-        """
+        """Connect to the Unix socket, and check which user is listening."""
         self.sock = socket.socket(socket.AF_UNIX)
         self.sock.settimeout(self.timeout)
         self.sock.connect(self._path)
@@ -93,11 +90,7 @@ class TemporaryServer:
         self._log = log
 
     def verify_running(self, progress: Progress | None = None) -> None:
-        """Check that the server is still running and, if ``progress`` is given, that it has not stalled.
-
-        :raises SnapshotError: the server has stalled, or has exited. In that case the message has the reason from its
-            log.
-        """
+        """Check that the server is still running and, if ``progress`` is given, that it has not stalled."""
         if self._process.poll() is not None:
             self._log.seek(0)
             log = self._log.read().decode("utf-8", "replace")
@@ -142,7 +135,6 @@ class TemporaryServer:
     def _ask(self, path: str, body: str | None = None) -> t.Any:
         """Send a GET request to the peer API, which needs no login, and return the parsed JSON response.
 
-        :raises SnapshotError: the server has exited or stalled.
         :raises ValueError: the response is not JSON, like etcd's error messages.
         :raises OSError: the connection failed, for example because the server is not listening yet.
         """
@@ -182,8 +174,6 @@ def serving(
     cut off from the network. A copy of a member's data has that member's ID, so the other members would send the server
     that member's messages, and would count its answers.
 
-    The server listens only on Unix sockets, has no quota, and does not sync its writes. It is stopped after the block.
-
     :param owner: the user ID and group ID of a ``connected`` server, or ``None`` for the current user.
     :param connected: use the member's own data, and allow connections to the other members.
     :param leaderless: elect no leader for about this many seconds, because a leader expires leases and deletes their
@@ -220,11 +210,7 @@ def serving(
             os.chown(sockets, *owner)
 
         def prepare() -> None:
-            """Isolate the child process and drop its privileges, before it executes etcd.
-
-            The child leaves the network unless it is ``connected``, becomes the first choice of the OOM killer, and
-            ends with its parent.
-            """
+            """Isolate the child process and drop its privileges, before it executes etcd."""
             if not connected:
                 leave_network()
             with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:

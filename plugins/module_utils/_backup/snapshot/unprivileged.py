@@ -44,11 +44,7 @@ _ACL_READ = 4
 
 
 def find_owner(data_dir: str) -> Ids | None:
-    """Return the user ID and group ID with which etcd and etcdutl run, or ``None`` if this process is not root.
-
-    These are the IDs of the data directory's owner. An ID that no user has replaces both IDs if that owner is root or
-    unknown, and only the group ID if the directory's group is root.
-    """
+    """Return the user ID and group ID with which etcd and etcdutl run, or ``None`` if this process is not root."""
     if os.geteuid() != 0:
         return None
     if data_dir:
@@ -62,9 +58,8 @@ def find_owner(data_dir: str) -> Ids | None:
 def end_with_parent(owner: Ids | None = None, by: int = signal.SIGKILL) -> None:
     """Switch the calling child process to ``owner``, and have it receive the signal ``by`` when its parent ends.
 
-    Otherwise etcd would run forever, and etcdutl would write to a directory that the next run uses. With ``owner``, the
-    process also loses its supplementary groups, and cannot gain privileges. The IDs change first, because changing them
-    resets the parent death signal.
+    Without the signal, etcd would run forever, and etcdutl would write to a directory that the next run uses. The IDs
+    change first, because changing them resets the parent death signal.
     """
     prctl = ctypes.CDLL(None).prctl
     if owner is not None:
@@ -88,10 +83,6 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
 
     It is created in ``directory``, or in /var/tmp if ``directory`` is on a share on which root cannot change the owner
     of files.
-
-    Without ``owner``, ``directory`` is always used.
-
-    :raises SnapshotError: /var/tmp is needed, and has less than ``needed_bytes`` free.
     """
     with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
         if owner is None or _can_lend(temporary, owner):
@@ -108,8 +99,6 @@ def local_scratch_directory(parent: str = "") -> t.Iterator[str]:
 
     The default is /var/tmp, because /tmp is often in memory. The directories that killed processes have left in
     ``parent`` are removed first.
-
-    :raises SnapshotError: the directory cannot be created.
     """
     parent = parent or _LOCAL_SCRATCH
     _remove_abandoned_scratch(parent)
@@ -124,8 +113,7 @@ def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
     """Give a directory to ``owner`` for a ``with`` block. If the block fails, the caller must remove the directory.
 
     The change is recursive, and sets the modes to 0700 and 0600. A successful block returns the directory to the
-    current user. The yielded path leads through a descriptor that a child process inherits. Without ``owner``, no owner
-    or mode is changed.
+    current user.
 
     :raises SnapshotError: the owner cannot be changed, or the user has left a link or a special file there.
     """
@@ -141,9 +129,6 @@ def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
 @contextlib.contextmanager
 def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shared]:
     """Let ``owner`` read a file for a ``with`` block: through an ACL entry, or else as a copy in ``scratch``.
-
-    The yielded path leads through a descriptor that a child process inherits. Without ``owner``, it is the file's
-    absolute path.
 
     :raises SnapshotError: there is no space for the copy.
     :raises OSError: the path does not lead to a regular file that is safe to open.
@@ -168,13 +153,7 @@ def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shar
 
 @contextlib.contextmanager
 def executable_file(path: str, owner: Ids | None) -> t.Iterator[Shared]:
-    """Let ``owner`` run a binary for a ``with`` block. A binary that not all users may run is copied.
-
-    The yielded path leads through a descriptor that a child process inherits. Without ``owner``, it is the binary's
-    absolute path.
-
-    :raises OSError: the binary cannot be read.
-    """
+    """Let ``owner`` run a binary for a ``with`` block. A binary that not all users may run is copied."""
     if owner is None:
         yield Shared(os.path.abspath(path))
         return
@@ -191,10 +170,7 @@ def executable_file(path: str, owner: Ids | None) -> t.Iterator[Shared]:
 
 
 def _change_owner(path: str, directory: int, owner: Ids, *, top_first: bool) -> None:
-    """Change the owner of the open ``directory`` recursively. Raise ``SnapshotError``, naming ``path``, on failure.
-
-    The modes become 0700 and 0600. See ``change_tree_owner`` for ``top_first``.
-    """
+    """Change the owner of the open ``directory`` recursively. Raise ``SnapshotError``, naming ``path``, on failure."""
     try:
         change_tree_owner(directory, owner, top_first=top_first)
     except OSError as error:
@@ -215,12 +191,7 @@ def _can_lend(directory: str, owner: Ids) -> bool:
 
 
 def _succeeds(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
-    """Run a command as ``owner`` with access to ``shared``, and return whether it exits with 0.
-
-    The command's only environment variable is ``PATH=/usr/bin:/bin``, and its output is discarded.
-
-    :raises OSError: the command cannot be started.
-    """
+    """Run a command as ``owner`` with access to ``shared``, and return whether it exits with 0."""
     done = subprocess.run(
         command,
         env={"PATH": "/usr/bin:/bin"},

@@ -49,13 +49,7 @@ class Cluster:
     """
 
     def __init__(self, programs: Binaries) -> None:
-        """Read the member's status and the member list with etcdctl, and the previous IDs from the restore note.
-
-        This sets the member's ``version``, database ``size`` and name (``member``), the cluster ``ids`` with the
-        current ID first, the peer ``urls`` of the named members, and the number of ``voters``.
-
-        :raises SnapshotError: the member does not answer, or the cluster has no quorum.
-        """
+        """Read the member's status and the member list with etcdctl, and the previous IDs from the restore note."""
         self._programs = programs
         answers = programs.ask("endpoint", "status")
         if not answers:
@@ -87,8 +81,7 @@ class Cluster:
     def is_next(self, period: int) -> bool:
         """Return whether it is this member's turn in the period with this number.
 
-        The healthy voters take turns in the order of their IDs, so a learner never has a turn. Each call checks the
-        health with etcdctl.
+        The healthy voters take turns in the order of their IDs, so a learner never has a turn.
         """
         healthy = sorted(self._healthy())
         return healthy[period % len(healthy)] == self._own
@@ -103,11 +96,7 @@ class Cluster:
         return min(others, default=(False, ""))[1]
 
     def _healthy(self) -> dict[int, str]:
-        """Return a client URL by member ID for each voter that ``etcdctl endpoint health`` reports as healthy.
-
-        This member counts as healthy whatever the report says, but is left out like any other member if it is a
-        learner.
-        """
+        """Return a client URL by member ID for each voter that ``etcdctl endpoint health`` reports as healthy."""
         answers = {entry["endpoint"]: entry for entry in self._programs.ask("endpoint", "health", "--cluster")}
         return {
             int(entry["ID"]): url
@@ -118,12 +107,7 @@ class Cluster:
         }
 
     def hashes(self, revision: int) -> dict[str, Hash]:
-        """Return the HashKV at a revision of every member that answers in time, by endpoint.
-
-        If the request to the whole cluster fails, the healthy voters are asked one at a time.
-
-        :raises SnapshotError: one of these separate requests failed too.
-        """
+        """Return the HashKV at a revision of every member that answers in time, by endpoint."""
         try:
             answers = self._programs.ask("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
         except SnapshotError:
@@ -143,14 +127,10 @@ class Cluster:
 def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
-    ``cluster`` is the cluster's name. The directory is created if needed, and is locked meanwhile. The snapshot only
-    appears there after the verification. A database above ``LARGE_DATABASE_BYTES`` is verified against a second
-    snapshot from another member. If ``prove`` is false, or there is no space for a test restore, only the checksum is
-    verified, and the result's revision and hash are 0.
+    The snapshot only appears there after the verification. If ``prove`` is false, or there is no space for a test
+    restore, only the checksum is verified, and the result's revision and hash are 0.
 
-    If a compaction makes the hashes incomparable, the snapshot is taken up to ``MAX_ATTEMPTS`` times, unless an attempt
-    takes more than ``_MAX_REPEATABLE_SECONDS``. A snapshot that could not be compared is still kept, and its
-    ``problem`` says why.
+    A snapshot that could not be compared is still kept, and its ``problem`` says why.
 
     :raises SnapshotError: there is no quorum or not enough disk space, or the snapshot's content differs from the
         cluster's.
@@ -175,14 +155,7 @@ def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True
 
 
 def _take(programs: Binaries, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
-    """Save one snapshot into the temporary ``directory``, and return its description.
-
-    With ``prove``, restore the snapshot as a test, and compare its hash with the members or, for a large database, with
-    a second snapshot from another member. Otherwise verify only the checksum, and leave the revision and the hash at 0.
-    ``problem`` says why a snapshot is not verified.
-
-    :raises SnapshotError: the snapshot cannot be saved, is damaged, or differs from the cluster's content.
-    """
+    """Save one snapshot into the temporary ``directory``, and return its description."""
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
     path = os.path.join(directory, f"{plain_name(cluster)}-{stamp}-{plain_name(seen.member)}.db")
@@ -217,9 +190,7 @@ def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str
     """Verify a large snapshot against a second snapshot from another member.
 
     Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
-    hash is computed, because the cluster may soon compact the history that both snapshots share. If there is no other
-    healthy voter or no space, the members are asked directly, provided that hashing the snapshot took at most
-    ``MAX_STALL_SECONDS``. If the second snapshot cannot be saved or hashed, the first snapshot stays unverified.
+    hash is computed, because the cluster may soon compact the history that both snapshots share.
 
     :raises SnapshotError: the snapshots have different data, or the first snapshot is damaged.
     """
@@ -243,7 +214,7 @@ def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str
 def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0) -> Hash:
     """Restore a snapshot below ``directory``, start a temporary server on it, and return the server's hash.
 
-    The hash is taken at ``revision``, or at the latest revision if that is 0. The restored data is removed afterwards.
+    The hash is taken at ``revision``, or at the latest revision if that is 0.
 
     :raises SnapshotError: the snapshot is damaged, etcd does not start with it, or it lacks ``revision``.
     """
@@ -258,8 +229,8 @@ def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int =
 def compare_with(seen: Cluster, hashed: Hash) -> str:
     """Compare a snapshot's hash with the hashes of the running members, unless hashing would block them for too long.
 
-    The limit is ``MAX_STALL_SECONDS`` for ``hashed.seconds``. Return an empty string if all comparable hashes match.
-    Otherwise return why nothing was compared, or which members differ.
+    Return an empty string if all comparable hashes match. Otherwise return why nothing was compared, or which members
+    differ.
 
     :raises SnapshotError: at least half of the compared members have different data.
     """
@@ -271,12 +242,7 @@ def compare_with(seen: Cluster, hashed: Hash) -> str:
 def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
     """Compare a snapshot's hash with the hashes of members by endpoint. Return the problem, or an empty string.
 
-    Only hashes with the same compacted revision are comparable. The result is:
-
-    * a message that nothing was compared, if ``members`` is empty
-    * ``DISCARDED``, if no hash is comparable
-    * a message that names the members that differ, if they are fewer than half of the comparable members
-    * an empty string, if all comparable hashes match
+    Only hashes with the same compacted revision are comparable.
 
     :raises SnapshotError: at least half of the comparable members have different data.
     """

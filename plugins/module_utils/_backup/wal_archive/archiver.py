@@ -103,9 +103,6 @@ class Config(t.NamedTuple):
     def places(self) -> tuple[str, str]:
         """The member's WAL directory and its directory of raft snapshots.
 
-        ``data_dir`` and ``wal_dir`` in the backup configuration take precedence over the ``etcd.env`` next to it. If
-        neither sets a WAL directory, it is ``member/wal`` in the data directory.
-
         :raises SnapshotError: the WAL directory does not exist yet.
         """
         settings = read_variables(os.path.join(os.path.dirname(self.path), "etcd.env"))
@@ -135,13 +132,11 @@ class Archive:
     def __init__(self, backups: str, cluster: str, log: str, data: str, clock: t.Callable[[], float]) -> None:
         """Continue the member's current chain if the WAL still matches it, and otherwise begin a new chain.
 
-        The member ID and the cluster ID are read from the WAL. A new chain starts at the member's newest raft snapshot.
         Nothing is written yet.
 
         :param backups: the backup directory.
         :param log: the WAL directory.
         :param data: the directory with the member's database and raft snapshots.
-        :param cluster: the cluster's name.
         :param clock: a function that returns seconds since the epoch.
         :raises Gap: the WAL is not complete yet.
         """
@@ -178,11 +173,7 @@ class Archive:
         self._clear()
 
     def _continue(self, chain: Chain) -> bool:
-        """Resume ``chain`` where a previous process stopped, by adopting its directory, WAL position and piece number.
-
-        Return false, and change nothing, if the chain's last piece is damaged, the chain has another cluster ID or
-        cannot be replayed, or the WAL no longer has that position.
-        """
+        """Resume ``chain`` where a previous process stopped. Return false without any change if that is impossible."""
         newest = chain.pieces[-1]
         try:
             content = read_content(newest.path)
@@ -227,8 +218,7 @@ class Archive:
     def read_during(self, work: t.Callable[[], T]) -> T:
         """Run ``work`` in a thread with a lower priority, keep reading the WAL meanwhile, and return the work's result.
 
-        The work can take seconds on a busy machine, and the timestamps of new entries must stay exact. A ``Gap`` or an
-        ``OSError`` from reading is ignored, because the next ``read`` raises it again.
+        The work can take seconds on a busy machine, and the timestamps of new entries must stay exact.
         """
         with concurrent.futures.ThreadPoolExecutor(1, initializer=os.nice, initargs=(_NICE,)) as threads:
             working = threads.submit(work)
@@ -247,10 +237,7 @@ class Archive:
             self._read()
 
     def _read(self) -> None:
-        """Read new WAL records into the buffer until the WAL ends or a piece is full. The caller must hold the lock.
-
-        :raises Gap: the WAL does not continue, or the member's data was replaced.
-        """
+        """Read new WAL records into the buffer until the WAL ends or a piece is full. The caller must hold the lock."""
         while self.size < _PIECE_BYTES:
             now = self._clock()
             growth = read_new_records(self._log, self._position, self._last, self._raft)
@@ -271,8 +258,7 @@ class Archive:
     def _add(self, growth: NewRecords, now: float) -> None:
         """Append the records that were read by the time ``now`` to the buffer, and record the time of their entries.
 
-        The entries are dated to ``until``, so that no restored point in time lacks an entry that existed then. If
-        ``until`` is too long ago, a period without exact times begins.
+        The entries are dated to ``until``, so that no restored point in time lacks an entry that existed then.
         """
         delay = now - self.until
         if growth.first and self._is_timed and (self._is_resuming or delay > PRECISION_SECONDS):
@@ -327,8 +313,6 @@ class Archive:
     def write(self) -> None:
         """Write the buffered records, and a new raft snapshot if there is one, as the next pieces of the chain.
 
-        The pieces also record the database's applied index and revision. The buffer and the time journal are emptied.
-
         :raises OSError: a piece could not be written. This object cannot be used afterwards.
         """
         applied = read_applied(os.path.join(self._data, "db"))
@@ -348,10 +332,7 @@ class Archive:
         self._journal.clear()
 
     def write_journal(self) -> None:
-        """Append the times of the reads since the last call, or since the last piece, to the time journal.
-
-        :raises OSError: the journal could not be written.
-        """
+        """Append the times of the reads since the last call, or since the last piece, to the time journal."""
         with self._lock:
             observations, self._observations = self._observations, []
         self._journal.append(observations)
@@ -393,10 +374,8 @@ def read_applied(path: str) -> tuple[int, int]:
 def archive(config: Config, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set.
 
-    First create the directories, and remove this member's partial files. In each period, write a piece and the metrics,
-    and start the subcommand ``keep`` in the background if it has work to do and is not still running. A piece is also
-    written when the buffer is full, before stopping, and before a gap is reported. The period ends early once ``keep``
-    has taken the first base snapshot, because a chain can only be restored if it reaches past that snapshot.
+    An archiving period ends early once the subcommand ``keep`` has taken the first base snapshot, because a chain can
+    only be restored if it reaches past that snapshot.
 
     :raises Gap: the WAL does not continue or pieces are missing, so a new chain has to begin.
     :raises SnapshotError: there is no WAL yet or not enough disk space, or another user can change the backup
@@ -459,8 +438,8 @@ def _needs_base(config: Config, chain: Chain) -> bool:
 def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -> bool:
     """Return whether maintenance is due: for a restic repository, for pruning, or for a missing base snapshot.
 
-    ``now`` is in seconds since the epoch. With a repository, maintenance is always due. Pruning is due only in the
-    first ``every`` seconds of each hour, because finding the old pieces in an archive of 90 days takes seconds.
+    Pruning is due only in the first ``every`` seconds of each hour, because finding the old pieces in an archive of 90
+    days takes seconds.
     """
     return is_repository_configured(os.environ) or now % _PRUNE_INTERVAL_SECONDS < every or not has_base(config, chain)
 
@@ -468,8 +447,7 @@ def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -
 def period(config: Config, chain: Chain) -> float:
     """Return the archiving period in seconds: how often a piece is written, and how often the members take turns.
 
-    The period is ``log_every``. While the chain has no base snapshot, it cannot be restored, so the period is at most a
-    minute.
+    While the chain has no base snapshot, it cannot be restored, so the period is at most a minute.
     """
     every: float = config.values["log_every"]
     return every if has_base(config, chain) else min(every, _INITIAL_PERIOD_SECONDS)
@@ -488,26 +466,21 @@ def has_base(config: Config, chain: Chain, *, stored: bool = False) -> bool:
 def rotate_turn(turn: int, voters: int) -> int:
     """Shift a turn number by one for each completed round of ``voters`` turns, so that the order of members rotates.
 
-    The result is ``turn + turn // voters``. On a busy machine, a member may run only in every third period, and could
-    otherwise always miss its turn.
+    On a busy machine, a member may run only in every third period, and could otherwise always miss its turn.
     """
     return turn + turn // voters
 
 
 def next_period(now: float, every: float, offset: float) -> float:
-    """Return the start time of the next period of ``every`` seconds.
+    """Return the start time of the next period of ``every`` seconds, in seconds since the epoch.
 
-    ``now`` and the result are in seconds since the epoch. Periods are aligned to the epoch plus ``offset`` seconds.
-    They are the same on every host, so that one host in each period can store its WAL archive.
+    The periods are the same on every host, so that one host in each period can store its WAL archive.
     """
     return (now - offset) // every * every + every + offset
 
 
 def _verify_space(directory: str) -> None:
-    """Create or verify the backup directory, and check its free space.
-
-    :raises SnapshotError: less than ``_RESERVE_BYTES`` is free, or the directory is unsafe or cannot be created.
-    """
+    """Create or verify the backup directory, and check its free space."""
     make_directory(directory)
     verify_free(directory, _RESERVE_BYTES, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
 
@@ -524,12 +497,7 @@ def _remove_partial_files(directory: str, member_id: str) -> None:
 
 
 def report(config: Config, current: Archive) -> list[Chain]:
-    """Write the metrics of the WAL archive, and return the member's chains with the current chain last.
-
-    The metrics say until when the last chain is archived, since when any point in time up to then can be restored, when
-    that chain began if the member has earlier chains (the end of the last gap), and how long the configured period is.
-    A time that does not apply is 0. With a restic repository, the metrics also say when the archive was last stored.
-    """
+    """Write the metrics of the WAL archive, and return the member's chains with the current chain last."""
     cluster, backups = config.values["cluster"], config.values["directory"]
     own = [chain for chain in chains(backups, cluster) if chain.member_id == current.member_id]
     own.sort(key=lambda chain: (current.is_writing(chain), chain.pieces[-1].number if current.is_writing(chain) else 0))
@@ -550,14 +518,6 @@ def report(config: Config, current: Archive) -> list[Chain]:
 
 def maintain_archive(config: Config, member_id: str) -> str:
     """Do the slow maintenance of the WAL archive, and return a message about what was done, which may be empty.
-
-    The backup directory is always created or verified, and outdated pieces are always removed. The other steps only run
-    if the member has a chain, and if it is this member's turn among the voters in the current period:
-
-    1. If the current chain has no base snapshot, make a backup with ``back_up``, which also prunes, stores and reports
-       snapshots. With a restic repository, the snapshot that a restore leaves behind does not count as a base.
-    2. With a restic repository, store the WAL archive there, and record the outcome and the time. Once in
-       ``_FORGET_INTERVAL_PERIODS`` periods, also forget the replaced and expired entries of the repository.
 
     :raises SnapshotError: another user can change the backup directory, the member has no quorum, or taking the
         snapshot or storing the archive failed.
@@ -599,8 +559,7 @@ def maintain_archive(config: Config, member_id: str) -> str:
 def _expired_before(config: Config, now: float) -> float:
     """Return the time before which no backups are kept: ``keep`` seconds ago, or the oldest snapshot's time if earlier.
 
-    ``keep`` is the retention time in ``config``. ``now`` and the result are in seconds since the epoch. The oldest
-    snapshot guards against a clock that is ahead.
+    The oldest snapshot guards against a clock that is ahead.
     """
     taken = snapshots(config.values["directory"], config.values["cluster"])
     return float(min([now - config.values["keep"], *(snapshot.time for snapshot in taken)]))
@@ -610,7 +569,7 @@ def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
     """Remove replaced pieces and pieces that no snapshot needs. Return the cluster's chains from before the removal.
 
     Pieces that no snapshot needs are also removed from the chains that the cluster archived under another name, but
-    those chains are not returned. A replaced piece stays until it is ``_KEEP_REPLACED_SECONDS`` old.
+    those chains are not returned.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     taken = snapshots(backups)  # of all clusters, because different cluster names can map to the same file name
@@ -633,13 +592,7 @@ def remove(pieces: t.Iterable[Piece]) -> None:
 
 
 def main(arguments: t.Sequence[str]) -> None:
-    """Run the subcommand ``snapshot``, ``log`` or ``keep`` of the host tool, and exit with a message if it fails.
-
-    ``arguments`` are the subcommand, the path of ``backup.json``, and the further arguments of the subcommand.
-
-    ``snapshot`` takes the scheduled snapshot, ``keep`` maintains the WAL archive once, and ``log`` archives the WAL
-    until SIGINT. Messages go to stdout.
-    """
+    """Run the subcommand ``snapshot``, ``log`` or ``keep`` of the host tool, and exit with a message if it fails."""
     task, path, *more = arguments
     try:
         if task == "snapshot":
@@ -664,9 +617,6 @@ def main(arguments: t.Sequence[str]) -> None:
 
 def archive_always(config: Config, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set. After a gap or an error, print the reason and start again.
-
-    Retries back off to ``_MAX_RETRY_SECONDS``, and a reason that repeats at once is printed only once. If the disk is
-    full, outdated pieces are removed, at most once a minute.
 
     :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed
         when it started, so systemd has to start the unit again.

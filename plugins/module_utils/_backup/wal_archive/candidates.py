@@ -14,10 +14,7 @@ from ..._core.lineage import Trace
 
 
 def describe_cluster(cluster: Trace, now: float) -> str:
-    """Describe a cluster: ``etcd (2ae5f1c40c3ad4e5, etcd1, etcd2), 2 h old, revision 53,201``.
-
-    A cluster that was restored on other machines also names the cluster that its data came from.
-    """
+    """Describe a cluster: ``etcd (2ae5f1c40c3ad4e5, etcd1, etcd2), 2 h old, revision 53,201``."""
     parts = [f"{cluster.name} ({cluster.identity.label})", f"{duration_text(max(now - cluster.last, 0))} old"]
     parts += [f"revision {cluster.revision:,}"] if cluster.revision else []
     branch = next((branch for branch in parse_branches(cluster.branches) if branch.kind != REPLACEMENT), None)

@@ -50,8 +50,6 @@ class Journal:
         """Append observations, and sync the file if the WAL has grown.
 
         An idle cluster causes no syncs, because the loss of its observations leaves no write without a time.
-
-        :raises OSError: the file cannot be written.
         """
         if not observations:
             return
@@ -73,9 +71,6 @@ class Journal:
         return observations
 
     def clear(self) -> None:
-        """Empty the journal. The file stays, because restic fails if a file disappears during an upload.
-
-        :raises OSError: the file cannot be written.
-        """
+        """Empty the journal. The file stays, because restic fails if a file disappears during an upload."""
         with contextlib.suppress(FileNotFoundError), open(self._path, "r+b", opener=open_nofollow) as stream:
             stream.truncate()

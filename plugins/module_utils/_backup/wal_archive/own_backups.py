@@ -66,7 +66,6 @@ class OwnBackups(Restic):
     ) -> None:
         """Configure restic for the cluster name ``cluster``.
 
-        :param option: the option for choosing a cluster by its ID, which remedies show.
         :param limits: ``patience`` and ``silence`` in seconds, see ``Restic``.
         """
         super().__init__(cluster, environment, program, **limits)
@@ -121,9 +120,6 @@ class OwnBackups(Restic):
 
     def like(self) -> list[Trace]:
         """Return the clusters in the repository that have this cluster's name, or that match it under another name.
-
-        A cluster with another name is only included if an entry under that name is from a member with one of this
-        cluster's member names, and ``Identity.is_same`` matches the two clusters.
 
         The cluster with the latest backup comes first, but copies and clusters with backups dated in the future last.
         """
@@ -181,8 +177,8 @@ class OwnBackups(Restic):
     def fetch(self, directory: str, before: float | None = None) -> Snapshot:
         """Restore the newest snapshot of the cluster into ``directory``, or the last snapshot ``before`` a time.
 
-        Return the snapshot with its local path. ``before`` is in seconds since the epoch. Without ``before``, the other
-        snapshots with the same cluster ID are added to ``compared``.
+        ``before`` is in seconds since the epoch. Without ``before``, the other snapshots with the same cluster ID are
+        added to ``compared``.
 
         :raises SnapshotError: there is no snapshot, it is not certain which belong to the cluster, or restic failed.
         :raises Refused: there is too little disk space.
@@ -235,20 +231,13 @@ class OwnBackups(Restic):
             yield self._fetch_log(log, tempfile.mkdtemp(prefix="wal-", dir=directory))
 
     def _fetch_log(self, log: StoredLog, directory: str) -> str:
-        """Restore a stored WAL archive into ``directory``, and return the backup directory that contains it.
-
-        If the entry has no archive with this cluster's name, return ``directory``.
-        """
+        """Restore a stored WAL archive into ``directory``, and return the backup directory that contains it."""
         self._restore(log.id, directory)
         archives = (folder for folder, folders, _files in os.walk(directory) if self._archive_name in folders)
         return next(archives, directory)
 
     def _restore(self, entry: str, directory: str) -> None:
-        """Restore the repository entry with the ID ``entry`` into ``directory``.
-
-        :raises Refused: too little space would be left for a member on the same disk.
-        :raises SnapshotError: restic failed, or the entry contains something other than plain files and directories.
-        """
+        """Restore the repository entry with the ID ``entry`` into ``directory``."""
         size = parse_json_output(self._call("stats", "--json", "--no-lock", entry))["total_size"]
         os.makedirs(directory, exist_ok=True)
         verify_free(directory, required_space(size), "a restore from the restic repository")

@@ -188,8 +188,8 @@ def _list_chains(directory: str) -> tuple[Chain, ...]:
 def replaced_pieces(backups: str, cluster: str, before: float) -> list[Piece]:
     """List the pieces that a later piece with the same number has replaced, and that are older than ``before``.
 
-    ``backups`` is the backup directory, ``cluster`` is the cluster's name, and ``before`` is in seconds since the
-    epoch. More recent replaced pieces are omitted, because a restore may be reading them.
+    ``before`` is in seconds since the epoch. More recent replaced pieces are omitted, because a restore may be reading
+    them.
     """
     directory = archive_directory(backups, cluster)
     pieces = []
@@ -225,8 +225,8 @@ def split_at_gaps(pieces: t.Sequence[Piece]) -> list[tuple[Piece, ...]]:
 def index_at(pieces: t.Sequence[Piece], moment: float) -> int | None:
     """Return the last raft index that was archived by the time ``moment``, or ``None`` if the pieces begin later.
 
-    This is the last index of the last piece that ends at or before that time. If a clock was set back, only the pieces
-    up to that jump count, provided that any of them ends by ``moment``, so that no entry is missed.
+    If a clock was set back, only the pieces up to that jump count, provided that any of them ends by ``moment``, so
+    that no entry is missed.
     """
     ends = [*(piece.until for piece in pieces[1:]), math.inf]
     last_before = (
@@ -244,8 +244,7 @@ def find_raft_snapshot_piece(pieces: t.Iterable[Piece], index: int) -> Piece | N
 def pieces_to_replay(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]:
     """Return the pieces to replay on a database that has applied all entries up to ``index``.
 
-    The replay starts at the newest raft snapshot up to that index. The result is all pieces after the last piece that
-    this raft snapshot covers completely, or only the final piece if it covers them all.
+    The replay starts at the newest raft snapshot up to that index.
 
     The result is empty if there is no such raft snapshot, or if it covers no piece and the chain's piece 0 is missing,
     because entries may then be lacking.
@@ -306,9 +305,7 @@ def first_base(chain: Chain, snapshots: t.Iterable[Snapshot]) -> Snapshot | None
 def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -> tuple[tuple[float, float], ...]:
     """Return the time spans ``(since, until)`` in which any point in time can be restored, merged and oldest first.
 
-    The times are in seconds since the epoch. A chain's span ends with its last piece. It begins at the end of its first
-    piece if the chain starts at the bootstrap. Otherwise, it begins at that time or at its oldest base snapshot,
-    whichever is later. Such a chain has no span without a base snapshot.
+    The times are in seconds since the epoch.
     """
     spans = []
     for chain in all_chains:
@@ -346,13 +343,8 @@ def merge_spans(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, fl
 def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
     """Return the pieces of a chain that are not needed for a replay on any of the snapshots in ``taken``.
 
-    The first of these rules applies:
-
-    1. A chain that starts at the bootstrap is kept completely for its first day.
-    2. A chain without a base snapshot may be waiting for its first snapshot. It is kept completely until it has not
-       grown for a day, and then all its pieces are outdated.
-    3. The outdated pieces are those before the first piece that the oldest base snapshot needs, or that the base
-       snapshot with the lowest revision needs, whichever piece is earlier.
+    A chain without a base snapshot may be waiting for its first snapshot. It is kept completely until it has not grown
+    for a day.
     """
     if chain.is_whole and now - chain.pieces[0].until < _CHAIN_IDLE_SECONDS:
         return ()
@@ -372,8 +364,7 @@ def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tu
 def _first_kept(base: Snapshot, chain: Chain) -> int:
     """Return the number of the first piece that must be kept for a replay on the snapshot ``base``.
 
-    That is the piece before the first replayed piece or, if it is earlier, the piece with the raft snapshot from which
-    the replay starts. ``base`` must be a base of the chain (``is_base``).
+    ``base`` must be a base of the chain (``is_base``).
     """
     # Keep one more piece, because its last index shows where the next piece begins.
     first = _needed_for_base(base, chain)[0].number - 1
@@ -396,11 +387,7 @@ def intact_chains(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], mo
 
 
 def _needed_for(chain: Chain, taken: t.Iterable[Snapshot], moment: float) -> tuple[Piece, ...]:
-    """Return the pieces to replay for the time ``moment``, on the newest suitable snapshot before that time.
-
-    Without such a snapshot, a chain that starts at the bootstrap is replayed from its first piece, and any other chain
-    gives an empty tuple. The result ends with the first piece that reaches ``moment``.
-    """
+    """Return the pieces to replay for the time ``moment``, on the newest suitable snapshot before that time."""
     before = [snapshot for snapshot in taken if snapshot.time <= moment]
     for base in sorted(before, key=lambda snapshot: snapshot.time, reverse=True):
         pieces = _needed_for_base(base, chain)
@@ -416,8 +403,6 @@ def _needed_for(chain: Chain, taken: t.Iterable[Snapshot], moment: float) -> tup
 
 def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> Piece:
     """Write a piece into the directory ``chain`` atomically, and return ``piece`` with its path set.
-
-    The file goes into a subdirectory for the hour of ``piece.until``, which is created if needed.
 
     :raises OSError: the piece could not be written. No file is left behind.
     """
@@ -559,8 +544,6 @@ def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:
 def committed_index(piece: Piece, following: t.Iterable[Piece]) -> int:
     """Return the highest raft index up to the end of ``piece`` that the ``following`` pieces do not overwrite.
 
-    The search ends with the first piece with entries that ends more than ``_MAX_UNCOMMITTED_SECONDS`` after ``piece``.
-
     :raises SnapshotError: a piece is damaged.
     """
     return min(
@@ -569,10 +552,7 @@ def committed_index(piece: Piece, following: t.Iterable[Piece]) -> int:
 
 
 def _first_indexes(pieces: t.Iterable[Piece], until: float) -> t.Iterator[int]:
-    """Yield the lowest index of each piece with entries, up to and including the first such piece after ``until``.
-
-    ``until`` is a time in seconds since the epoch, and is compared with the end of each piece.
-    """
+    """Yield the lowest index of each piece with entries, up to and including the first such piece after ``until``."""
     for piece in pieces:
         first = read_content(piece.path).first
         if first:

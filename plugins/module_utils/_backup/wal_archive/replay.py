@@ -78,8 +78,7 @@ def replay_archive(
 def create_data_dir(base: str, raft: Piece, data_dir: str) -> None:
     """Create a data directory with the base snapshot's database and a raft snapshot, but without a WAL.
 
-    The database is copied without the snapshot's trailing checksum, which is not verified here. There is no database if
-    ``base`` is empty, and no raft snapshot if the piece has none.
+    The database is copied without the snapshot's trailing checksum, which is not verified here.
 
     :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
@@ -115,10 +114,6 @@ def write_next_portion(
     end: Piece | None = None,
 ) -> int:
     """Replace the WAL in ``data_dir`` with the next portion of the pieces, committed up to ``index`` at most.
-
-    The portion begins with the first piece that the newest raft snapshot in ``data_dir`` does not cover. It ends after
-    ``PORTION_BYTES`` or the piece ``end``, provided that its committed index is then more than two entries past that
-    raft snapshot and still below ``index``. Otherwise it continues, and the last portion has all remaining pieces.
 
     Return the index that etcd's next raft snapshot will reach, which is ``index`` for the last portion. etcd only takes
     a raft snapshot two entries after the previous raft snapshot, so the last portion ends with an additional empty
@@ -160,8 +155,7 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
     """Start a temporary server on ``data_dir``, and yield it once it has applied and stored the WAL up to ``index``.
 
     Without peers, etcd does not write its most recently applied entries to the database when it exits. It does write
-    them before it takes a raft snapshot, so this function waits for that raft snapshot. The server runs with
-    ``_TOLERANT_SETTINGS``, and without etcd's check for data of the v2 API.
+    them before it takes a raft snapshot, so this function waits for that raft snapshot.
 
     :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: etcd does not start with this data, does not apply the WAL, or the disk fills up.
@@ -186,10 +180,7 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
 
 
 def _verify_space(directory: str, needed: int = 0) -> None:
-    """Check that the disk has ``needed`` bytes free, plus a reserve for a member on the same disk.
-
-    :raises SnapshotError: there is not enough space.
-    """
+    """Check that the disk has ``needed`` bytes free, plus a reserve for a member on the same disk."""
     verify_free(directory, needed + _RESERVE_BYTES, "replaying the WAL", SnapshotError)
 
 
@@ -215,8 +206,8 @@ def _snapshot_record(raft: str) -> dict[int, int | bytes]:
 def _wal_header(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
     """Build the checksum, metadata and snapshot records that start a WAL file, so that a piece's records can follow.
 
-    ``content`` is the header of that piece, and ``mark`` is the result of ``_snapshot_record``. The metadata has the
-    piece's cluster ID, but ``_UNKNOWN_MEMBER_ID``. A final filler leads back to the piece's checksum.
+    ``content`` is the header of that piece, and ``mark`` is the result of ``_snapshot_record``. A final filler leads
+    back to the piece's checksum.
     """
     cluster_id = number(fields(bytes.fromhex(content.metadata)).get(2))
     metadata, raft = encode_message({1: _UNKNOWN_MEMBER_ID, 2: cluster_id}), encode_message(mark)

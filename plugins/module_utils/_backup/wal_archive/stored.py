@@ -35,11 +35,7 @@ class ClusterBackups(t.NamedTuple):
 
     @property
     def ids(self) -> tuple[str, ...]:
-        """The cluster IDs in these backups, without duplicates.
-
-        The current and previous IDs of each snapshot come first, from the newest snapshot on. The IDs of the chains
-        follow, from the newest chain on.
-        """
+        """The cluster IDs in these backups, without duplicates."""
         ids = [cluster_id for snapshot in self.snapshots for cluster_id in snapshot.ids]
         return tuple(dict.fromkeys([*ids, *(chain.cluster_id for chain in reversed(self.chains))]))
 
@@ -114,11 +110,6 @@ def _under_any_name(
 ) -> ClusterBackups:
     """Return the sorted backups of one cluster under ``name`` and under the names that it had before a rename.
 
-    The backups are chosen from the ``chains`` whose cluster ID is in ``ids``, and from all of ``taken``. Another name
-    counts as still in use, and all its backups are left out, if any of them ends more than ``_RENAME_WINDOW_SECONDS``
-    after the first backup under ``name``. A snapshot from a WAL replay does not count as that first backup. The result
-    is empty if no backup has ``name``.
-
     :param taken: the cluster's snapshots. They are not filtered by ``ids``.
     :param chains: the chains of all clusters, by cluster name in the form that file names use.
     """
@@ -165,9 +156,9 @@ class State:
 def state_at(all_chains: t.Sequence[Chain], moment: float) -> State:
     """Return a member's raft term, raft index and range of possible revisions at the time ``moment``.
 
-    ``moment`` is in seconds since the epoch. Only one chain counts, because raft indexes start again in a restored
-    cluster: the last chain that covers this time, or else the last chain that began before it. If that chain ends
-    before ``moment``, the highest revision is 0 (unknown), because later entries may not be archived yet.
+    Only one chain counts, because raft indexes start again in a restored cluster: the last chain that covers this time,
+    or else the last chain that began before it. If that chain ends before ``moment``, the highest revision is 0
+    (unknown), because later entries may not be archived yet.
 
     The state is all zeros if no chain had begun by then, a piece is damaged, or no archiver was reading the WAL at that
     time.
@@ -190,8 +181,6 @@ def _entry_term(pieces: t.Sequence[Piece], index: int) -> int:
 
     Only the last piece whose entries begin at or before ``index`` is searched, because it replaces the entries of
     earlier pieces.
-
-    :raises SnapshotError: a piece is damaged.
     """
     for piece in reversed(pieces):
         content, records = read_piece(piece.path)

@@ -68,12 +68,7 @@ class StoredLog:
 
 
 def parse_log(entry: Entry) -> StoredLog:
-    """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``.
-
-    ``member`` joins all tags without ``=`` with commas: the member ID and ``quorum.etcd.log``. ``timeline`` is the
-    whole ``timeline=`` tag, or empty. The cluster IDs come from tags too. The archive's ``end`` comes from
-    ``stored_numbers``, and is ``None`` if numbers are missing, as in entries of earlier releases.
-    """
+    """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``."""
     tags, numbers = entry["tags"], stored_numbers(entry)
     size = len(LogEnd._fields)
     return StoredLog(
@@ -87,12 +82,7 @@ def parse_log(entry: Entry) -> StoredLog:
 
 
 def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
-    """Return the last entry of each timeline of each member.
-
-    The highest serial number wins, and an entry without ``end`` has the serial number 0. Among equal serial numbers,
-    the entry that was stored last wins, but entries dated more than ``CLOCK_SKEW_SECONDS`` after ``now`` lose against
-    the others.
-    """
+    """Return the last entry of each timeline of each member."""
 
     def order(log: StoredLog) -> tuple[int, bool, float]:
         """Return a sort key that puts the last entry of a timeline last: by serial, then by a plausible time."""
@@ -104,18 +94,10 @@ def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
 def logs_to_read(
     logs: t.Sequence[StoredLog], moment: float | None, now: float, history: History | None = None
 ) -> list[StoredLog]:
-    """Return the entries that may cover the time ``moment``, by default the latest state, the best entry first.
-
-    These are the last entries of the timelines, the newest raft state first. With ``moment``, timelines that begin
-    later are omitted, and archives that end at least a second earlier come after the others. The first two other
-    entries without ``end`` (from earlier releases) that were stored at or after that time follow as fallbacks.
-    """
+    """Return the entries that may cover the time ``moment``, by default the latest state, the best entry first."""
 
     def age_of(log: StoredLog) -> Age:
-        """Return the values by which an entry is ordered: its cluster IDs, and the raft state and time at its end.
-
-        An entry without ``end`` has no state, and has the time at which it was stored, or 0 if that is in the future.
-        """
+        """Return the values by which an entry is ordered: its cluster IDs, and the raft state and time at its end."""
         if log.end is None:
             return Age(
                 log.ids[1:], Position(log.cluster_id), 0.0 if is_in_future(log.stored_at, now) else log.stored_at
@@ -143,11 +125,6 @@ def store_archive(
     expired_before: float | None = None,
 ) -> str:
     """Store the WAL archive in ``directory`` in the repository, and return a message if its timeline is a new branch.
-
-    The new entry continues the timeline whose last piece this host still has or, failing that, a timeline whose last
-    entry is from an earlier release. If the repository has only other timelines of this member, a new timeline with a
-    random name begins, and the message says so. In all other cases, including the member's first entry, the result is
-    ``""``.
 
     :param own: the chains of the member, with the current chain last.
     :param ids: the IDs that the cluster has had.
@@ -197,8 +174,7 @@ def _list_expired_entries(repository: Restic, cluster_id: str, member_id: str, e
 def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
     """Return whether the chains on the host include the last piece of a stored archive.
 
-    A piece matches if it is readable and has the same number, last raft index and WAL checksum. An entry without
-    ``end``, from before timelines were tracked, always counts as included.
+    An entry without ``end``, from before timelines were tracked, always counts as included.
     """
     if log.end is None:
         return True
@@ -211,11 +187,7 @@ def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
 
 
 def _first_time_after(chain: Chain, previous: t.Sequence[StoredLog]) -> int:
-    """Return the end time of the chain's first piece after the ``previous`` timelines, or 0 if ``previous`` is empty.
-
-    Timelines that end after the chain's last piece are ignored. If no piece is late enough, return the time of the last
-    piece.
-    """
+    """Return the end time of the chain's first piece after the ``previous`` timelines, or 0 if there are none."""
     if not previous:
         return 0
     ended = max((log.until for log in previous if log.until <= chain.pieces[-1].until), default=0.0)

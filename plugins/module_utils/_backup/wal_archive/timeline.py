@@ -24,8 +24,7 @@ from .pieces import Chain, read_content, revisions_at
 def read_end(chain: Chain) -> Position:
     """Return the revision, term and raft index at the end of a chain.
 
-    The index is that of the last piece. The revision and the term are the highest values in the pieces from the end
-    back to the last piece with entries, or 0 if unknown. Damaged pieces are skipped.
+    The revision and the term are 0 if unknown.
     """
     revision = term = 0
     for piece in reversed(chain.pieces):
@@ -38,11 +37,7 @@ def read_end(chain: Chain) -> Position:
 
 
 def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
-    """Return the chain whose last archived position is still valid in the member's WAL, or ``None`` if there is none.
-
-    Among several such chains, the chain with the highest raft index wins. A chain whose last piece is damaged is
-    skipped.
-    """
+    """Return the chain whose last archived position is still valid in the member's WAL, if there is any."""
     for chain in sorted(own, key=lambda chain: chain.pieces[-1].last, reverse=True):
         with contextlib.suppress(SnapshotError):
             if wal_tail.is_valid(wal_dir, wal_tail.Position(*read_content(chain.pieces[-1].path).position)):
@@ -53,17 +48,8 @@ def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
 def contradicts_snapshot(chain: Chain, snapshot: Position, taken_at: float) -> bool:
     """Return whether a chain contradicts a snapshot, so that its entries must not be replayed on that snapshot.
 
-    ``taken_at`` is the snapshot's time in seconds since the epoch. The result is always false if the snapshot's raft
-    index is unknown or beyond the end of the chain. Otherwise, each of these signs is a contradiction, and a damaged
-    piece ends the checks with false:
-
-    1. The snapshot's revision is outside the range that the chain allows at the snapshot's index.
-    2. The chain ended before the snapshot was taken, but with a higher revision. This sign is ignored if ``taken_at``
-       is in the future.
-    3. The member wrote the entry with the snapshot's index more than ``CLOCK_SKEW_SECONDS`` after ``taken_at``, and not
-       after the end of the chain.
-
-    A member that was down, or a wrong clock, can cause the last two signs. An older snapshot is the base in that case.
+    ``taken_at`` is the snapshot's time in seconds since the epoch. A member that was down, or a wrong clock, can look
+    like a contradiction. An older snapshot is the base in that case.
     """
     if not 0 < snapshot.index <= chain.pieces[-1].last:
         return False
@@ -83,8 +69,7 @@ def _written_at(chain: Chain, index: int) -> float:
     """Return when the member first wrote an entry with this index, or 0 if the archiver did not see that happen.
 
     For an entry without an exact time, the result is the earliest possible time: the end of the previous piece. The
-    result is 0 for an entry in the chain's first piece if the entry has no exact time or is from that piece's first
-    read, or if earlier pieces have been removed. The chain must reach ``index``.
+    chain must reach ``index``.
     """
     piece = next(piece for piece in chain.pieces if piece.last >= index)
     content = read_content(piece.path)

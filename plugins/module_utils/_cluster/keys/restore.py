@@ -35,8 +35,7 @@ Read = t.Callable[[KeyRange, int], KeyPage]  # returns the first keys of a range
 def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
     """Yield all keys of a range in order, reading them page by page in linear time.
 
-    ``read(range, limit)`` returns the first keys of a range. etcd counts the whole requested range for each page. A
-    range with many keys is therefore split into smaller ranges.
+    etcd counts the whole requested range for each page. A range with many keys is therefore split into smaller ranges.
     """
     first, ends, length = keys.first, [keys.end], _FIRST_PAGE_KEYS
     while ends:
@@ -55,9 +54,7 @@ def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
 def _subrange_ends(outer: bytes, first: bytes, last: bytes) -> t.Iterator[bytes]:
     """Yield the end keys of nested ranges that split a large range, from the widest range to the narrowest.
 
-    ``first`` and ``last`` are the first and last key of the page just read. Each range covers a prefix of ``last`` that
-    is one byte longer than the previous prefix, up to the first prefix that ``first`` does not have. Only ends before
-    ``outer`` are yielded.
+    ``first`` and ``last`` are the first and last key of the page just read. Only ends before ``outer`` are yielded.
     """
     for size in range(1, len(last) + 1):
         end = KeyRange.of_prefix(last[:size]).end
@@ -76,10 +73,7 @@ def reader_at_one_revision(clients: t.Sequence[Client], *, serializable: bool = 
     revision = 0
 
     def read(keys: KeyRange, length: int) -> KeyPage:
-        """Read up to ``length`` keys at the pinned revision.
-
-        Pin the current revision at first, and after a compaction.
-        """
+        """Read up to ``length`` keys at the pinned revision."""
         nonlocal revision
         try:
             page = _page(keys, length)
@@ -145,7 +139,7 @@ def differences(
     """Yield each key that only the snapshot or only the cluster has, or whose values differ.
 
     ``stored`` (the snapshot) and ``present`` (the cluster) must be sorted by key. Leases are not compared, and keys
-    under ``/quorum.etcd/`` are skipped. ``value_of`` reads a value from the snapshot.
+    under ``/quorum.etcd/`` are skipped.
     """
     key_of = operator.attrgetter("key")
     both: t.Iterator[KeyRevision | KeyValue] = heapq.merge(stored, present, key=key_of)
@@ -182,7 +176,7 @@ def restoring_write(difference: Difference, value_of: t.Callable[[KeyRevision], 
 def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
     """Group writes into batches that each fit into one transaction.
 
-    The limits are ``_MAX_TRANSACTION_WRITES`` and ``_MAX_TRANSACTION_BYTES``. An oversized write is a batch by itself.
+    An oversized write is a batch by itself.
     """
     batch: list[Write] = []
     size = 0
@@ -274,10 +268,7 @@ _TEXTS = {
 
 
 def format_restored(restored: Restored, *, check_mode: bool) -> str:
-    """Summarize a restore with one line for each kind of key, giving the count and the first names.
-
-    A first line says so if no key has to change, or, in check mode, that nothing was changed yet.
-    """
+    """Summarize a restore with one line for each kind of key, giving the count and the first names."""
     kinds = [(getattr(restored, name), text) for name, text in _TEXTS.items()]
     lines = [f"{keys.count:,} {text}: {keys}" for keys, text in kinds if keys.count]
     if not restored.changed:
@@ -305,9 +296,7 @@ class Restorer:
     def run(self, prefixes: t.Sequence[bytes], *, check_mode: bool) -> Restored:
         """Restore the keys under ``prefixes``, and return what was changed and skipped.
 
-        Create the missing keys. With ``overwrite``, also reset keys with another value, and with ``delete``, delete
-        keys that the snapshot lacks. Keys under ``/quorum.etcd/``, keys that change meanwhile and keys that are too
-        large are skipped. In check mode, write nothing, and count even a key that is too large as restored.
+        In check mode, even a key that is too large counts as restored.
 
         :param prefixes: sorted and not overlapping, as from ``distinct_prefixes``.
         :raises ClientError: the cluster does not accept writes. The restore can be repeated.
@@ -327,11 +316,7 @@ class Restorer:
     def _writes(self, prefixes: t.Sequence[bytes]) -> t.Iterator[Write]:
         """Compare the snapshot with the cluster, and yield a write for each key under ``prefixes`` that differs.
 
-        The write restores the key, or deletes it if only the cluster has it. Without ``delete``, keys that only the
-        cluster has are skipped. Without ``overwrite``, keys that exist with another value are skipped. Skipped keys,
-        and keys that will lose their lease, are counted in ``restored``. Keys under ``/quorum.etcd/`` are ignored.
-
-        :param prefixes: sorted and not overlapping, as from ``distinct_prefixes``.
+        Skipped keys, and keys that will lose their lease, are counted in ``restored``.
         """
         stored = latest_revisions(sort_by_key(revisions(self._database, tuple(prefixes))))
         read = reader_at_one_revision(self._clients)
@@ -341,14 +326,7 @@ class Restorer:
                 yield restoring_write(difference, self._value)
 
     def _should_skip(self, difference: Difference) -> bool:
-        """Return whether a differing key must be skipped, and count the key in ``restored`` if it is a special case.
-
-        * A key that only the cluster has is skipped and counts as ``surplus``, unless ``delete`` is set.
-        * A key that both have is skipped and counts as ``newer``, unless ``overwrite`` is set.
-        * A key that only the snapshot has is never skipped.
-
-        A key that is restored counts as ``unleased`` if it has a lease in the snapshot, but none in the cluster.
-        """
+        """Return whether a differing key must be skipped, and count the key in ``restored`` if it is a special case."""
         key, stored, present = difference
         if stored is None:
             if not self._delete:
@@ -365,10 +343,7 @@ class Restorer:
         """Apply the writes in one transaction, and count them in ``restored``.
 
         If the transaction is too large, or another client has changed one of the keys, split the writes in half and try
-        each half. A single write that is too large is counted as oversized. A single write whose key has changed is
-        counted as a conflict, or as written if the key already has the desired value.
-
-        :raises ClientError: the transaction failed for another reason.
+        each half.
         """
         kind = self.restored.conflicts
         try:

@@ -65,22 +65,14 @@ class KeyUsage(t.NamedTuple):
 
 
 def usage_from_api(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
-    """Yield the estimated usage of each key that was read through etcd's API, which does not show the history.
-
-    The size is the length of the key and its value, plus ``_OTHER_FIELDS_BYTES``. Each key counts as one revision, and
-    ``writes`` is its version.
-    """
+    """Yield the estimated usage of each key that was read through etcd's API, which does not show the history."""
     for entry in entries:
         size = len(entry.key) + len(entry.value) + _OTHER_FIELDS_BYTES
         yield KeyUsage(entry.key, Usage(1, size, bool(entry.lease), 1), entry.version)
 
 
 def usage_from_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsage]:
-    """Yield the usage of each key, including its history, from a database's revisions sorted by key.
-
-    The key's last revision gives its size, its version and whether it has a lease. All other revisions count as
-    history. A deleted key has the size 0 and only history. Each revision's size includes ``_ENTRY_OVERHEAD_BYTES``.
-    """
+    """Yield the usage of each key, including its history, from a database's revisions sorted by key."""
     for key, revisions in itertools.groupby(sorted_revisions, key=operator.attrgetter("key")):
         number = stored = 0
         for last in revisions:
@@ -128,8 +120,7 @@ class Summary:
     def prefixes(self) -> list[tuple[bytes, Usage]]:
         """Return the prefixes that take at least 5 % of all space, with their usage, and the largest first.
 
-        A prefix ends with a slash, and its space includes the history. A prefix is omitted if a longer prefix accounts
-        for at least ``_DOMINANT_SHARE`` of its space.
+        A prefix ends with a slash, and its space includes the history.
         """
         self._forget()
         return sorted(
@@ -145,12 +136,7 @@ class Summary:
         )
 
     def _add(self, key: bytes, usage: Usage) -> None:
-        """Add a key's usage to the total and to its longest prefix that ends with a slash. Keys must come in order.
-
-        Open prefixes that the key does not start with are finished first, and the key's other prefixes are opened, up
-        to a depth of ``_MAX_PREFIX_DEPTH``. A leading slash alone is not a prefix. A key without a prefix only counts
-        in the total.
-        """
+        """Add a key's usage to the total and to its longest prefix that ends with a slash. Keys must come in order."""
         if self._open and not key.startswith(self._open[-1][0]):
             self._close(key)
         end = len(self._open[-1][0]) if self._open else 1  # most keys begin with a slash
@@ -166,8 +152,7 @@ class Summary:
     def _close(self, key: bytes) -> None:
         """Finish the open prefixes that ``key`` does not start with, and add the usage of each to its parent.
 
-        An empty key finishes all prefixes. Above ``_MAX_FINISHED_PREFIXES`` finished prefixes, the small prefixes are
-        dropped to limit memory.
+        An empty key finishes all prefixes.
         """
         while self._open and not (key and key.startswith(self._open[-1][0])):
             prefix, usage = self._open.pop()
@@ -190,12 +175,7 @@ _NAME_COLUMNS = 60  # terminal columns for a key or prefix
 
 
 def format_usage(result: t.Mapping[str, t.Any]) -> str:
-    """Format the result of the ``usage_info`` module as totals and tables for a terminal.
-
-    The tables list the prefixes, the largest keys, and the most often written keys that were written more than once.
-    The last lines give the leases, the file size, and what a defragmentation would free with and without a compaction.
-    If the result has no history, the figure with a compaction is an upper limit, and a note says why.
-    """
+    """Format the result of the ``usage_info`` module as totals and tables for a terminal."""
     total, file = result["total"], result["database"]
     history = total.get("history")
     often = [(entry["key"], f"{entry['writes']:,}") for entry in result["most_written"] if entry["writes"] > 1]
@@ -217,11 +197,7 @@ def format_usage(result: t.Mapping[str, t.Any]) -> str:
 
 
 def _prefix_table(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the lines of the table of prefixes, or no lines if there are no prefixes.
-
-    The columns are the prefix, its number of keys, its size, its history if the entries have one, and its share of the
-    total size and history.
-    """
+    """Return the lines of the table of prefixes, or no lines if there are no prefixes."""
     if not prefixes:
         return []
     heads = {"PREFIX": "prefix", "KEYS": "count", "SIZE": "size", "HISTORY": "history"}
@@ -249,7 +225,7 @@ def _cell(name: str, value: t.Any) -> str:
 def _key_table(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list[str]:
     """Return the lines of a two-column table with the first five keys, or no lines if there are no keys.
 
-    ``title`` and ``unit`` are the column headings, and ``keys`` are pairs of a key, which is shortened, and its figure.
+    ``title`` and ``unit`` are the column headings.
     """
     rows = [(shortened(name, _NAME_COLUMNS), number) for name, number in keys[:_MAX_SHOWN_KEYS]]
     return aligned([(title, unit), *rows]) if rows else []

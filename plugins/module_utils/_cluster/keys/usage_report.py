@@ -22,10 +22,7 @@ Result = t.Dict[str, t.Any]
 
 
 def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
-    """Return the module's result for a running cluster, by reading all current keys from one member.
-
-    :raises ClientError: no server can return its keys.
-    """
+    """Return the module's result for a running cluster, by reading all current keys from one member."""
     client = _choose_client(clients)
     status = client.status()
     read = reader_at_one_revision([client], serializable=True)
@@ -35,10 +32,7 @@ def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
 
 
 def _choose_client(clients: t.Sequence[Client]) -> Client:
-    """Return the client of a healthy follower, or of the leader if no follower is healthy. Learners are never used.
-
-    :raises Unavailable: no voter is healthy.
-    """
+    """Return the client of a healthy follower, or of the leader if no follower is healthy."""
     healthy = []
     for client, observed in zip(clients, check_endpoints(clients)):
         status = observed.status
@@ -51,9 +45,6 @@ def _choose_client(clients: t.Sequence[Client]) -> Client:
 
 def build_usage_result(summary: Summary, leases: int, size: int, free: int, *, without: t.Collection[str]) -> Result:
     """Build the module's result from a summary of the keys, omitting the usage fields named in ``without``.
-
-    The result has the usage in total and by prefix, the largest and the most written keys, the number of leases, the
-    size and free space of the database, and a readable report of all this in ``msg``.
 
     :param size: the size of the database in bytes.
     :param free: how many of these bytes are unused.

@@ -37,13 +37,7 @@ class KeyRequest:
 def change_keys(clients: t.Sequence[Client], request: KeyRequest, *, check_mode: bool) -> Result:
     """Write or delete the key, or delete all keys with a prefix. Return the module's result with its ``diff``.
 
-    With ``prefix`` or ``all_keys``, only delete the matching keys. Otherwise the key is written only if its value
-    differs, or deleted with ``state=absent``. A ``value`` that is not a string is compared as JSON, ignoring the
-    formatting. If another client has changed the key since it was read, the change is retried. Check mode changes
-    nothing. The result contains values only with ``show_values``.
-
-    :raises QuorumError: the options are invalid, the value cannot be stored, no server is available, or other clients
-        kept changing the key.
+    If another client has changed the key since it was read, the change is retried.
     """
     if request.prefix or request.all_keys:
         return _delete_prefix(clients, _prefix(request), check_mode=check_mode)
@@ -84,10 +78,7 @@ def _new_value(request: KeyRequest) -> bytes | None:
 
 
 def _is_as_desired(request: KeyRequest, stored: bytes) -> bool:
-    """Return whether the stored bytes match the option ``value``. Always false with ``base64`` or ``state=absent``.
-
-    A string must match exactly, even if it contains JSON. Other values are compared as JSON, ignoring the formatting.
-    """
+    """Return whether the stored bytes match the option ``value``. Always false with ``base64`` or ``state=absent``."""
     return request.state == "present" and not request.base64 and is_stored_as(stored, request.value)
 
 
@@ -96,18 +87,14 @@ def _write_if_unchanged(
 ) -> bool:
     """Write the key, or delete it if ``desired`` is ``None``, unless the key has changed since ``present`` was read.
 
-    If ``present`` is ``None``, the key must still not exist. Returns whether the transaction was applied.
+    If ``present`` is ``None``, the key must still not exist. Return whether the transaction was applied.
     """
     revision = 0 if present is None else present.mod_revision
     return request_from_any(clients, lambda client: client.write_if([Write(key, desired, revision)])) is not None
 
 
 def _prefix(request: KeyRequest) -> str:
-    """Return the prefix of the keys to delete: the option ``key``, or an empty string with ``all_keys``.
-
-    :raises InvalidInput: the state is ``present``, ``all_keys`` is combined with a key, or the key is empty without
-        ``all_keys``.
-    """
+    """Return the prefix of the keys to delete: the option ``key``, or an empty string with ``all_keys``."""
     key = request.key
     if request.state == "present":
         raise InvalidInput("prefix and all_keys require state=absent.", remedy="Set state to absent, or remove them.")
@@ -124,8 +111,7 @@ def _prefix(request: KeyRequest) -> str:
 def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool) -> Result:
     """Delete all keys that begin with ``prefix``, in batches, and return the module's result.
 
-    The result has the ``count`` of all keys, but ``deleted`` names only the first ``DELETE_BATCH_SIZE`` keys. Check
-    mode deletes nothing.
+    The result has the ``count`` of all keys, but ``deleted`` names only the first ``DELETE_BATCH_SIZE`` keys.
     """
     keys = KeyRange.of_prefix(prefix.encode())
     page = _first_keys(clients, keys)
@@ -169,23 +155,20 @@ def _delete_at_once(clients: t.Sequence[Client], keys: KeyRange) -> None:
 
 
 def _format_value(request: KeyRequest, value: bytes | None) -> str | None:
-    """Return the value as a string for the result: Base64 with the option ``base64``, otherwise decoded as UTF-8.
-
-    ``None`` stays ``None``, and bytes that are not valid UTF-8 are replaced.
-    """
+    """Return the value as a string for the result: Base64 with the option ``base64``, otherwise decoded as UTF-8."""
     if value is None:
         return None
     return base64.b64encode(value).decode("ascii") if request.base64 else value.decode("utf-8", "replace")
 
 
 def _diff(request: KeyRequest, before: bytes | None, after: bytes | None) -> Result:
-    """Build the diff of one key. Without ``show_values``, the diff contains only the sizes of the values.
+    """Build the diff of one key.
 
     ``before`` and ``after`` are the key's values, or ``None`` if the key does not exist at that time.
     """
 
     def side(value: bytes | None, note: str = "") -> Result:
-        """Return ``{key: value}``, or the size and ``note`` instead of a hidden value. Return ``{}`` for ``None``."""
+        """Return ``{key: value}``, or the size and ``note`` instead of a hidden value."""
         if value is None:
             return {}
         if request.show_values:

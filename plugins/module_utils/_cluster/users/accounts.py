@@ -33,10 +33,7 @@ class Accounts:
     """
 
     def __init__(self, clients: t.Sequence[Client], *, dry: bool = False, own_name: t.Callable[[], str] = str) -> None:
-        """Store the arguments without contacting the cluster, and set ``changed`` to false.
-
-        With ``dry``, changes are not sent to etcd. ``own_name`` returns the user that the clients log in as.
-        """
+        """Prepare the access to users and roles without contacting the cluster."""
         self._clients = clients
         self._dry = dry
         self._own_name = own_name
@@ -80,18 +77,14 @@ class Accounts:
     def change_user(self, user: User, roles: t.Collection[str] | None, *, set_unseen: bool = False) -> bool:
         """Create or update a user and its roles.
 
-        Return whether the user was created, recreated, or given a new password.
-
-        A change of roles alone returns false. For an existing user with a desired password or ``certificate``, a test
-        login shows whether the password or the login method differs. That works only while authentication is enabled.
-        While it is disabled, the login method is left unchanged, and so is the password unless ``set_unseen`` asks to
-        set it on every call.
+        Return whether the user was created, recreated, or given a new password. A test login shows whether the password
+        or the login method differs, which only works while authentication is enabled. While it is disabled, the login
+        method is left unchanged, and so is the password unless ``set_unseen`` asks to set it on every call.
 
         :param roles: the user's current roles, or ``None`` if the user does not exist.
-        :raises Refused: authentication is enabled, and root or the user that the clients log in as would be recreated
-            or lose the role root. ``user_calls`` may refuse too.
-        :raises InvalidInput: a role to grant does not exist (not checked in a dry run), or a new user has no login
-            method.
+        :raises Refused: root or the user that the clients log in as would lose the role root, or ``user_calls``
+            refuses.
+        :raises InvalidInput: a role to grant does not exist, or a new user has no login method.
         """
         login = ""
         if roles is not None and (user.certificate or user.password is not None):
@@ -123,10 +116,8 @@ class Accounts:
     def enable(self, password: str) -> None:
         """Create the role root and the user root with this password, enable authentication, and verify the login.
 
-        An existing role root keeps its permissions. An existing user root is recreated with only that role, because
-        etcd never sets a password for a user that was created without a password.
-
-        A dry run only reads, and sets ``changed``.
+        An existing user root is recreated with only that role, because etcd never sets a password for a user that was
+        created without a password.
 
         :param password: the password that the clients log in with.
         """
@@ -138,10 +129,7 @@ class Accounts:
         self._verify(enabled=True)
 
     def disable(self) -> None:
-        """Disable authentication, and verify that it is disabled.
-
-        Always set ``changed``. A dry run sends no request.
-        """
+        """Disable authentication, and verify that it is disabled."""
         self.carry_out([Call("AuthDisable", {})])
         self._verify(enabled=False)
 
@@ -161,10 +149,7 @@ class Accounts:
         return [role for role in granted if role != ROOT and self.permissions_of(role) is None]
 
     def _verify(self, *, enabled: bool) -> None:
-        """Check that authentication is enabled or disabled as expected, except in a dry run.
-
-        :raises Rejected: authentication has the opposite state.
-        """
+        """Check that authentication is enabled or disabled as expected, except in a dry run."""
         if not self._dry and self.enabled() != enabled:
             raise Rejected(
                 f"etcd accepted the request to {'enable' if enabled else 'disable'} authentication, but it has not "
@@ -209,8 +194,6 @@ class Accounts:
 
         The outcome is ``accepted``, ``refused``, ``off`` if authentication is disabled, or ``certificate`` if the user
         has no password.
-
-        :raises ClientError: the request failed for another reason.
         """
         request = {"name": user, "password": password}
         try:
@@ -231,10 +214,7 @@ def _removes_root_role(call: Call) -> bool:
 
 
 def login_name(connection: Connection) -> str:
-    """Return the connection's user, else the common name of its client certificate, else an empty string.
-
-    A certificate that cannot be read also gives an empty string.
-    """
+    """Return the connection's user, else the common name of its client certificate, else an empty string."""
     if connection.user or not connection.client_cert:
         return connection.user or ""
     with contextlib.suppress(InvalidInput):  # without TLS the file is unused, so it may be invalid
@@ -245,8 +225,6 @@ def login_name(connection: Connection) -> str:
 @contextlib.contextmanager
 def open_accounts(params: t.Mapping[str, t.Any], connection: Connection, *, dry: bool) -> t.Iterator[Accounts]:
     """Connect to the cluster in a module's connection options, and yield its ``Accounts``.
-
-    With ``dry``, the ``Accounts`` send no changes. The clients are closed at the end of the ``with`` block.
 
     :raises InvalidInput: an endpoint is invalid, or no endpoint is given.
     """

@@ -41,16 +41,10 @@ class AuthRequest:
 def converge_authentication(accounts: Accounts, request: AuthRequest, check: t.Callable[[], None]) -> dict[str, t.Any]:
     """Bring the users and authentication to the desired state.
 
-    Return ``changed``, ``enabled``, ``was_enabled`` and ``diff``.
-
-    Each user has a role of the same name. Enabling authentication also creates root, with ``new_password`` or else
-    ``password``. Users that are not listed are left unchanged. Unless authentication is being enabled, ``new_password``
-    changes the password of the user that logs in. Without ``state``, authentication stays enabled or disabled.
+    Users that are not listed are left unchanged.
 
     :param check: called before any change if authentication is to be enabled. It raises an error if the module could
         not log in afterwards.
-    :raises QuorumError: an option is invalid, authentication is to be enabled without the user root and a password, or
-        a request to etcd failed.
     """
     validate_users(request.users, request.user)
     before = accounts.enabled()
@@ -81,11 +75,7 @@ def converge_authentication(accounts: Accounts, request: AuthRequest, check: t.C
 
 
 def validate_users(users: t.Sequence[ListedUser], login: str | None) -> None:
-    """Check the option ``users``. ``login`` is the user that the module logs in as.
-
-    :raises InvalidInput: a user is listed twice with different options, is root or ``login``, or has the state
-        ``present`` without exactly one of a password and a certificate.
-    """
+    """Check the option ``users``. ``login`` is the user that the module logs in as."""
     for user in users:
         if any(other.name == user.name and other != user for other in users):
             raise InvalidInput(
@@ -111,8 +101,6 @@ def _converge_user(accounts: Accounts, listed: ListedUser) -> tuple[UserDiff | N
 
     The user loses any other role. Return the user's permissions before and after the change, for the diff. Each is
     ``None`` if the user does not exist at that time.
-
-    The second value also has the key ``login`` if the user was created or received a new password.
     """
     name = listed.name
     desired = parse_permissions(listed.access) if listed.state == "present" else None
@@ -129,7 +117,7 @@ def _converge_user(accounts: Accounts, listed: ListedUser) -> tuple[UserDiff | N
 
 
 def _change_password(accounts: Accounts, user: str, password: str) -> None:
-    """Set the password of an existing user, and log in with the new password. Do nothing if the user does not exist."""
+    """Set the password of an existing user, and log in with the new password."""
     roles = accounts.roles_of(user)
     if roles is not None:
         accounts.change_user(User(user, password, append=True), roles, set_unseen=True)

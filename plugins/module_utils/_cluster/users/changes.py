@@ -66,10 +66,7 @@ def show_permissions(permissions: Permissions | None) -> dict[str, list[str]]:
 
 
 def desired_permissions(observed: Permissions | None, desired: Permissions, *, append: bool) -> dict[KeyRange, str]:
-    """Return the permissions that a role should end up with: ``desired``, merged with ``observed`` if ``append``.
-
-    If the merged permissions differ for the same key range, the access to that range becomes ``readwrite``.
-    """
+    """Return the permissions that a role should end up with: ``desired``, merged with ``observed`` if ``append``."""
     kept = dict(observed or {}) if append else {}
     return {**kept, **{keys: _combine_access(kept.get(keys), access) for keys, access in desired.items()}}
 
@@ -93,16 +90,11 @@ def role_calls(role: str, observed: Permissions | None, desired: Permissions | N
 
 
 def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls:
-    """Return the API calls that create or update a user and its roles, in this order.
-
-    1. Delete an existing user if ``login`` shows that it must switch between password and certificate.
-    2. Add the user if it is missing or was deleted. Otherwise, set the desired password if ``login`` is ``refused``.
-    3. Grant the desired roles that the user lacks.
-    4. Revoke all other roles, unless ``user.append`` is true.
+    """Return the API calls that create or update a user and its roles.
 
     :param roles: the user's current roles, or ``None`` if the user does not exist.
-    :param login: the outcome of a login with the desired password: ``accepted``, ``refused``, ``certificate`` (the user
-        has no password), or an empty string if no login was tried.
+    :param login: the outcome of a login with the desired password: ``accepted``, ``refused``, ``certificate`` (the
+        user has no password), or an empty string if no login was tried.
     :raises InvalidInput: the user does not exist, and neither a password nor ``certificate`` is given.
     :raises Refused: the user must be recreated, and would lose roles that ``append`` should keep.
     """
@@ -133,5 +125,5 @@ def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls
 
 
 def _combine_access(first: str | None, second: str) -> str:
-    """Combine two kinds of access: different kinds give ``readwrite``. ``first`` may be ``None``."""
+    """Combine two kinds of access: different kinds give ``readwrite``."""
     return second if first in (None, second) else "readwrite"

@@ -30,12 +30,7 @@ class UserRequest:
 def converge_user(accounts: Accounts, request: UserRequest) -> dict[str, t.Any]:
     """Create, update or remove the etcd user, and return the module's result with its ``diff``.
 
-    The user keeps its existing roles if ``append`` is set or ``roles`` is omitted. With ``update_password=on_create``,
-    an existing user keeps its password. The diff shows the roles and whether the password changed, but never the
-    password.
-
-    :raises InvalidInput: ``password`` is empty, or is set together with ``no_password``, even with ``state=absent``.
-    :raises QuorumError: a request to etcd failed.
+    The diff shows the roles and whether the password changed, but never the password.
     """
     name, password = request.name, request.password
     if password == "":

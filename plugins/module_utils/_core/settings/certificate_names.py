@@ -34,7 +34,6 @@ def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
 def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
     """Filter the file names of an instance's TLS directory, and return the names that the collection uses.
 
-    These are the ``.crt`` and ``.key`` files named ``server`` and ``peer``, and the CA files ``ca-HASH.crt`` and
-    ``peer-ca-HASH.crt``. The result is empty unless ``names`` includes such a CA file.
+    The result is empty unless ``names`` includes a CA file of the collection.
     """
     return tuple(name for name in names if _MANAGED_FILE.fullmatch(name)) if any(map(is_ca_file, names)) else ()

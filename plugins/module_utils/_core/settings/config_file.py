@@ -54,9 +54,7 @@ class ParserMissing(Exception):
 def parse_file(content: bytes) -> dict[str, str]:
     """Return the non-empty settings of a configuration file, by variable name. An invalid file has no settings.
 
-    The content is JSON or YAML. The TLS and socket sections are flattened, lists are joined with commas, and keys that
-    etcd ignores at the top level, such as ``cert-file``, are dropped. A file that is larger than ``MAX_FILE_BYTES`` has
-    no settings.
+    The content is JSON or YAML. A file that is larger than ``MAX_FILE_BYTES`` has no settings.
 
     :raises ParserMissing: the file needs PyYAML.
     """
@@ -70,11 +68,7 @@ def parse_file(content: bytes) -> dict[str, str]:
 
 
 def _flags(document: t.Any) -> t.Iterator[tuple[str, t.Any]]:
-    """Yield the flag name and the value of each key of a configuration file that etcd reads.
-
-    The keys of the TLS and socket sections are flattened, with the prefix of their section. Other mappings are skipped.
-    So are keys that do not look like flag names, and top-level keys that etcd ignores there, such as ``cert-file``.
-    """
+    """Yield the flag name and the value of each key of a configuration file that etcd reads."""
     for name, value in _entries(document):
         if name in _SECTION_PREFIXES:
             for key, item in _entries(value):
@@ -94,8 +88,7 @@ def _entries(mapping: t.Any) -> list[tuple[str, t.Any]]:
 def _load(content: bytes) -> t.Any:
     """Load JSON, or else the first YAML document, whose scalars all become strings.
 
-    Invalid YAML is tried again with spaces instead of tabs. Return ``None`` if the content is neither JSON nor YAML, or
-    if YAML aliases would expand it beyond the size limit.
+    Return ``None`` if the content is neither JSON nor YAML, or if YAML aliases would expand it beyond the size limit.
 
     :raises ParserMissing: the content is not JSON, and PyYAML is not installed.
     """
@@ -130,11 +123,7 @@ def _expanded_size(node: t.Any, known_sizes: dict[int, int]) -> int:
 
 
 def _node_value(node: t.Any, loader: t.Any) -> t.Any:
-    """Convert a YAML node to dictionaries, lists and strings.
-
-    Merge keys are resolved, and keys that are not scalars are dropped. Unquoted booleans, null and integers are
-    normalized by ``_unquoted_value``.
-    """
+    """Convert a YAML node to dictionaries, lists and strings."""
     if node.id == "mapping":
         loader.flatten_mapping(node)  # resolves merge keys
         return {key.value: _node_value(value, loader) for key, value in node.value if key.id == "scalar"}
@@ -146,9 +135,7 @@ def _node_value(node: t.Any, loader: t.Any) -> t.Any:
 def _unquoted_value(text: str) -> str:
     """Normalize an unquoted YAML scalar as etcd reads it, and return a string.
 
-    Booleans such as ``yes`` and ``off`` become ``true`` or ``false``, null becomes an empty string, and integers become
-    decimal (a leading 0 means octal). Any other string is unchanged. PyYAML's own types would differ: it reads ``1:30``
-    as a number and ``2026-01-01`` as a date.
+    PyYAML's own types would differ: it reads ``1:30`` as a number and ``2026-01-01`` as a date.
     """
     if text in (text.lower(), text.upper(), text.capitalize()) and text.lower() in _KEYWORDS:
         return _KEYWORDS[text.lower()]

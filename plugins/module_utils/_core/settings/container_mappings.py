@@ -53,8 +53,7 @@ def restart_policy(container: t.Mapping[str, t.Any]) -> str:
 def containing_volume(path: str) -> str:
     """Return the directory of the Docker or Podman volume that contains ``path``, or an empty string.
 
-    Only the string is examined: the result is its prefix ``…/volumes/NAME/_data``. Data in a volume is at risk, because
-    a single prune command deletes all volumes that no container uses.
+    Data in a volume is at risk, because a single prune command deletes all volumes that no container uses.
     """
     match = _VOLUME.match(path)
     return match.group() if match else ""
@@ -63,8 +62,7 @@ def containing_volume(path: str) -> str:
 def is_deleted_with_container(path: str, container: t.Mapping[str, t.Any]) -> bool:
     """Return whether the host path ``path`` is in an anonymous volume, and the container runs with ``--rm``.
 
-    Such a container deletes its anonymous volumes when it stops. The volume is recognized by its path alone, and the
-    container's mounts are not checked.
+    Such a container deletes its anonymous volumes when it stops.
     """
     match = _VOLUME.match(path)
     is_anonymous = match is not None and _ANONYMOUS.match(match.group(1)) is not None
@@ -86,10 +84,7 @@ def shares_network(container: t.Mapping[str, t.Any]) -> bool:
 
 
 def is_reachable_by_clients(environment: t.Mapping[str, str], published: Published) -> bool:
-    """Return whether the container publishes the port of a client listen URL that is not on its loopback interface.
-
-    etcd's default URL applies if ``environment`` has no client listen URLs.
-    """
+    """Return whether the container publishes the port of a client listen URL that is not on its loopback interface."""
     urls = (environment.get(CLIENTS) or _DEFAULTS[CLIENTS]).split(",")
     return any(_published_addresses(parse_url(url.strip()), published) for url in urls)
 
@@ -99,8 +94,6 @@ def translate_to_host(environment: t.Mapping[str, str], published: Published) ->
 
     The same machines can reach the translated server: it listens on the published addresses, and on loopback for ports
     that are not published.
-
-    etcd's default client and peer listen URLs apply if their variables are missing. An empty variable stays empty.
     """
     settings = {**{name: url for name, url in _DEFAULTS.items() if not environment.get(name)}, **environment}
     return {
@@ -110,11 +103,7 @@ def translate_to_host(environment: t.Mapping[str, str], published: Published) ->
 
 
 def _translate_urls(urls: str, published: Published) -> str:
-    """Replace each of a container's comma-separated listen URLs with URLs for its published addresses.
-
-    A URL that is on loopback or not published moves to ``127.0.0.1``, with the host's port if the port is published.
-    Duplicates and addresses that a wildcard address covers are dropped. URLs of Unix sockets are kept unchanged.
-    """
+    """Replace each of a container's comma-separated listen URLs with URLs for its published addresses."""
     found: dict[tuple[str, str], str] = {}
     for url in urls.split(","):
         parts = parse_url(url.strip())

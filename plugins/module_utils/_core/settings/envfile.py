@@ -89,10 +89,7 @@ def _quoted(value: str) -> str:
 
 
 def _validated_items(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, str]]:
-    """Yield the names and values of the variables, sorted by name.
-
-    :raises InvalidInput: a name is invalid, or a value has control characters or is too large.
-    """
+    """Yield the names and values of the variables, sorted by name."""
     for key, value in sorted(environment.items()):
         if not _NAME.match(key):
             raise InvalidInput(

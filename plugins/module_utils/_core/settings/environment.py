@@ -77,8 +77,8 @@ def changes(
 ) -> tuple[Change, ...]:
     """Return the differences between two environments, sorted by name and with secrets hidden.
 
-    Ignore variables that start with a prefix in ``ignore`` (by default the settings for the first start),
-    ``UNMANAGED_VARIABLES``, and file digests (``QUORUM_DIGEST_*``) that only one of the environments has.
+    ``ignore`` holds prefixes of variable names. ``UNMANAGED_VARIABLES``, and file digests that only one of the
+    environments has, are always ignored.
     """
     before, after = redact(before), redact(after)
     keys = [

@@ -54,10 +54,9 @@ def render_environment(environment: t.Mapping[str, str]) -> str:
 def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
     """Render the wrapper as a shell script that runs etcdctl on the host, or in ``command.container`` if that is set.
 
-    The script converts connection options such as ``--endpoints`` to ``ETCDCTL_*`` variables, and runs etcdctl with the
-    other arguments. On the host, ``environment`` has the default variables, and the caller's own variables take
-    precedence. A container already has its variables, so ``environment`` is ignored, and only the connection variables
-    that are set are passed on.
+    On the host, ``environment`` has the default variables, and the caller's own variables take precedence. A container
+    already has its variables, so ``environment`` is ignored, and only the connection variables that are set are passed
+    on.
     """
     names = [f"ETCDCTL_{option.upper()}" for option in _OPTIONS]
     lines = ["#!/bin/sh", "# etcdctl for one instance, written by quorum.etcd. Options and variables take precedence."]

@@ -25,8 +25,7 @@ def variable_for_flag(flag: str) -> str:
 def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
     """Convert flags such as ``--name=n1``, ``-name n1`` or ``--enable-pprof`` to ``ETCD_*`` variables.
 
-    A flag without ``=`` takes the next word as its value, or is ``true`` if there is no next word or that word starts
-    with a dash. Other words are ignored. If a flag is repeated, the last value wins.
+    If a flag is repeated, the last value wins.
     """
     variables: dict[str, str] = {}
     remaining = list(words)
@@ -42,10 +41,7 @@ def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
 
 
 def setting_text(value: t.Any) -> str:
-    """Convert a JSON or YAML value to the string that etcd expects in a variable.
-
-    A list is joined with commas, a boolean becomes ``true`` or ``false``, and ``None`` becomes an empty string.
-    """
+    """Convert a JSON or YAML value to the string that etcd expects in a variable."""
     if isinstance(value, list):
         return ",".join(map(setting_text, value))
     return str(value).lower() if isinstance(value, bool) else "" if value is None else str(value)
@@ -54,13 +50,11 @@ def setting_text(value: t.Any) -> str:
 def with_absolute_paths(settings: t.Mapping[str, str], directory: str) -> dict[str, str]:
     """Resolve the relative paths in the settings of a server that was started in ``directory``.
 
-    These are the log files, the Unix sockets in listen URLs, the WAL directory, and the ``ETCD_*_FILE`` settings except
-    ``ETCD_CONFIG_FILE``. ``settings`` are environment variables. The result has all other variables unchanged,
-    including the data directory.
+    ``settings`` are environment variables. The data directory and ``ETCD_CONFIG_FILE`` are left unchanged.
     """
 
     def absolute(name: str, value: str) -> str:
-        """Resolve a setting's log files, Unix sockets, WAL directory or file path. Return other values unchanged."""
+        """Resolve a setting's log files, Unix sockets, WAL directory or file path."""
         if name == "ETCD_LOG_OUTPUTS":
             return ",".join(
                 item if item in _LOG_STREAMS else posixpath.join(directory, item)

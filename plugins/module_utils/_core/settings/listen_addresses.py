@@ -20,8 +20,7 @@ Address = t.Tuple[str, int]
 def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Address, ...]:
     """Return the ``(host, port)`` pairs that a server occupies on its host.
 
-    If ``unit`` has ``--publish`` options, these are the published addresses, and ``environment`` is ignored. Otherwise
-    they come from all ``ETCD_LISTEN_*`` URLs that have a host and a port.
+    If ``unit`` has ``--publish`` options, these are the published addresses, and ``environment`` is ignored.
 
     :raises ValueError: a URL has an invalid port or IPv6 address.
     """
@@ -52,8 +51,7 @@ def settings_listening_on(text: str, environment: t.Mapping[str, str]) -> tuple[
 def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[str]) -> tuple[str, ...]:
     """Return the distinct IP addresses in ``addresses`` that are not among the host's ``assigned`` addresses.
 
-    Host names, loopback addresses and wildcard addresses are skipped. An empty ``assigned`` means that the host's
-    addresses are unknown, and the result is then empty.
+    An empty ``assigned`` means that the host's addresses are unknown, and the result is then empty.
     """
     specific = [
         str(ip) for ip in (parse_ip(host) for host, _port in addresses) if ip is not None and not ip.is_unspecified

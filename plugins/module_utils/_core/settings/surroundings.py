@@ -60,11 +60,7 @@ _VARIABLES = re.compile(r"(?:GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT
 
 
 def directives(unit: str) -> dict[str, list[str]]:
-    """Parse a unit into the values of each directive, with one value for each assignment. Sections are merged.
-
-    An empty assignment resets the directive. List directives accumulate values, and other directives keep the last
-    value.
-    """
+    """Parse a unit into the values of each directive, with one value for each assignment. Sections are merged."""
     values: dict[str, list[str]] = {}
     for line in _CONTINUED.sub(" ", unit).splitlines():
         name, equals, value = (word.strip() for word in line.partition("="))
@@ -83,12 +79,7 @@ def unit_directives(unit: str) -> dict[str, list[str]]:
     """Return the directives of a unit that do more than run etcd, such as limits, dependencies and hooks.
 
     List values are split into words, and commands are reduced to their executables, because arguments may contain
-    secrets. The following are omitted, as are directives that have no value left:
-
-    * Directives that the collection's unit replaces, such as ``User``, ``Restart``, ``Environment`` and sandboxing.
-    * An ``ExecStart`` that runs etcd, a container engine, or a wrapper such as a shell.
-    * Other commands that only use routine programs such as ``mkdir`` or ``docker``.
-    * Routine values, such as ``no``, standard targets and the services of container engines.
+    secrets.
     """
     found: dict[str, list[str]] = {}
     for name, values in directives(unit).items():
@@ -110,11 +101,7 @@ def unit_directives(unit: str) -> dict[str, list[str]]:
 
 
 def _program_to_keep(command: str) -> list[str]:
-    """Return the executable of a hook in a list, or an empty list if the hook only runs routine programs.
-
-    Routine programs match ``_PREPARING``, such as ``mkdir``, ``chown``, ``docker`` and ``sleep``. A leading ``env`` is
-    skipped. For ``sh -c``, the result is the shell unless every command of the script is routine.
-    """
+    """Return the executable of a hook in a list, or an empty list if the hook only runs routine programs."""
     words = _without_env(command.split())
     programs = words[:1]
     if _SHELL.match(posixpath.basename(words[0])) and words[1:2] == ["-c"]:
@@ -130,11 +117,7 @@ def _without_env(words: list[str]) -> list[str]:
 
 
 def container_directives(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
-    """Return the CPU, memory and OOM limits of an inspected container as systemd directives.
-
-    The directives are ``AllowedCPUs``, ``CPUQuota`` (percent, from ``--cpus`` but not ``--cpu-quota``), ``MemoryMax``
-    (bytes) and ``OOMScoreAdjust``. A limit that is unset or 0 is omitted.
-    """
+    """Return the CPU, memory and OOM limits of an inspected container as systemd directives."""
     host = container.get("HostConfig", {})
     limits = {
         "AllowedCPUs": host.get("CpusetCpus"),
@@ -149,9 +132,6 @@ def process_directives(
     environment: t.Mapping[str, str], outputs: t.Sequence[str], processors: int
 ) -> dict[str, list[str]]:
     """Return selected variables and the log files of a process as systemd directives.
-
-    ``Environment`` has the non-empty Go runtime variables, ``SSL_CERT_DIR``, ``SSL_CERT_FILE`` and ``TZ``.
-    ``StandardOutput`` and ``StandardError`` are ``append:PATH``. Directives without a value are omitted.
 
     :param outputs: the targets of standard output and standard error. Only absolute paths outside ``/dev`` and
         ``/proc`` count as log files.
@@ -177,8 +157,7 @@ def lost_directives(before: Directives, after: Directives) -> dict[str, tuple[st
     """Return the values of each directive that ``before`` has and ``after`` lacks.
 
     A single-valued directive that ``after`` sets to another value is included only if the new value is a lower number
-    without a unit. Directives that lose nothing are omitted. The values of ``after`` are compared word by word, without
-    quotes and command prefixes such as ``-``.
+    without a unit.
     """
     lost = {}
     for name, values in before.items():
@@ -194,7 +173,7 @@ def lost_directives(before: Directives, after: Directives) -> dict[str, tuple[st
 def _is_lower(limit: str, before: str) -> bool:
     """Return whether ``limit`` is a number, and ``before`` is a higher number or ``infinity``.
 
-    For ``SOFT:HARD``, compare the hard limits. Values with a unit, such as ``2G``, return false.
+    Values with a unit, such as ``2G``, return false.
     """
     now, then = (text.rpartition(":")[2] for text in (limit, before))
     return now.isdigit() and (then == "infinity" or (then.isdigit() and int(now) < int(then)))

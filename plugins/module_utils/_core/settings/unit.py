@@ -47,17 +47,11 @@ def unit_drift(
 ) -> tuple[Change, ...]:
     """Return a change if the process needs a restart for a reason that the digests do not show, else ``()``.
 
-    ``written`` is the text of the unit on the host, or ``None`` if it is missing. It is compared with the text
-    ``desired`` without comments and without the lines that require no restart. The first case that applies decides:
+    Such reasons are the machine's proxy variables in the process, a restart after the unit was edited by hand, and an
+    ``interrupted`` update that has corrected the unit, but has not restarted the server.
 
-    1. The process has the machine's proxy variables: return a ``proxy`` change.
-    2. The time at which the unit was written (``service.defined``) is unknown: return ``()``.
-    3. The units differ, and the process started after the unit was written: return a ``unit`` change. The unit was
-       edited by hand, and the server was then restarted.
-    4. The units are equal, the process started before the unit was written, and an update was ``interrupted``: return a
-       ``unit`` change. The update has corrected the unit, but has not restarted the server.
-
-    Start times are only accurate to a second.
+    ``written`` is the text of the unit on the host, or ``None`` if it is missing. Start times are only accurate to a
+    second.
     """
     if process.proxy:
         return (Change("proxy", process.proxy, None),)
@@ -71,9 +65,8 @@ def unit_drift(
 def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     """Return a change for each directive that differs between the ``written`` unit on the host and the desired unit.
 
-    If there is no written unit, the only change is that the unit is written. The values of commands, variables and
-    comments are omitted, because users may have put secrets into them. The result is never empty: if all directives are
-    equal, it reports a different order.
+    The values of commands, variables and comments are omitted, because users may have put secrets into them. The result
+    is never empty: if all directives are equal, it reports a different order.
     """
     if not written:
         return (Change("unit", None, "written"),)
@@ -106,13 +99,8 @@ def _directives(unit: str) -> dict[str, str]:
 def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[str, ...]:
     """Return the distinct names of the variables and directives with which a drop-in changes how etcd starts.
 
-    * The ``ETCD_*`` and ``QUORUM_*`` variables that ``Environment`` sets, except for ``UNMANAGED_VARIABLES``.
-    * ``ExecStart``, if the drop-in sets a command.
-    * ``UnsetEnvironment``, if it names a variable with one of these prefixes.
-    * ``EnvironmentFile``, if the file sets a variable with one of these prefixes. ``read`` returns a file's content or
-      ``None``. It receives the directive's value unchanged, including any leading ``-``.
-
-    ``drop_in`` is the text of the drop-in.
+    ``drop_in`` is the text of the drop-in. ``read`` receives the value of ``EnvironmentFile`` unchanged, including any
+    leading ``-``, and returns the file's content or ``None``.
     """
     found: list[str] = []
     for directive, value in [(name, value) for name, values in directives(drop_in).items() for value in values]:
@@ -143,7 +131,7 @@ def split_words(value: str) -> list[str]:
 def path_on_host(unit: str, path: str) -> str:
     """Translate a path in the unit's container to the path on the host. Return a path outside all volumes unchanged.
 
-    ``unit`` is the text of the unit. Its first ``--volume`` option that contains ``path`` applies.
+    ``unit`` is the text of the unit.
     """
     for outside, inside in _VOLUME.findall(unit):
         if path == inside:
@@ -173,9 +161,9 @@ def conflicting_drop_ins(
 ) -> list[str]:
     """Describe each drop-in that keeps the unit from starting the desired server, such as ``FILE has ExecStart``.
 
-    ``drop_ins`` has the result of ``start_overrides`` for each file. ``ExecStart`` always conflicts. Nothing else
-    conflicts if the ``desired`` unit runs a container, which receives only the variables on its command line. Otherwise
-    every override conflicts, except for variables in ``environment``, because the environment file takes precedence.
+    ``drop_ins`` has the result of ``start_overrides`` for each file. A container receives only the variables on its
+    command line, so only ``ExecStart`` conflicts with it. Variables in ``environment`` do not conflict, because the
+    environment file takes precedence.
     """
     contained = in_container(desired)
     return [

@@ -78,10 +78,7 @@ class HostTool:
     """
 
     def __init__(self, release_dir: str = "", *, archive: str = "", checksum: str = "") -> None:
-        """Derive the tool's path from ``release_dir``, and decode the Base64 ``archive``. No file is accessed.
-
-        ``DEFAULT_DIRECTORY`` applies if ``release_dir`` is not an absolute path.
-        """
+        """Derive the tool's path from ``release_dir``, and decode the Base64 ``archive``."""
         self.directory = release_dir if os.path.isabs(release_dir) else DEFAULT_DIRECTORY
         self.path = os.path.join(self.directory, FILE_NAME)
         self._archive = base64.b64decode(archive)
@@ -97,10 +94,7 @@ class HostTool:
         return None if find_untrusted(self.path) else read_identity(self.path)
 
     def is_current(self) -> bool:
-        """Return whether the host has an intact, trusted tool that is the desired tool or has a higher version.
-
-        Without an ``archive``, compare with ``VERSION`` and the given ``checksum``.
-        """
+        """Return whether the host has an intact, trusted tool that is the desired tool or has a higher version."""
         installed = self.read_installed()
         desired = read_identity(io.BytesIO(self._archive)) or ToolIdentity(VERSION, self._checksum)
         return installed is not None and installed.satisfies(desired)
@@ -128,9 +122,8 @@ class HostTool:
 def stable_interpreter_path(python: str) -> str:
     """Return a path to this interpreter that survives an upgrade of the distribution.
 
-    Ansible prefers paths such as /usr/bin/python3.11, which the next release of the distribution removes. The result is
-    ``/usr/bin/python3`` if that is the same file. ``python`` is returned unchanged if it is not the default version, or
-    belongs to a virtual environment with its own libraries.
+    Ansible prefers paths such as /usr/bin/python3.11, which the next release of the distribution removes. The path of a
+    virtual environment is kept, because the environment has its own libraries.
     """
     in_environment = os.path.exists(os.path.join(os.path.dirname(python), "../pyvenv.cfg"))
     with contextlib.suppress(OSError):
@@ -141,6 +134,6 @@ def stable_interpreter_path(python: str) -> str:
 def is_stable_interpreter(python: str) -> bool:
     """Return whether the interpreter exists and is not a versioned alias of ``/usr/bin/python3``.
 
-    An upgrade of the distribution may remove such an alias. The interpreter of a virtual environment is no alias.
+    An upgrade of the distribution may remove such an alias.
     """
     return os.path.exists(python) and stable_interpreter_path(python) == python

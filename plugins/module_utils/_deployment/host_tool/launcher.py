@@ -53,7 +53,7 @@ class DrainCommand:
     """The ``etcd-away`` launcher of one instance, with its options and the host tool that it starts."""
 
     def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:
-        """Derive the paths of the script, its options file and its link. No file is accessed.
+        """Derive the paths of the script, its options file and its link.
 
         ``options`` are the options of the module ``server`` that belong in ``away.json``.
         """
@@ -72,13 +72,7 @@ class DrainCommand:
     def missing(self) -> bool:
         """Return whether the drain command must be written again.
 
-        Return false if the controller has not requested a host tool, or if this user may not read the files. Otherwise
-        return true in any of these cases:
-
-        * The script or its options file is missing or invalid, or another user can change it.
-        * The script is outdated or not executable, or the path of its interpreter is not stable.
-        * A desired option differs from the stored options. Additional stored options are ignored.
-        * The link does not exist, or the host tool is not current.
+        Return false if the controller has not requested a host tool, or if this user may not read the files.
         """
         if not self._tool.is_requested:
             return False
@@ -107,8 +101,6 @@ class DrainCommand:
         """Install the host tool, then write the options, the launcher script and its link on the PATH.
 
         The script is replaced atomically and after the tool, so units find a working command at any time.
-
-        The configuration directory is first made writable by root only. An existing file at the link's path is kept.
 
         :raises Refused: a directory belongs to a user other than root and the service user.
         :raises OSError: a file cannot be written.

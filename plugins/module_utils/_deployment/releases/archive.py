@@ -73,8 +73,6 @@ def publish(staged: str, dest: str, previous: str) -> None:
     An existing ``dest`` is first renamed to ``previous``.
 
     Processes that run a replaced release are not affected, because they keep its files open.
-
-    If ``staged`` cannot be renamed, ``previous`` is renamed back, and the ``OSError`` is raised.
     """
     for name in os.listdir(staged):
         sync(os.path.join(staged, name))

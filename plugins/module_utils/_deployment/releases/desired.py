@@ -100,8 +100,6 @@ def password_masks(sources: t.Iterable[str]) -> set[str]:
     """Return the strings to mask in any output, so that the passwords in the sources' URLs stay secret.
 
     Each string has the form ``:PASSWORD@``, so that the same word is not masked elsewhere, for example in a path.
-
-    Each password is included both as written and percent-decoded.
     """
     parts = map(url_password, sources)
     return {f":{word}@" for password in parts if password for word in (password, urllib.parse.unquote(password))}
@@ -117,14 +115,11 @@ def desired_release(
     arch: str = "",
     cache: str = "",
 ) -> DesiredRelease:
-    """Validate the module's options and return the desired release. ``machine`` is the output of ``uname -m``.
+    """Validate the module's options and return the desired release.
 
-    Paths, sources and checksums are normalized, and ``arch`` defaults to the architecture of ``machine``. ``runs_here``
-    is true if the release is for that architecture.
+    ``machine`` is the output of ``uname -m``.
 
-    :raises InvalidInput: the version is not exact, ``dest`` or ``cache`` is relative, ``dest`` is the root directory,
-        there is no source, a source is neither ``go`` nor a supported URL, or ``arch`` or a checksum is malformed. The
-        message lists all problems.
+    :raises InvalidInput: an option is not valid. The message lists all problems.
     """
     errors: list[str] = []
     parsed = Version.parse_or_none(version)
@@ -170,12 +165,7 @@ def _is_url(source: str) -> bool:
 
 
 def _parse_checksums(checksums: t.Mapping[str, t.Any]) -> tuple[dict[str, dict[str, str]], list[str]]:
-    """Normalize ``{version: {architecture: checksum}}``, and return the result and a list of error messages.
-
-    Versions lose a leading ``v``, and checksums become lowercase digits without a ``sha256:`` prefix. An invalid
-    version, or a value that is not a mapping, is reported and omitted. An invalid checksum is reported but stays in the
-    result.
-    """
+    """Normalize ``{version: {architecture: checksum}}``, and return the result and a list of error messages."""
     result: dict[str, dict[str, str]] = {}
     errors: list[str] = []
     for version, arches in checksums.items():

@@ -79,10 +79,7 @@ class UrlFetcher:
         answer.close()
 
     def _stream(self, url: str, *, limit: int, write: t.Callable[[bytes], t.Any]) -> None:
-        """Pass the content of a URL to ``write`` in chunks.
-
-        :raises ReleaseError: the file cannot be fetched or written, is truncated, or exceeds ``limit`` bytes.
-        """
+        """Pass the content of a URL to ``write`` in chunks."""
         got = 0
         try:
             answer, length = self._open(url)
@@ -100,11 +97,7 @@ class UrlFetcher:
             raise ReleaseError(f"ended after {got} of {length} bytes")
 
     def _open(self, url: str, headers: dict[str, str] | None = None) -> tuple[t.Any, int | None]:
-        """Open a URL, and return the response and its length in bytes, or ``None`` if the length is unknown.
-
-        A ``file`` URL opens the local file. Any other URL is requested with ``headers``, following safe redirects, with
-        one timeout for the whole call.
-        """
+        """Open a URL, and return the response and its length in bytes, or ``None`` if the length is unknown."""
         parts = parse_url(url)
         if parts.scheme == "file":
             return _open_file(parts.path)
@@ -114,12 +107,7 @@ class UrlFetcher:
         return answer, int(length) if length and length.isdigit() else None
 
     def _follow_redirects(self, url: str, headers: dict[str, str] | None) -> t.Any:
-        """Open a URL and follow safe redirects. ``open_url`` itself would follow a redirect from https to http.
-
-        Return the open response. HTTP and network errors are raised unchanged.
-
-        :raises ReleaseError: a redirect is unsafe, or there are too many redirects.
-        """
+        """Open a URL and follow safe redirects. ``open_url`` itself would follow a redirect from https to http."""
         for _redirect in range(_MAX_REDIRECTS):
             try:
                 return open_url(
@@ -138,11 +126,7 @@ class UrlFetcher:
         raise ReleaseError(f"redirects more than {_MAX_REDIRECTS} times")
 
     def _failed(self, error: BaseException) -> ReleaseError:
-        """Convert an HTTP, network or file error to a ``ReleaseError`` with a phrase such as ``timed out after 5 s``.
-
-        The detail ``missing`` is true for HTTP 404 and 410 and for a file that does not exist. For an HTTP error, the
-        response is closed, and the detail ``challenge`` has its ``WWW-Authenticate`` header.
-        """
+        """Convert an HTTP, network or file error to a ``ReleaseError`` with a short reason."""
         if isinstance(error, urllib.error.HTTPError):
             error.close()
             missing, challenge = error.code in (404, 410), error.headers.get("WWW-Authenticate", "")

@@ -81,8 +81,7 @@ class GoBuilder:
     def __call__(self, version: Version, arch: str, workdir: str) -> dict[str, str]:
         """Build ``etcd``, ``etcdctl`` and ``etcdutl`` in ``workdir``, and return their paths by name.
 
-        The source code comes from a Go module proxy, and a toolchain is downloaded if no suitable Go is installed. A
-        build takes several minutes and up to 2 GB of disk space. If ``workdir`` is an empty string, only check that a
+        A build takes several minutes and up to 2 GB of disk space. If ``workdir`` is an empty string, only check that a
         module proxy has this version, and return an empty dictionary.
 
         :raises ReleaseError: the version is older than 3.5, no proxy has it, no Go is available, or the build failed.
@@ -126,10 +125,7 @@ class GoBuilder:
         return {name: os.path.join(out, name) for name in PACKAGES}
 
     def _execute(self, args: list[str], *, cwd: str, environ: dict[str, str]) -> tuple[int, str, str]:
-        """Run a command and return its exit code, stdout and stderr. The code is 127 if it cannot be executed.
-
-        ``environ`` is added to the current environment.
-        """
+        """Run a command and return its exit code, stdout and stderr. The code is 127 if it cannot be executed."""
         try:
             return self.run(args, cwd=cwd, environ_update=environ)
         except OSError as error:
@@ -149,13 +145,7 @@ class GoBuilder:
         return max(toolchains, key=operator.attrgetter("version"), default=None)
 
     def _proxies(self, installed: _Go | None, workdir: str) -> list[str]:
-        """Return the module proxy URLs in ``GOPROXY``, without ``direct`` and without the entries from ``off`` on.
-
-        The setting comes from the environment, else from ``go env`` of the ``installed`` Go, else it is Go's default
-        proxy.
-
-        :raises ReleaseError: the setting contains no proxy.
-        """
+        """Return the module proxy URLs in ``GOPROXY``, without ``direct`` and without the entries from ``off`` on."""
         setting = self.environ.get("GOPROXY", "")
         if not setting and installed is not None:
             rc, out, _err = self._execute([installed.path, "env", "GOPROXY"], cwd=workdir, environ={})
@@ -177,8 +167,6 @@ class GoBuilder:
 
         Return the list of proxies from that proxy on, and the Go version that the build needs: the version in
         ``go.mod``, but at least 1.21.
-
-        :raises ReleaseError: no proxy has the version.
         """
         reasons: list[str] = []
         for number, proxy in enumerate(proxies):
@@ -198,15 +186,7 @@ class GoBuilder:
     def _choose_go(self, installed: _Go | None, needs: Version, proxies: list[str], workdir: str) -> _Go:
         """Return the Go to build with, and download the pinned toolchain if necessary.
 
-        The first choice that applies is returned:
-
-        1. The ``installed`` Go, if it has at least the version ``needs``.
-        2. An installed Go 1.21 or newer, which downloads a newer toolchain by itself, if the pinned toolchain is older
-           than ``needs`` or does not exist for this machine.
-        3. The pinned toolchain, even if it is older than ``needs``.
-        4. An installed Go 1.21 or newer, if the pinned toolchain cannot be fetched.
-
-        :raises ReleaseError: no choice applies.
+        The result may be older than ``needs``, because Go 1.21 and newer download a newer toolchain by themselves.
         """
         if installed is not None and installed.version >= needs:
             return installed
@@ -231,12 +211,7 @@ class GoBuilder:
             raise
 
     def _fetch_toolchain(self, proxies: list[str], workdir: str) -> str:
-        """Unpack the pinned toolchain from the cache or from a proxy, and return the path of its ``go`` binary.
-
-        The toolchain is verified and unpacked below ``workdir``. A downloaded archive is added to the cache.
-
-        :raises ReleaseError: no proxy provides an archive with the pinned hash.
-        """
+        """Unpack the pinned toolchain from the cache or from a proxy, and return the path of its ``go`` binary."""
         name = f"v0.0.1-go{TOOLCHAIN}.linux-{upstream_arch(self.machine)}"
         root = os.path.join(workdir, "toolchain")
         cached = os.path.join(self.cache, GO, f"{name}.zip") if self.cache else ""
@@ -263,10 +238,7 @@ class GoBuilder:
     def _unpack_toolchain(self, archive: str, root: str, name: str) -> str:
         """Unpack a toolchain archive into ``root``, verify its hash, and return the path of its ``go`` binary.
 
-        ``name`` is the module version, ``v0.0.1-goVERSION.linux-ARCH``. The toolchain's binaries are made executable,
-        and its ``go.mod`` files are restored.
-
-        :raises ReleaseError: the archive is corrupt, or does not have the pinned hash.
+        ``name`` is the module version, ``v0.0.1-goVERSION.linux-ARCH``.
         """
         got = unpack_module(archive, root, f"golang.org/toolchain@{name}/")
         if got != TOOLCHAIN_HASHES[upstream_arch(self.machine)]:
@@ -327,7 +299,7 @@ def _cache_toolchain(archive: str, cached: str) -> None:
 
 
 def _parse_go_version(match: t.Match[str]) -> Version:
-    """Convert a regular expression match of a Go version to a ``Version``. A missing patch number becomes 0."""
+    """Convert a regular expression match of a Go version to a ``Version``."""
     return Version(*map(int, match.groups(default="0")))
 
 

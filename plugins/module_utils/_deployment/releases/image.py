@@ -43,8 +43,6 @@ def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: boo
     asked directly, because not every engine has a command for this. Pulling is left to the engine, which has the
     logins, mirrors and certificates.
 
-    If the registry asks for a token, the request is repeated with an anonymous token.
-
     :param insecure: connect without TLS.
     """
     path = image.repository.partition("/")[2]
@@ -144,9 +142,7 @@ def desired_image(
 ) -> DesiredImage:
     """Validate the module's options and return the desired image. The default source is the image's name.
 
-    A ``file://`` source becomes a path, a ``controller://`` source stays a string, and any other source is an image
-    name whose tag defaults to the tag of ``name``. ``registries`` maps host names to the settings ``ca`` and
-    ``insecure``. A leading ``v`` is removed from ``version``.
+    ``registries`` maps host names to the settings ``ca`` and ``insecure``.
 
     :raises InvalidInput: the name, a source or a registry entry is malformed, or ``timeout`` is not positive. The
         message lists all problems.
@@ -187,8 +183,7 @@ def desired_image(
 def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_mode: bool = False) -> InstallResult:
     """Pull or load the desired image, unless the engine already has an image of that name that passes verification.
 
-    The sources are tried in order, and the first image that has the desired digest and etcd version is tagged with the
-    desired name. A pull also installs the CA certificate that is configured for its registry.
+    A pull also installs the CA certificate that is configured for its registry.
 
     In check mode, nothing is installed and the engine may be missing. The first source that does not certainly lack the
     image counts as a success, for which ``fetcher`` asks the registries.
@@ -235,10 +230,7 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
 def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> str:
     """Load or pull the image from one source, verify it, and tag it with the desired name. Return the image ID.
 
-    A string ``source`` is the path of an archive. If a rejected image has arrived under the desired name, and that name
-    was unused before, the name is removed again.
-
-    :raises _SourceFailed: the image cannot be fetched or tagged, or fails verification.
+    A string ``source`` is the path of an archive.
     """
     name = str(desired.name)
     before = engine.image_id(name)
@@ -256,7 +248,7 @@ def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> 
 def _check_source(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -> str:
     """Raise ``_SourceFailed`` if the archive ``source`` does not exist, or the registry reports the image as missing.
 
-    Otherwise return an empty string, because the image ID is unknown without fetching the image.
+    The result is an empty string, because the image ID is unknown without fetching the image.
     """
     if isinstance(source, str):
         if not os.path.isfile(source):
@@ -290,8 +282,6 @@ def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
     """Load an archive in the format of ``docker save`` into the engine, and return the ID of its only image.
 
     The image may have several tags, which the engine reports on separate lines or as a comma-separated list.
-
-    :raises _SourceFailed: the archive is missing, cannot be loaded, or does not contain exactly one image.
     """
     if not os.path.isfile(path):
         raise _SourceFailed("does not exist")
@@ -306,14 +296,7 @@ def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
 
 
 def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
-    """Install the registry's CA certificate if one is configured, pull the image, and return the image ID.
-
-    The image is pulled by the desired digest, if there is a digest. Podman skips TLS verification for an insecure
-    registry.
-
-    :raises _SourceFailed: the pull fails or times out.
-    :raises ReleaseError: the CA certificate cannot be installed.
-    """
+    """Install the registry's CA certificate if one is configured, pull the image, and return the image ID."""
     source = _with_desired_digest(source, desired)
     registry = desired.registries.get(source.registry, RegistrySettings())
     if registry.ca:
@@ -331,8 +314,7 @@ def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
 def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, engine: Engine) -> str:
     """Describe a failed pull in a phrase that follows the source's name, such as ``cannot be pulled (REASON)``.
 
-    ``problem`` is the engine's output. If Docker rejects a registry that has no TLS, the phrase says how to allow the
-    registry.
+    ``problem`` is the engine's output.
     """
     text = _extract_reason(problem)
     if engine.name == "docker" and "server gave HTTP response to HTTPS client" in problem:
@@ -343,10 +325,7 @@ def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, e
 
 
 def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
-    """Raise ``_SourceFailed`` unless the image has the desired digest and etcd version, where these are specified.
-
-    The version is checked by running etcd in a temporary container.
-    """
+    """Raise ``_SourceFailed`` unless the image has the desired digest and etcd version, where these are specified."""
     if desired.name.digest and desired.name.digest not in engine.digests(image):
         raise _SourceFailed(f"does not have the digest {desired.name.digest}")
     if not desired.version:
@@ -359,7 +338,7 @@ def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
 
 
 def _tag(image: str, name: ImageName, engine: Engine) -> None:
-    """Tag an image with ``name``, without its digest. Raise ``_SourceFailed`` if the engine reports an error."""
+    """Tag an image with ``name``, without its digest."""
     code, out, problem = engine.call("tag", image, name.tagged)
     if code:
         raise _SourceFailed(f"cannot be tagged as {name.tagged} ({_extract_reason(problem or out)})")
@@ -368,8 +347,7 @@ def _tag(image: str, name: ImageName, engine: Engine) -> None:
 def install_registry_ca(registry: str, ca: str, directory: str) -> None:
     """Install the CA certificate of an image registry in an engine's certificate ``directory``.
 
-    The file ``REGISTRY/quorum-etcd.crt`` is written only if its content differs. The engine reads that directory for
-    each pull. ``ca`` is PEM content or the path of a file.
+    The engine reads that directory for each pull. ``ca`` is PEM content or the path of a file.
 
     :raises ReleaseError: the certificate cannot be read or written, or is not ASCII.
     """
@@ -392,10 +370,7 @@ def install_registry_ca(registry: str, ca: str, directory: str) -> None:
 
 
 def _extract_reason(text: str) -> str:
-    """Return the line of an engine's output about a full disk, or else the last line, without its error prefix.
-
-    Empty output results in ``no reason given``.
-    """
+    """Return the line of an engine's output about a full disk, or else the last line, without its error prefix."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     last = next(filter(reports_full_disk, lines), lines[-1] if lines else "no reason given")
     return re.sub(r"^(Error: |Error response from daemon: )+", "", last).rstrip(".,")

@@ -81,10 +81,6 @@ class InstallResult:
 def installed_release(dest: str) -> Release | None:
     """Return the release that the manifest in ``dest`` describes, or ``None`` if the release is missing or not intact.
 
-    The manifest must list all binaries of its version. Each listed file must be a regular file that everyone can read
-    and execute, and must have its listed checksum. If this process is root, no other user may be able to change an
-    entry of ``dest``.
-
     Verifying the checksums takes 0.1 s for the 60 MB of etcd 3.6.
     """
     try:
@@ -117,10 +113,6 @@ def ensure(
     """Install the desired release unless it is already installed. Concurrent calls with the same ``dest`` are safe.
 
     In check mode, only check that a source has the release.
-
-    The release comes from the cache or from the first source that passes verification, and replaces a different or
-    damaged release in ``dest``. Temporary directories of interrupted runs are removed, even if the release is already
-    installed. Check mode warns if the disk space may not be enough.
 
     :param service_user: if this user owns the parent of ``dest``, the parent is given to root.
     :raises ReleaseError: the disk is full, or all sources failed. ``details["attempts"]`` has the reasons.
@@ -175,9 +167,6 @@ def _require_executable_mount(directory: str) -> None:
 def _make_trusted_parent(dest: str, service_user: str) -> None:
     """Create the parent of ``dest``, where releases are unpacked and run, and make it writable by root only.
 
-    The owner and mode are changed only if this process is root, and another user can change the path to the lock file
-    in that directory.
-
     :raises Refused: a user other than root and ``service_user`` owns the parent, or another user can change a directory
         above it.
     """
@@ -203,10 +192,7 @@ def describe_progress(desired: DesiredRelease) -> str:
 
 
 def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | None, previous: str) -> InstallResult:
-    """Write the manifest and move the staged release into place. A replaced release moves to the path ``previous``.
-
-    Return the result of the installation, with the attempts and warnings of ``staged``.
-    """
+    """Write the manifest and move the staged release into place. A replaced release moves to the path ``previous``."""
     source = staged.attempts[-1].source
     after = Release(str(desired.version), desired.arch, source, staged.checksum, staged.files)
     manifest = json.dumps(dataclasses.asdict(after), indent=2, sort_keys=True)
@@ -230,10 +216,7 @@ def _is_desired(release: Release | None, desired: DesiredRelease) -> bool:
 
 
 def _refuse_other_files(dest: str) -> None:
-    """Verify that ``dest`` is missing, or is a directory that contains only the files of a release.
-
-    :raises Refused: ``dest`` is a symbolic link, is not a directory, cannot be read, or contains other files.
-    """
+    """Raise ``Refused`` unless ``dest`` is missing, or is a directory that contains only the files of a release."""
     try:
         status = os.lstat(dest)
         entries = set(os.listdir(dest)) if stat.S_ISDIR(status.st_mode) else {""}

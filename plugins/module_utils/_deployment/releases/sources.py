@@ -80,7 +80,7 @@ class SourceSearch:
     """A search that tries the cache and then the sources of a release in order."""
 
     def __init__(self, desired: DesiredRelease, *, fetcher: UrlFetcher, run: RunCommand, builder: Builder) -> None:
-        """Store the arguments, and derive the names of the release's archive and binaries. Nothing is fetched."""
+        """Store the arguments, and derive the names of the release's archive and binaries."""
         self._desired = desired
         self._fetcher = fetcher
         self._run = run
@@ -101,8 +101,7 @@ class SourceSearch:
         def fetch(get: _FetchFunction) -> tuple[str, dict[str, str], str]:
             """Fetch and verify the binaries from one source, in a new directory below ``scratch``.
 
-            Return the directory of the binaries, their checksums by name, and the checksum of the archive. After a
-            ``ReleaseError``, the working directory is removed and the error is raised again.
+            Return the directory of the binaries, their checksums by name, and the checksum of the archive.
             """
             workdir = tempfile.mkdtemp(dir=scratch)
             try:
@@ -131,10 +130,7 @@ class SourceSearch:
         return tuple(self._warnings)
 
     def _try_sources(self, use: t.Callable[[_FetchFunction], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
-        """Call ``use`` with the fetch function of each source until it succeeds. Return its result and all attempts.
-
-        :raises ReleaseError: ``use`` has raised this error for every source. The message lists the reasons.
-        """
+        """Call ``use`` with the fetch function of each source until it succeeds. Return its result and all attempts."""
         attempts: list[Attempt] = []
         for source, get in self._sources():
             try:
@@ -162,14 +158,7 @@ class SourceSearch:
                 yield without_credentials(source), functools.partial(self._from_url, source)
 
     def _from_cache(self, workdir: str) -> _Fetched:
-        """Verify the release's archive in the cache, and unpack it into ``workdir`` unless that is an empty string.
-
-        A downloaded archive is tried first, with the pinned checksum or else the checksum in the cache's
-        ``SHA256SUMS``. If ``go`` is one of the sources, a built archive is tried next, always with the checksum in its
-        ``SHA256SUMS``.
-
-        :raises ReleaseError: the cache has no archive that passes verification.
-        """
+        """Verify the release's archive in the cache, and unpack it into ``workdir`` unless that is an empty string."""
         reasons: list[str] = []
         directories = [("kept", self._desired.cache)]
         if GO in self._desired.sources:
@@ -194,10 +183,8 @@ class SourceSearch:
     def _from_url(self, source: str, workdir: str) -> _Fetched:
         """Download, verify, unpack and cache the archive from ``source``, a mirror or the URL of the archive itself.
 
-        Return the paths of the binaries in ``workdir``, and the archive's checksum. If ``workdir`` is an empty string,
-        only check that the archive and its checksum are available. Add a warning if the checksum is not pinned.
+        If ``workdir`` is an empty string, only check that the archive and its checksum are available.
 
-        :raises ReleaseError: the archive or its checksum is not available, or the archive fails verification.
         :raises OnController: the source is on the controller.
         """
         name = f"{self._top}.tar.gz"
@@ -235,8 +222,6 @@ class SourceSearch:
         """Build the release with Go, and store it as an archive in the cache if a cache is configured.
 
         If ``workdir`` is an empty string, only check that the source code is available.
-
-        :raises ReleaseError: the build is not possible, or failed.
         """
         built = self._builder(self._desired.version, self._desired.arch, workdir)
         if not (workdir and self._desired.cache):
@@ -248,10 +233,7 @@ class SourceSearch:
         return _Fetched(built, checksum)
 
     def _expected_checksum(self, sums: str) -> str:
-        """Return the archive's SHA-256 from the options, or else from the ``SHA256SUMS`` file at the URL ``sums``.
-
-        :raises ReleaseError: that file is needed, but cannot be fetched or does not list the archive.
-        """
+        """Return the archive's SHA-256 from the options, or else from the ``SHA256SUMS`` file at the URL ``sums``."""
         return self._pinned_checksum() or self._published_checksum(sums)
 
     def _pinned_checksum(self) -> str:
@@ -259,7 +241,7 @@ class SourceSearch:
         return self._desired.checksums.get(str(self._desired.version), {}).get(self._desired.arch, "")
 
     def _warn_if_not_pinned(self, source: str) -> None:
-        """Add a warning unless the archive's checksum is pinned. The warning is stronger for an ``http:`` source.
+        """Add a warning unless the archive's checksum is pinned.
 
         A checksum that comes from the same source as the archive only detects corruption.
         """
@@ -296,10 +278,7 @@ class SourceSearch:
     def _move_binaries(self, fetched: _Fetched, staged: str) -> tuple[str, dict[str, str]]:
         """Move the binaries to the new directory ``staged``, make them executable, and verify their version.
 
-        Return that directory and the SHA-256 checksums of the binaries by name. Binaries for another architecture are
-        not run.
-
-        :raises ReleaseError: a binary does not run on this machine, or reports a different version.
+        Return that directory and the SHA-256 checksums of the binaries by name.
         """
         os.mkdir(staged, 0o700)
         files: dict[str, str] = {}
@@ -333,7 +312,7 @@ class SourceSearch:
     def _cache_archive(self, archive: str, checksum: str, directory: str) -> None:
         """Store the archive in ``directory`` with the layout of a mirror, and add its checksum to ``SHA256SUMS``.
 
-        Do nothing if no cache is configured. A failure only adds a warning.
+        A failure only adds a warning.
         """
         if not self._desired.cache:
             return

@@ -35,9 +35,6 @@ class Dedicated:
 
         Return the previous configuration, and the outcome for the service.
 
-        Check mode only reports the outcome, and does not need dnsmasq. After a successful start, the saved copy of the
-        previous configuration and an obsolete file of upstream nameservers are removed.
-
         :param hosts: the entries in the hosts file. They are not written, but a change causes a restart.
         :param timeout: the seconds for dnsmasq to listen on ``port``.
         :param accepted: is called before the service starts, once the configuration, ``unit`` and the service have
@@ -82,9 +79,6 @@ class Dedicated:
 
     def remove(self) -> tuple[str, Outcome]:
         """Remove the configuration and the service. Return the previous configuration and the service's outcome.
-
-        The saved copy of the configuration and an obsolete file of upstream nameservers are removed too. Check mode
-        removes nothing.
 
         :raises Refused: the service belongs to another tool. The configuration files have already been removed.
         """

@@ -80,12 +80,8 @@ class Host:
     def serve(self) -> tuple[list[ContentChange], tuple[str, ...]]:
         """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file.
 
-        The dedicated service forwards other queries to the option ``upstream``, or else to the host's current name
-        servers. ``/etc/resolv.conf`` is updated if the option ``resolv_conf`` is set. With an existing dnsmasq, its
-        suboption ``fallback`` is always on.
-
         Return the changes, and the names of the existing dnsmasq services that received the records. There are no names
-        if the dedicated service is used. Check mode changes nothing.
+        if the dedicated service is used.
         """
         request = self._request
         hosts: list[ContentChange] = []
@@ -124,8 +120,7 @@ class Host:
     def remove(self) -> tuple[list[ContentChange], tuple[str, ...]]:
         """Restore ``/etc/resolv.conf``, and remove the hosts file block, the records and any dedicated service.
 
-        Return the changes, and the names of the existing dnsmasq services that had the records. Check mode changes
-        nothing.
+        Return the changes, and the names of the existing dnsmasq services that had the records.
         """
         restored = self._resolver.restore(check_mode=self._dry)
         changes = [*self._report_resolver(restored), self._write_hosts("")]
@@ -145,11 +140,7 @@ class Host:
         return [ContentChange(path, done.before, done.after, done.changed) for path, done in outcomes.items()]
 
     def _write_hosts(self, lines: str) -> ContentChange:
-        """Replace this service's block in the hosts file with ``lines``. An empty string removes the block.
-
-        A changed file also receives its default SELinux context. Return the content before and after. Check mode writes
-        nothing.
-        """
+        """Replace this service's block in the hosts file with ``lines``. An empty string removes the block."""
         path = self._request.hosts_file
         before, after = write_block(path, self._request.service, lines, check_mode=self._dry)
         if before != after and not self._dry:

@@ -79,8 +79,7 @@ def hold_queries(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
     This binds a second socket to each address, and skips addresses at which that fails. The newest socket at an address
     receives the packets: first the socket of this function, then the socket of the restarted server.
 
-    The block starts after a short pause for the queries in flight. Leaving the block waits until the held queries are
-    answered or have timed out.
+    Leaving the block waits until the held queries are answered or have timed out.
     """
     with contextlib.ExitStack() as stack:
         sockets = [
@@ -136,9 +135,7 @@ def _receive(sock: socket.socket, pool: concurrent.futures.ThreadPoolExecutor, r
 def _forward_query(sock: socket.socket, query: bytes, client: t.Any, deadline: float) -> None:
     """Forward a UDP query to the local server over TCP, and send the answer back to ``client``.
 
-    The server has the address of ``sock``, or loopback if that is a wildcard address. Failures are retried until the
-    monotonic ``deadline``, and the query is then dropped. An answer over 512 bytes is replaced with a truncated
-    response, which makes the client ask again over TCP.
+    Failures are retried until the monotonic ``deadline``, and the query is then dropped.
     """
     host, port = sock.getsockname()[:2]
     server = ({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host), port)
@@ -152,10 +149,7 @@ def _forward_query(sock: socket.socket, query: bytes, client: t.Any, deadline: f
 
 
 def _ask(server: tuple[str, int], query: bytes) -> bytes:
-    """Send a DNS query over TCP, and return the answer, or empty bytes if the server closes the connection early.
-
-    :raises OSError: the connection fails or times out.
-    """
+    """Send a DNS query over TCP, and return the answer, or empty bytes if the server closes the connection early."""
     with socket.create_connection(server, timeout=_QUERY_TIMEOUT_SECONDS) as connection, connection.makefile(
         "rb"
     ) as stream:
@@ -255,12 +249,8 @@ class Dnsmasq:
     ) -> Result:
         """Write ``text`` to the managed file of every dnsmasq that serves on this host, and restart it if necessary.
 
-        1. If the role has installed the service, do nothing and return a result with ``own``.
-        2. Start an enabled dnsmasq service that is down. In that case, check mode reports a change without further
-           checks.
-        3. Update each dnsmasq service that listens on the DNS port, or whose last update was interrupted. Check mode
-           only reports the result.
-        4. If there is no such service, only check that a dedicated dnsmasq could be installed. ``units`` is then empty.
+        Nothing is done if the role has installed the service. An enabled dnsmasq service that is down is started first.
+        Without any dnsmasq, this only checks that a dedicated dnsmasq could be installed.
 
         :param listen: the addresses that a dedicated dnsmasq would listen on in addition to loopback. Empty means all.
         :param accepted: is called before the restart, once dnsmasq has accepted the text, and only if a file is
@@ -295,8 +285,7 @@ class Dnsmasq:
     def remove(self, *, check_mode: bool = False) -> Result:
         """Remove the managed file, and restart each dnsmasq that has read it or whose last update was interrupted.
 
-        The file in ``/etc/dnsmasq.d`` is removed even if no dnsmasq is running. There is no check for running members.
-        ``own`` in the result says whether the role has installed the service. Check mode only reports the result.
+        There is no check for running members.
 
         :raises Refused: dnsmasq does not start without the file, so the file was restored.
         """
@@ -326,10 +315,7 @@ class Dnsmasq:
         return os.path.join(self._root, _DIRECTORY.lstrip("/"), f"{_NAME}.conf")
 
     def _servers(self, holders: t.Sequence[PortHolder]) -> list[Server]:
-        """Return the running dnsmasq processes that are the main process of a systemd service.
-
-        Each result has the path of its managed file, and ``serves`` if the process is one of the ``holders``.
-        """
+        """Return the running dnsmasq processes that are the main process of a systemd service."""
         servers = []
         for pid in _process.all_pids(root=self._proc):
             program = _executable(pid, self._proc)
@@ -342,12 +328,7 @@ class Dnsmasq:
         return servers
 
     def _path(self, arguments: t.Sequence[str]) -> str:
-        """Return the path for the managed file of a dnsmasq with these arguments, or an empty string if there is none.
-
-        The file is in the first configuration directory that exists: from ``--conf-dir``, or else from ``conf-dir`` in
-        the files that ``--conf-file`` names (by default ``/etc/dnsmasq.conf``). Its name is ``quorum-etcd`` with the
-        first extension that the option includes (as in ``,*.conf``), or with ``.conf``.
-        """
+        """Return the path for the managed file of a dnsmasq with these arguments, or an empty string."""
         parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
         parser.add_argument("-7", "--conf-dir", action="append", default=[])
         parser.add_argument("-C", "--conf-file", action="append", default=[])
@@ -377,11 +358,7 @@ class Dnsmasq:
         return holders
 
     def _check_free(self, observed: ObservedService, holders: t.Sequence[PortHolder], listen: t.Sequence[str]) -> None:
-        """Check that a dedicated dnsmasq could be installed and listen on loopback and ``listen`` (empty means all).
-
-        :raises Refused: the ``observed`` service is running or its unit file exists, or one of the ``holders`` of the
-            DNS port listens on an address that dnsmasq needs.
-        """
+        """Raise ``Refused`` unless a dedicated dnsmasq could listen on loopback and ``listen`` (empty means all)."""
         unit = f"{self.service.name}.service"
         if observed.main_pid or os.path.lexists(self.service.path):
             raise Refused(
@@ -409,12 +386,7 @@ class Dnsmasq:
     ) -> Result:
         """Give the managed file of each server the content ``text``, and restart the servers whose file changes.
 
-        An empty ``text`` removes the file, and an interrupted change is repeated. Return the units of all ``servers``,
-        and the path and contents of the last file that changed. Check mode only reports the result.
-
-        :param accepted: is called before the restarts, once dnsmasq has accepted the text.
-        :raises Refused: a non-empty ``text`` would remove the records of running members (also in check mode), or a
-            server rejects the file or does not start.
+        An empty ``text`` removes the file, and an interrupted change is repeated.
         """
         units = tuple(server.unit for server in servers if server.unit)
         result = Result(units=units)
@@ -433,10 +405,6 @@ class Dnsmasq:
 
     def _replace(self, path: str, text: str, readers: t.Sequence[Server], accepted: t.Callable[[], object]) -> None:
         """Replace the managed file, and restart the servers that read it. An empty ``text`` removes the file.
-
-        The new content is checked with ``dnsmasq --test``, alone and then with each server's configuration, and
-        ``accepted`` is called before the restarts. The previous content stays in a hidden file until all servers have
-        restarted. If an interrupted run has left that file behind, its content counts as the previous content.
 
         :raises Refused: a server rejects the file or does not start. The previous content was restored, and the servers
             that had been restarted were restarted again.
@@ -466,22 +434,14 @@ class Dnsmasq:
         os.unlink(kept)
 
     def _restart(self, server: Server) -> None:
-        """Restart a dnsmasq, and wait until its new process runs and, if it served DNS before, listens again.
-
-        UDP queries are held during the restart.
-
-        :raises ServiceError: the service fails, or the wait times out.
-        """
+        """Restart a dnsmasq, and wait until its new process runs and, if it served DNS before, listens again."""
         service = self._dns_service(server.unit)
         previous, since = service.observed().main_pid, time.time()
         service.restart()
         self._wait(service, since, previous, serves=server.serves)
 
     def _start(self) -> None:
-        """Start the service and wait for it. If a run was killed, restore the managed file's previous content first.
-
-        :raises ServiceError: the service fails, or the wait times out.
-        """
+        """Start the service and wait for it. If a run was killed, restore the managed file's previous content first."""
         path = self._default_path()
         if _is_pending(path):
             write_or_remove(path, read_text(_previous(path)))
@@ -495,7 +455,6 @@ class Dnsmasq:
         With ``serves``, that process must also listen on the DNS port.
 
         :param since: the Unix time from which journal lines are quoted in the error.
-        :raises ServiceError: the service has failed, or ``_START_TIMEOUT_SECONDS`` have passed.
         """
         for _attempt in attempts(_START_TIMEOUT_SECONDS, _POLL_SECONDS):
             observed = service.observed()
@@ -533,7 +492,7 @@ def verify_configuration(run: RunCommand, command: t.Sequence[str], service: str
 def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple[str, str]]) -> None:
     """Check a configuration by writing it to a hidden temporary file and running ``dnsmasq --test``.
 
-    The file is hidden so that a dnsmasq that starts meanwhile does not read it and fail. It is removed afterwards.
+    The file is hidden so that a dnsmasq that starts meanwhile does not read it and fail.
 
     :param path: the final path of the configuration, which is not written.
     :param readers: the executable and the name of each service that will read the configuration.
@@ -552,14 +511,10 @@ def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple
 def refuse_lost_members(before: str, after: str, path: str) -> None:
     """Refuse a configuration change that would remove the DNS records of members that may still be running.
 
-    Such members may belong to another inventory, and need the records to find each other. A member loses its record if
-    ``before`` has a server SRV record for it, and ``after`` has neither its name nor its address. The peer port of each
-    such member is probed over TCP:
-
-    * If the connection is accepted, the member is running, and the change is refused.
-    * If the connection is refused, the member is not running, and its record may be removed.
-    * Any other failure may be caused by a firewall. The change is refused unless other members of the same cluster have
-      records in ``after``, which means that the member was removed from this inventory.
+    Such members may belong to another inventory, and need the records to find each other. The peer port of each such
+    member is probed over TCP. Any failure other than a refused connection may be caused by a firewall. The change is
+    then refused unless other members of the same cluster have records in ``after``, which means that the member was
+    removed from this inventory.
 
     :param path: the file that contains the records, for the error message.
     :raises Refused: a member that would lose its record is running, or may be running in an unknown cluster.
@@ -595,16 +550,15 @@ def refuse_lost_members(before: str, after: str, path: str) -> None:
 
 
 def _service_without_tls(service: str) -> str:
-    """Return a server SRV service name without ``-ssl``, to identify its cluster. Other names are unchanged."""
+    """Return a server SRV service name without ``-ssl``, to identify its cluster."""
     return service.replace("_etcd-server-ssl", "_etcd-server", 1)
 
 
 def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> str:
     """Return the first of the used ``addresses`` that a new dnsmasq would need, or an empty string.
 
-    Wildcard addresses, 127.0.0.1, ::1 and the addresses in ``listen`` always conflict. If ``listen`` is empty, dnsmasq
-    listens on all addresses, so every address outside loopback conflicts too. Other loopback addresses, such as the
-    addresses of systemd-resolved, do not conflict.
+    An empty ``listen`` means all addresses. Loopback addresses other than 127.0.0.1 and ::1, such as the addresses of
+    systemd-resolved, conflict only if they are in ``listen``.
     """
     needed = [parse_ip(address) for address in ("127.0.0.1", "::1", *listen)]
     for address in addresses:
@@ -615,10 +569,7 @@ def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> 
 
 
 def _executable(pid: int, proc: str) -> str:
-    """Return the path of a process's executable, even if the file has been deleted.
-
-    ``proc`` is the path of ``/proc``. The result is empty if the link is unreadable, and never ends with ``(deleted)``.
-    """
+    """Return the path of a process's executable, even if the file has been deleted."""
     return _process.executable(pid, root=proc).replace(" (deleted)", "")
 
 

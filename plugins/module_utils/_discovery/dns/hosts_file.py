@@ -20,8 +20,8 @@ _MODE = 0o644
 def with_block(text: str, name: str, lines: str) -> str:
     """Return ``text`` with the block ``name`` replaced by ``lines``, or appended. Empty ``lines`` remove the block.
 
-    The block is enclosed by ``# BEGIN NAME of quorum.etcd`` and ``# END NAME of quorum.etcd``. A BEGIN marker
-    without its own END marker is kept with the lines that follow it, because those lines may belong to the user.
+    A BEGIN marker without its own END marker is kept with the lines that follow it, because those lines may belong to
+    the user.
     """
     begin, end = (f"# {word} {name} of quorum.etcd" for word in ("BEGIN", "END"))
     block = f"{begin}\n{lines}\n{end}\n" if lines else ""
@@ -38,9 +38,8 @@ def with_block(text: str, name: str, lines: str) -> str:
 def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -> tuple[str, str]:
     """Update the block ``name`` in a file, and keep every other byte. Return the content before and after.
 
-    Empty ``lines`` remove the block. A missing file is created with mode 0644 if necessary, and a symbolic link is
-    replaced by a file if the content changes. Check mode writes nothing. In the result, invalid UTF-8 is replaced for
-    display.
+    A missing file is created with mode 0644 if necessary, and a symbolic link is replaced by a file if the content
+    changes. In the result, invalid UTF-8 is replaced for display.
 
     :raises Refused: the file cannot be read or written.
     """
@@ -54,10 +53,7 @@ def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -
 
 
 def _read(path: str) -> str:
-    """Return the content of a file, preserving invalid UTF-8 and line endings, or an empty string if it is missing.
-
-    :raises Refused: the file exists but cannot be read.
-    """
+    """Return the content of a file, preserving invalid UTF-8 and line endings, or an empty string if it is missing."""
     options: dict[str, t.Any] = {"encoding": "utf-8", "errors": "surrogateescape", "newline": ""}
     with reporting_os_errors(path, "read"), contextlib.suppress(FileNotFoundError), open(path, **options) as file:
         return str(file.read())

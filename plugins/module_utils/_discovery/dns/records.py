@@ -96,8 +96,6 @@ class Expected:
 def services(kind: str, service_name: str = "") -> dict[str, str]:
     """Return etcd's SRV service names by URL scheme, in the order in which etcd queries them.
 
-    The names are ``etcd-KIND-ssl`` and ``etcd-KIND``, followed by ``-SERVICE_NAME`` if any.
-
     :param kind: ``server`` or ``client``.
     """
     suffix = f"-{service_name}" if service_name else ""

@@ -106,8 +106,6 @@ _BY_OWNER = {
 def detect_owner(target: str, text: str, is_running: t.Callable[[str], bool]) -> str:
     """Return the name of the program that generates a resolv.conf, or an empty string if none is recognized.
 
-    The link target decides first, then a comment in ``text``, and last whether a known DHCP client is running.
-
     :param target: the target of the file if it is a symbolic link, or else an empty string.
     :param is_running: returns whether a process with a command name is running.
     """
@@ -121,11 +119,7 @@ def detect_owner(target: str, text: str, is_running: t.Callable[[str], bool]) ->
 
 
 def advice_for(owner: str, path: str, *, was_link: bool) -> list[str]:
-    """Return a list with a warning that ``owner`` may overwrite resolv.conf, and with advice if there is any.
-
-    Return ``[]`` if there is no owner, or if the file ``was_link`` and the owner leaves a regular file alone, as
-    systemd-resolved, resolvconf, connman and netconfig do.
-    """
+    """Return a list with a warning that ``owner`` may overwrite resolv.conf, and with advice if there is any."""
     if not owner or (was_link and owner in _RESPECTS_FILES):
         return []
     return [f"{owner} manages {path} and may overwrite it. {_ADVICE.get(owner, '')}".rstrip()]
@@ -201,14 +195,7 @@ class ResolvConf:
         self._unfinished = self._at(UNFINISHED)
 
     def observe(self) -> State:
-        """Return the state of resolv.conf and of the saved previous file, without queries or changes.
-
-        ``previous`` and ``owner`` describe the original file: the saved file if resolv.conf is managed, and otherwise
-        resolv.conf itself. If the saved file is missing or empty, ``previous`` has the current settings.
-
-        ``verified`` is the last managed content that passed verification. It comes from the marker file during an
-        unfinished update, is otherwise the current content, and is empty if resolv.conf is not managed.
-        """
+        """Return the state of resolv.conf and of the saved previous file, without queries or changes."""
         text = read_text(self._path)
         managed = is_managed(text)
         saved = self._saved_path()
@@ -245,10 +232,7 @@ class ResolvConf:
     ) -> Changed:
         """Write a resolv.conf with these nameservers, and roll back if the host then fails to resolve ``verify_names``.
 
-        Nothing is queried or changed in check mode, or if the file already has the desired content and the state
-        ``is_settled``. Otherwise the nameservers are queried first. The original file is saved, and the program that
-        generates it is kept from overwriting the new file. Return whether anything changed, and the content before and
-        after, with warnings.
+        The original file is saved, and the program that generates it is kept from overwriting the new file.
 
         :param search: the search domains. ``None`` keeps the domains of the previous file.
         :param options: the resolver options. ``None`` keeps the options of the previous file, except ``trust-ad``.
@@ -276,9 +260,7 @@ class ResolvConf:
     def restore(self, *, check_mode: bool = False) -> Changed:
         """Restore the previous file, and remove the overrides that keep its owner from writing it.
 
-        There is a change if resolv.conf is managed, an update is unfinished, or an override is installed. A resolv.conf
-        that is not managed keeps its content. Return whether anything changed, and the content before and after. Check
-        mode changes nothing.
+        A resolv.conf that is not managed keeps its content.
 
         :raises Refused: resolv.conf is managed but the previous file is missing, or a file cannot be written.
         """
@@ -300,14 +282,7 @@ class ResolvConf:
     def _apply(self, text: str, state: State, verify_names: t.Sequence[str], timeout: float) -> list[str]:
         """Write ``text`` to resolv.conf and verify name resolution, while the update is marked as unfinished.
 
-        1. Save the current file, unless it is already managed.
-        2. Keep its owner from overwriting it, unless the state ``is_settled``. Return the warnings of this step.
-        3. Write ``text`` if it differs.
-        4. Resolve ``verify_names`` through the C library, within twice ``timeout`` seconds.
-
-        If a step fails, roll back and raise the error.
-
-        :raises NoResolution: the host cannot resolve ``verify_names`` with the new file.
+        If a step fails, roll back and raise the error. Return the warnings.
         """
         warnings: list[str] = []
         self._mark_unfinished(state)
@@ -343,13 +318,7 @@ class ResolvConf:
         return warnings
 
     def _restore(self, state: State, overrides: t.Sequence[Override]) -> None:
-        """Restore the previous file and remove the overrides, while the update is marked as unfinished.
-
-        If ``state`` is neither managed nor unfinished, only the overrides are removed.
-
-        :raises Refused: a file cannot be changed. The marker then stays, unless it is new and restoring the previous
-            file has failed without changing resolv.conf.
-        """
+        """Restore the previous file and remove the overrides, while the update is marked as unfinished."""
         self._mark_unfinished(state)
         try:
             if state.managed or state.unfinished:
@@ -364,9 +333,6 @@ class ResolvConf:
 
     def _roll_back(self, state: State, reason: str) -> None:
         """Restore the state before this run, or before the killed run that this run has continued.
-
-        Write the last verified managed file if there is such a file. Otherwise restore the original file and remove the
-        overrides. Then remove the marker of the unfinished update.
 
         :param reason: why the update has failed, for the error message.
         :raises QuorumError: the rollback has failed. The next run will try again.
@@ -431,18 +397,13 @@ class ResolvConf:
         """Replace resolv.conf with ``text``, and set its SELinux context.
 
         A symbolic link is replaced by a file, and a mount point is overwritten in place.
-
-        :raises Refused: the file cannot be written.
         """
         with reporting_os_errors(PATH, "replaced"):
             write_mounted(self._path, text, 0o644)
             self._label(self._path)
 
     def _remove(self, path: str) -> None:
-        """Remove a file below the root directory, if it exists.
-
-        :raises Refused: the file cannot be removed.
-        """
+        """Remove a file below the root directory, if it exists."""
         with reporting_os_errors(path, "removed"), contextlib.suppress(FileNotFoundError):
             os.unlink(self._at(path))
 
@@ -451,8 +412,7 @@ class ResolvConf:
     def _override_for(self, owner: str) -> Override | None:
         """Return the configuration file that keeps ``owner`` from rewriting resolv.conf.
 
-        Return ``None`` if the collection has no such file for this program, or if the file's directory is missing,
-        which means that the program is not installed.
+        Return ``None`` if the collection has no such file for this program, or if the program is not installed.
         """
         override = _BY_OWNER.get(owner)
         installed = override is not None and os.path.isdir(os.path.dirname(self._at(override.path)))
@@ -467,11 +427,7 @@ class ResolvConf:
         return override is None or read_text(self._at(override.path)) == override.text
 
     def _override_owner(self, owner: str) -> list[str]:
-        """Install the override that keeps ``owner`` from rewriting resolv.conf, and reload the program.
-
-        Return a list with a warning if the reload has failed. If there is no override for this owner, change nothing
-        and return the result of ``advice_for``, which may ask the user to configure the program.
-        """
+        """Keep ``owner`` from rewriting resolv.conf, reload that program, and return any warnings."""
         override = self._override_for(owner)
         if override is None:
             return advice_for(owner, PATH, was_link=os.path.islink(self._previous))
@@ -509,12 +465,7 @@ class ResolvConf:
     # files
 
     def _upstream(self, previous: Content, text: str) -> tuple[str, ...]:
-        """Return the previous nameservers on other hosts, including the servers behind systemd-resolved's stub.
-
-        The nameservers come from the comment in which ``text``, the current file, has recorded the stub's nameservers,
-        or else from ``previous``. If they include the stub, systemd-resolved's own nameservers are added or, if it has
-        none, the nameservers in ``text``. Duplicates are removed.
-        """
+        """Return the previous nameservers on other hosts, including the servers behind systemd-resolved's stub."""
         addresses = stub_nameservers(text) or previous.nameservers
         if any(address in STUBS for address in addresses):
             addresses += parse(read_text(self._at(_UPLINKS))).nameservers or parse(text).nameservers
@@ -538,8 +489,7 @@ class ResolvConf:
     def _saved_path(self) -> str:
         """Return the path of the saved original file, which is normally ``resolv.conf.previous``.
 
-        The collection's first release used ``resolv.conf.former``. That path is returned if it exists, and resolv.conf
-        or ``resolv.conf.previous`` begins with the first release's marker comment.
+        The collection's first release used ``resolv.conf.former``.
         """
         first = self._at(FIRST_PREVIOUS)
         by_first = any(read_text(path).startswith(FIRST_MARK) for path in (self._path, self._previous))
@@ -571,10 +521,7 @@ def host_resolv_conf(module: AnsibleModule, *, root: str = "/") -> ResolvConf:
 
 
 def check_input(nameservers: t.Sequence[str], words: t.Iterable[str]) -> None:
-    """Validate the nameservers, and the search domains and options in ``words``.
-
-    :raises InvalidInput: no nameserver is given, a nameserver is not an IP address, or a word is empty or has spaces.
-    """
+    """Raise ``InvalidInput`` unless the nameservers, and the search domains and options in ``words``, are valid."""
     if not nameservers:
         raise InvalidInput("nameservers is empty.", remedy="Set at least one, or use state: absent.")
     for address in nameservers:

@@ -35,10 +35,7 @@ def is_managed(text: str) -> bool:
 
 
 def parse(text: str) -> Content:
-    """Parse a resolv.conf. The last ``search`` or ``domain`` applies, as in the C library.
-
-    Comments are ignored, and repeated nameservers and options are kept only once.
-    """
+    """Parse a resolv.conf. The last ``search`` or ``domain`` applies, as in the C library."""
     nameservers: list[str] = []
     search: tuple[str, ...] = ()
     options: list[str] = []
@@ -67,10 +64,7 @@ def render(content: Content, stub_nameservers: t.Sequence[str] = ()) -> str:
 
 
 def stub_nameservers(text: str) -> tuple[str, ...]:
-    """Return the nameservers behind the replaced systemd-resolved stub, from the comment in a managed file.
-
-    The result is empty if ``text`` has no such comment.
-    """
+    """Return the nameservers behind the replaced systemd-resolved stub, from the comment in a managed file."""
     match = re.search(rf"(?m)^{_STUB_NAMESERVERS}(.+)$", text)
     return tuple(match.group(1).split()) if match else ()
 
@@ -129,8 +123,6 @@ def desired_text(
     fallback: bool,
 ) -> str:
     """Return the content of the managed resolv.conf with these nameservers.
-
-    If the file replaces systemd-resolved's stub, a comment records the nameservers behind the stub.
 
     :param search: the search domains. ``None`` keeps the domains of the original file.
     :param options: the resolver options. ``None`` keeps the options of the original file, except ``trust-ad``.

@@ -119,13 +119,7 @@ class Resolver:
             raise DnsProblem(error.strerror or str(error), answered=False) from None
 
     def _ask(self, name: str, kind: str, timeout: float) -> Answer:
-        """Send a query, follow the CNAME records in the response, and return the records of the type ``kind``.
-
-        The answer also has the aliases and the lowest TTL along the chain. It has no rows if the name or its records do
-        not exist, or if there are more than ``_MAX_ALIASES`` aliases.
-
-        :raises DnsProblem: the response has an error code other than NXDOMAIN.
-        """
+        """Send a query, follow the CNAME records in the response, and return the records of the type ``kind``."""
         question = dns.message.make_query(name, kind)
         message = self._exchange(question, timeout)
         code = message.rcode()
@@ -150,10 +144,7 @@ class Resolver:
         return Answer(aliases=tuple(aliases))
 
     def _exchange(self, question: dns.message.Message, timeout: float) -> dns.message.Message:
-        """Send a query over UDP every second until there is a response. Repeat it over TCP if that is truncated.
-
-        :raises dns.exception.Timeout: there is no response within ``timeout`` seconds.
-        """
+        """Send a query over UDP every second until there is a response. Repeat it over TCP if that is truncated."""
         deadline = time.monotonic() + timeout
         with self._socket() as sock:
             while True:
@@ -187,9 +178,6 @@ def _exchange_packets(question: dns.message.Message, sock: socket.socket, timeou
     """Send one query over a connected UDP socket, and return the response.
 
     This replaces ``dns.query.udp``, which cannot use a connected socket before dnspython 2.0.
-
-    :raises socket.timeout: there is no response within ``timeout`` seconds.
-    :raises dns.query.BadResponse: the response does not belong to the query.
     """
     sock.settimeout(timeout)
     sock.send(question.to_wire())
@@ -232,8 +220,7 @@ def observe(
     Return the records of the first resolver that answered every query, and how the other resolvers that answered every
     query differ.
 
-    If no resolver answered every query, the records come from the first resolver that answered at all. Failed queries
-    are reported for each resolver, and raise no error.
+    Failed queries are reported for each resolver, and raise no error.
 
     :param service_name: etcd's ``discovery-srv-name``, if any.
     :param timeout: the seconds for all queries to one resolver together, and again for the lookups of ``system``.
@@ -305,11 +292,7 @@ class _View:
         return self
 
     def _ask(self, name: str, kind: str) -> Answer:
-        """Send a query in the time that remains, and set ``answered`` if the resolver responds, even with an error.
-
-        On failure, return an empty answer and set ``problem``, unless that is already set. No query is sent after the
-        timeout, or after a failure if the resolver has never answered. This counts as a failure too.
-        """
+        """Send a query in the time that remains, or record the failure in ``problem`` and return an empty answer."""
         silent = self.problem and not self.answered
         remaining = self._limit - time.monotonic()
         if silent or remaining <= 0:
@@ -409,8 +392,7 @@ def check_nameservers(
 def _nameserver_problem(resolver: Resolver, names: t.Sequence[str], public: bool, timeout: float) -> str:
     """Return the first reason why a nameserver is unusable, such as ``has no address for NAME``, or an empty string.
 
-    The nameserver must have an A or AAAA record for each of the ``names``. If ``public`` is true, it must also return
-    the NS records of the root zone. With neither requirement, it only has to answer a query for ``localhost``.
+    With ``public``, the nameserver must also resolve public names.
     """
     try:
         for name in names:

@@ -87,8 +87,7 @@ class DomainCheck:
     ) -> None:
         """Check the observed resolvers, records and addresses, and store the results in the attributes.
 
-        The records are compared with the ``expected`` members, if any. With ``own``, also check that this host's member
-        would find its own record, whose URL becomes ``own_peer_url``.
+        With ``own``, also check that this host's member would find its own record, whose URL becomes ``own_peer_url``.
 
         :raises InvalidInput: the URL in ``own`` is not a valid peer URL.
         """
@@ -132,10 +131,9 @@ class DomainCheck:
         return f"_{service}._tcp.{self._observed.domain}"
 
     def _check_resolvers(self) -> None:
-        """Record a problem if there is no resolver or no resolver answers, and a note for each resolver that failed.
+        """Record the problems and notes about resolvers that fail or differ.
 
-        Differences between the resolvers' records are problems. They are only notes with ``in_order``, which means that
-        the resolvers come from resolv.conf and are fallbacks for each other.
+        Differences are only notes with ``in_order``, because the resolvers are then fallbacks for each other.
         """
         resolvers = self._observed.resolvers
         if not resolvers:
@@ -156,11 +154,7 @@ class DomainCheck:
             self.problems.extend(self._observed.differences)
 
     def _check_records(self, expected: t.Sequence[Expected]) -> None:
-        """Record problems if server records are missing, mix http and https, or differ from the expected members.
-
-        Client records are also compared, for the members that have a client port. Nothing is checked if no resolver has
-        answered.
-        """
+        """Record problems if server records are missing, mix http and https, or differ from the expected members."""
         if not any(resolver.answered for resolver in self._observed.resolvers):
             return
         if not self.servers:
@@ -194,13 +188,8 @@ class DomainCheck:
     ) -> None:
         """Match records with the expected members, and record each missing, wrong or surplus record as a problem.
 
-        ``kind`` is ``server`` or ``client``. ``expected`` has each member with its scheme and port. Several members may
-        share a host. If ``expected`` is empty, nothing is checked, not even for surplus records.
-
-        A record with a member's URL, ignoring case, is a match, but different case in a server record's host name is a
-        problem. A member without a match takes the nearest unmatched record of its host, which is added to
-        ``wrong_port`` or ``wrong_scheme``. Without such a record, the member is added to ``missing``. The remaining
-        records are added to ``surplus``.
+        ``kind`` is ``server`` or ``client``. Several members may share a host. If ``expected`` is empty, nothing is
+        checked, not even for surplus records.
         """
         if not expected:
             return
@@ -235,10 +224,7 @@ class DomainCheck:
 
     @staticmethod
     def _nearest(spare: t.Sequence[ResolvedRecord], host: str, scheme: str, port: int) -> ResolvedRecord | None:
-        """Return the unmatched record for ``host`` that fits best, or ``None`` if the host has no unmatched record.
-
-        A record with the same port is preferred, then a record with the same scheme.
-        """
+        """Return the unmatched record for ``host`` that fits best, or ``None`` if the host has no unmatched record."""
         of_host = [resolved for resolved in spare if resolved.record.target.lower() == host.lower()]
         return min(
             of_host, key=lambda resolved: (resolved.record.port != port, resolved.scheme != scheme), default=None
@@ -247,8 +233,7 @@ class DomainCheck:
     def _record_mismatch(self, peer: Expected, scheme: str, port: int, resolved: ResolvedRecord) -> None:
         """Record a problem for the wrong port and for the wrong scheme of a member's record, whichever applies.
 
-        ``scheme`` and ``port`` are the expected values. The record's URL is also added to ``wrong_port`` or
-        ``wrong_scheme``.
+        ``scheme`` and ``port`` are the expected values.
         """
         name = self._name(resolved.record.service)
         if resolved.record.port != port:
@@ -261,14 +246,7 @@ class DomainCheck:
             )
 
     def _check_hosts(self, expected: t.Sequence[Expected], own_host: str) -> None:
-        """Check the addresses of the records' targets, and record problems and notes.
-
-        * Each server and client target is checked by ``_addresses``, which fills ``unresolved``.
-        * An expected member is a problem, and is added to ``wrong_addresses``, if its host resolves to other addresses
-          than expected. Members without expected or resolved addresses are skipped. If ``own_host``, the host name in
-          this host's advertised URL, resolves only to loopback on this host, its addresses in DNS are compared instead.
-        * Server records with different targets are a problem if they resolve to the same address and port.
-        """
+        """Check the addresses of the records' targets, and record problems and notes."""
         targets = dict.fromkeys(resolved.record.target for resolved in (*self.servers, *self.clients))
         for target in targets:
             self._addresses(self._host(target))
@@ -296,12 +274,7 @@ class DomainCheck:
                 )
 
     def _addresses(self, host: ResolvedHost) -> None:
-        """Record a problem if a target has no address, and add the target to ``unresolved``.
-
-        The lookup on this host decides if there was such a lookup, even if DNS has an address. Otherwise DNS decides.
-        Add notes if the target resolves on this host but differently or not at all in DNS, is an alias, or has several
-        addresses of the same IP version as its first address.
-        """
+        """Record a problem if a target has no address, and add the target to ``unresolved``."""
         if not host.used:
             self.unresolved.append(host.name)
         serves = any(resolved.host == host for resolved in self.servers)
@@ -334,13 +307,7 @@ class DomainCheck:
             )
 
     def _check_own_url(self, own: AdvertisedHost) -> str:
-        """Return the peer URL that etcd would derive for this host from the records, or an empty string.
-
-        This is the URL of the first server record that has the scheme and port of ``own.url``, and resolves to the same
-        first address (IPv4 preferred). Without such a record, a problem is recorded: the host's name does not resolve,
-        its record has the wrong scheme, or no record matches. The last problem is omitted if there are no server
-        records at all.
-        """
+        """Return the peer URL that etcd would derive for this host, or record why not and return an empty string."""
         scheme, host, port = split_url(own.url)
         if not own.addresses:
             self.problems.append(f"{host}, from this host's advertised URL {own.url}, does not resolve on this host.")

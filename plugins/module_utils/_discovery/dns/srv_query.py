@@ -66,10 +66,8 @@ def query_records(request: SrvRequest) -> dict[str, t.Any]:
 def resolve_own_url(request: SrvRequest, observed: ObservedDomain) -> AdvertisedHost | None:
     """Return the peer URL of this host's member with its addresses, or ``None`` if ``own_url`` is not set.
 
-    An IP address in the URL is used as it is. If the URL's host is an SRV target that was resolved to addresses, these
-    addresses are used, because a container may resolve the name differently. Otherwise, the system resolver is asked.
-
-    :raises InvalidInput: ``own_url`` is not a valid peer URL.
+    If the URL's host is an SRV target that was resolved to addresses, these addresses are used, because a container may
+    resolve the name differently.
     """
     url = request.own_url
     if not url:
@@ -83,10 +81,7 @@ def resolve_own_url(request: SrvRequest, observed: ObservedDomain) -> Advertised
 
 
 def build_result(observed: ObservedDomain, verdict: DomainCheck) -> dict[str, t.Any]:
-    """Return the module's result: the verdict's public attributes, the ``domain`` and the ``resolvers``.
-
-    The SRV records are in ``servers`` and ``clients``.
-    """
+    """Return the module's result: the verdict's public attributes, the ``domain`` and the ``resolvers``."""
 
     def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
         """Return one SRV record for the result, with its URL and the addresses and aliases of its target."""
@@ -114,7 +109,6 @@ def build_result(observed: ObservedDomain, verdict: DomainCheck) -> dict[str, t.
 def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
     """Poll the records for up to ``wait_timeout`` seconds until there are no problems, and return the last result.
 
-    :param observe_once: queries the records, and returns the module's result. Its ``ok`` ends the polling.
     :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
     """
     result = poll_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)

@@ -74,8 +74,7 @@ def survey(
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
     """Return ``answer`` updated with the peer's cluster ID, and with whether that cluster has ever served clients.
 
-    The cluster has served if any of its members has client URLs. A DNS failure sets ``is_unresolved``, and a TLS
-    failure or an unexpected response sets ``rejection``. The answer is unchanged if the peer cannot be reached.
+    A failure is recorded in the answer instead of being raised. The answer is unchanged if the peer cannot be reached.
     """
     try:
         cluster_id, body = _get(answer.peer.url, _MEMBERS_PATH, context, seconds)
@@ -95,11 +94,7 @@ def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer
 
 
 def _check_quorum(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
-    """Request ``/downgrade/enabled`` from the peer, and return a copy of ``answer`` with ``has_quorum`` set.
-
-    The peer has quorum if the request yields the same cluster ID as ``answer``. Return ``answer`` unchanged if it has
-    no cluster ID, or if the request fails.
-    """
+    """Request ``/downgrade/enabled`` from the peer, and return a copy of ``answer`` with ``has_quorum`` set."""
     if answer.cluster_id:
         with contextlib.suppress(OSError, http.client.HTTPException, ValueError):
             cluster_id, _body = _get(answer.peer.url, _QUORUM_PATH, context, seconds)
@@ -109,8 +104,6 @@ def _check_quorum(context: ssl.SSLContext, seconds: float, answer: Answer) -> An
 
 def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[str, bytes]:
     """Send a GET request, without proxies or redirects. Return the cluster ID and the body of the response.
-
-    The body is cut off after 1 MiB, and ``seconds`` is the socket timeout.
 
     :raises ValueError: the status is not 200, or the response has no cluster ID.
     :raises OSError: the connection fails.
@@ -132,11 +125,9 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
 def _diagnose(url: str, seconds: float) -> str:
     """Try a TLS handshake with a peer that has closed the connection, and return the cause of the rejection.
 
-    The result is "it does not use TLS", "it requires TLS" or "it rejects the certificate of this member". It is an
-    empty string if no server seems to be behind the port.
-
-    A server that is shutting down also closes connections, and so does a container engine's proxy without its
-    container. Unlike a server that rejects the member, neither takes part in a TLS handshake.
+    The result is an empty string if no server seems to be behind the port. A server that is shutting down also closes
+    connections, and so does a container engine's proxy without its container. Unlike a server that rejects the member,
+    neither takes part in a TLS handshake.
     """
     parts = parse_url(url)
     uses_tls = parts.scheme == "https"

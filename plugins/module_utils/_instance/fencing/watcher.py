@@ -19,12 +19,7 @@ _START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILIN
 
 
 def observe_watcher(service: str, run: RunCommand) -> str:
-    """Return the state of a running member's watcher, the unit ``SERVICE-fence.service``.
-
-    The first state that applies is returned: ``MISSING`` if the unit is neither active nor activating, ``FAILING`` if
-    it is waiting for an automatic restart, ``OUTDATED`` if it runs the script of a release without the host tool, and
-    otherwise ``RUNNING``.
-    """
+    """Return the state of a running member's watcher, the unit ``SERVICE-fence.service``."""
     shown = show_unit(f"{service}-fence.service", ["ActiveState", "SubState", "MainPID"], run)
     if shown.get("ActiveState") not in ("active", "activating"):
         return MISSING
@@ -38,8 +33,7 @@ def observe_watcher(service: str, run: RunCommand) -> str:
 def repair_watcher(service: str, unit: str, state: str, run: RunCommand) -> None:
     """Start the watcher with the command in the member's ``unit`` if ``state`` is ``MISSING``, or else restart it.
 
-    ``unit`` is the text of the unit file. The restart is a ``systemctl try-restart``, which is also used if ``unit``
-    has no such command.
+    ``unit`` is the text of the unit file.
 
     :raises ServiceError: the command fails, and the watcher is not running afterwards.
     """

@@ -84,7 +84,7 @@ def _permits(status: os.stat_result, reader: Reader, needed: int) -> bool:
 
 
 def _has_acl(path: str) -> bool:
-    """Return whether a path has a POSIX access ACL. Return false if its attributes cannot be read."""
+    """Return whether a path has a POSIX access ACL."""
     try:
         return _ACL_ATTRIBUTE in os.listxattr(path)
     except OSError:
@@ -114,11 +114,6 @@ def observed_certificates(
     owner: Reader | None = None,
 ) -> tuple[ObservedCertificate, ...]:
     """Return the certificates that these environments name, and the ``.crt`` files in the instance's TLS directory.
-
-    Each file is listed once, with the settings that name it and any problem with the certificate or its key. An
-    environment is unmanaged if its peer CA file is not a CA file of the collection. A file that such an environment
-    names is only checked for being readable by ``owner``. Other files are checked for the owner and mode that the
-    collection sets.
 
     :param on_host: converts a path of the server to a path on this host.
     :param owner: the user that must be able to read the files, or ``None`` if that user does not exist yet.
@@ -153,10 +148,7 @@ def observed_certificates(
 
 
 def _with_obstacle(certificate: ObservedCertificate, key: str, reader: Reader) -> ObservedCertificate:
-    """Return a copy of the certificate whose ``obstacle`` names the first path whose permissions block ``reader``.
-
-    The certificate file is checked before the ``key`` file. ``obstacle`` is empty if the user can read both files.
-    """
+    """Return a copy of the certificate whose ``obstacle`` names the first path whose permissions block ``reader``."""
     obstacles = (find_read_obstacle(path, reader) for path in (certificate.path, key) if path)
     return dataclasses.replace(certificate, obstacle=next(filter(None, obstacles), ""))
 
@@ -167,8 +159,6 @@ def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | No
     A file that the server cannot read is a ``problem``, and any other deviation is ``unsafe``. The key's group is only
     reported, if that group may read the key: the controller, which has the variables, checks whether it is the server's
     group.
-
-    A certificate that already has a problem is returned unchanged. Without a ``reader``, only the key's group is added.
     """
     if certificate.problem:
         return certificate
@@ -188,12 +178,7 @@ def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | No
 def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, reader: Reader) -> str:
     """Return the first way in which one of these files differs from what the collection sets up, or an empty string.
 
-    ``statuses`` is keyed by path, and ``key`` is the key's path or an empty string. Each file is checked in this order:
-
-    1. If this process is root, no other user may be able to change the file's directory.
-    2. The owner must be root if this process is root, and otherwise ``reader``.
-    3. The mode must be 0644. The ``key`` must have 0640 if this process is root and ``reader`` is not, and otherwise
-       0600.
+    ``statuses`` is keyed by path, and ``key`` is the key's path or an empty string.
     """
     is_root = os.geteuid() == 0
     key_mode = 0o640 if is_root and reader.uid != 0 else 0o600
@@ -211,11 +196,9 @@ def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, read
 def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> ObservedCertificate:
     """Read a certificate file, and return its content, with the first failure in the ``problem`` field.
 
-    ``settings`` are the names of the settings that refer to the file. The file must be readable, must be PEM if there
-    are ``settings``, and must match the key file at the path ``key`` unless ``key`` is empty.
+    ``settings`` are the names of the settings that refer to the file.
 
-    Private keys are removed from the content. The content is empty if the file has more than 32 Ki characters, or 1 Mi
-    for a CA file of the collection.
+    Private keys are removed from the content.
     """
     longest = _MAX_OWN_CA_FILE_CHARACTERS if is_ca_file(path) else _MAX_FILE_CHARACTERS
     try:

@@ -82,11 +82,7 @@ def install_files(request: FilesRequest, run: RunCommand, *, check_mode: bool) -
 
 
 def validate_files(request: FilesRequest) -> None:
-    """Check the file names in the options ``keys``, ``files``, ``read`` and ``absent``, and the content of ``files``.
-
-    :raises InvalidInput: a name is not a normalized relative path, a name starts with a dot, or a certificate is not a
-        string.
-    """
+    """Check the file names in ``keys``, ``files``, ``read`` and ``absent``, and the content of ``files``."""
     for name in (*request.keys, *request.files, *request.read, *request.absent):
         if os.path.normpath(name) != name or name.startswith(("/", ".")):
             raise InvalidInput(

@@ -61,8 +61,8 @@ class KeyDirectory:
 
         The caller must be root.
 
-        Return the paths that another user was able to change before. Check mode returns the same paths, but changes
-        nothing. Afterwards, ``correct_access`` no longer suspects that another user has moved a file here.
+        Return the paths that another user was able to change before. Afterwards, ``correct_access`` no longer suspects
+        that another user has moved a file here.
 
         :raises Refused: one of the two directories belongs to another user than root or ``service_user``, or another
             user can change a directory above them.
@@ -85,11 +85,7 @@ class KeyDirectory:
         return list(dict.fromkeys(reclaimed))
 
     def managed_names(self) -> tuple[str, ...]:
-        """Return the names of the collection's server, peer and CA files in the directory.
-
-        The result is empty unless the directory has a CA file that is named like ``ca-HASH.crt`` or
-        ``peer-ca-HASH.crt``.
-        """
+        """Return the names of the collection's server, peer and CA files in the directory."""
         return managed_files(list_directory(self._path))
 
     @contextlib.contextmanager
@@ -129,8 +125,7 @@ class KeyDirectory:
     def correct_access(self, names: t.Iterable[str]) -> list[str]:
         """Correct the owner and mode of these files, and return the names of the files that needed it.
 
-        Missing files are skipped, and check mode changes nothing. A file is replaced by a copy, because its previous
-        owner may still have it open for writing.
+        A file is replaced by a copy, because its previous owner may still have it open for writing.
 
         :raises Refused: a file is a link, or another user may have moved it here to gain access to it.
         """
@@ -150,8 +145,6 @@ class KeyDirectory:
 
     def create_keys(self, names: t.Iterable[str]) -> list[str]:
         """Create an ECDSA key ``NAME.key`` for each name whose key is missing or empty, and return these names.
-
-        A missing directory is created too. Check mode only returns the names.
 
         :raises Refused: a key cannot be written, or neither openssl nor ssh-keygen is installed.
         :raises ServiceError: the generation of a key fails.
@@ -194,9 +187,6 @@ class KeyDirectory:
     def write(self, files: t.Mapping[str, str]) -> list[str]:
         """Write certificates atomically from a mapping of names to contents, and return the sorted names that changed.
 
-        A written file gets the desired owner and mode, and a missing directory is created. A file that already has the
-        content is left alone. Check mode only returns the names.
-
         :raises Refused: a file cannot be read or written.
         """
         present = self.read_certificates(files)
@@ -224,13 +214,7 @@ class KeyDirectory:
 
     @contextlib.contextmanager
     def _pinned(self, directory: str, *, create: bool) -> t.Iterator[str]:
-        """Yield a path to ``directory`` that no other user can redirect.
-
-        Without root privileges, yield it unchanged.
-
-        :param create: create the directory and its missing parents.
-        :raises Refused: the path contains a user's link to another user's file.
-        """
+        """Yield a path to ``directory`` that no other user can redirect."""
         if self._owner.unprivileged:
             if create:
                 make_public_directory(directory)
@@ -250,8 +234,6 @@ class KeyDirectory:
         """Yield a path to the file ``name`` whose directory no other user can redirect.
 
         An error of the operating system in the block becomes ``Refused``, with the message "... cannot be ``done``".
-
-        :param create: create the file's directory if it is missing.
         """
         directory, file_name = os.path.split(self._file(name))
         with reporting_os_errors(self._file(name), done), self._pinned(directory, create=create) as reached:
@@ -260,13 +242,7 @@ class KeyDirectory:
     def _refuse_disclosure(self, name: str, status: os.stat_result) -> None:
         """Raise ``Refused`` if correcting a file's access could disclose someone else's private file.
 
-        A user who controls the path can move such a file or its directory here without being able to read the file. The
-        error is raised only if all of these conditions hold:
-
-        * Another user can change the file's directory, ``reclaim`` has not been called, and the desired owner exists.
-        * The file is not readable by all users, and does not already belong to a desired owner other than root.
-        * The correction adds readers: the desired owner is not root, or the desired mode lets all users read, or it
-          lets the desired group read for the first time.
+        A user who controls the path can move such a file or its directory here without being able to read the file.
         """
         if self._is_reclaimed or self._owner.missing() or not self._is_exposed(os.path.dirname(self._file(name))):
             return
@@ -289,9 +265,6 @@ class KeyDirectory:
         """Generate an ECDSA P-256 key with openssl, or else with ssh-keygen, and move it to ``path`` atomically.
 
         The key is verified, and has its final owner and mode before it appears.
-
-        :raises ServiceError: the command fails, or the key is unusable.
-        :raises Refused: neither command is installed.
         """
         private = f"{path}.new"  # a directory in which no other user can place a link
         shutil.rmtree(private, ignore_errors=True)
@@ -315,12 +288,7 @@ class KeyDirectory:
 
     @contextlib.contextmanager
     def _pinned_private(self, directory: str) -> t.Iterator[str]:
-        """Yield a path to a directory that was just created, after verifying that nobody has replaced it.
-
-        Without root privileges, yield the path unchanged.
-
-        :raises OSError: the directory is not empty, not private, or not owned by this user.
-        """
+        """Yield a path to a directory that was just created, after verifying that nobody has replaced it."""
         if self._owner.unprivileged:
             yield directory
             return
@@ -334,17 +302,13 @@ class KeyDirectory:
             os.close(descriptor)
 
     def _public_key(self, path: str) -> str:
-        """Return the public key of the private key at ``path`` in PEM format, from openssl or else ssh-keygen.
-
-        :raises ServiceError: the command fails.
-        :raises Refused: neither command is installed.
-        """
+        """Return the public key of the private key at ``path`` in PEM format, from openssl or else ssh-keygen."""
         if self._openssl:
             return self._call([self._openssl, "pkey", "-in", path, "-pubout"])
         return self._call([self._ssh_keygen, "-e", "-m", "PKCS8", "-f", path])
 
     def _mode(self, name: str) -> int:
-        """Return 0644 for a certificate. For a ``.key`` file, return 0600, or 0640 with ``group_reads``."""
+        """Return the desired mode of a key or certificate file."""
         return self._key_mode if name.endswith(".key") else 0o644
 
     def _has_access(self, name: str, status: os.stat_result) -> bool:

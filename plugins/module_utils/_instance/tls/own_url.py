@@ -25,9 +25,6 @@ def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Call
     Any other ``endpoint`` is returned unchanged. Public and company CAs do not sign loopback addresses, and many sign
     no IP address at all.
 
-    An advertised URL on the host of the peer URL is preferred. Without an advertised HTTPS URL, the host of the peer
-    URL is used. In that case, or with a separate HTTP listener, the port of ``endpoint`` is kept.
-
     :param settings: the server's settings by variable name.
     :param on_host: converts a path of the server to a path on this host.
     """

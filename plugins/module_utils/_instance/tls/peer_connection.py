@@ -15,9 +15,6 @@ from ..._core.settings.environment import is_enabled
 def peer_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection:
     """Return the TLS settings that the server with this environment uses as a client of other members.
 
-    A separate peer client certificate takes precedence. With ``peer-auto-tls`` and no files, certificates are not
-    validated.
-
     :param on_host: converts a path of the server to a path on this host.
     """
     prefix = "ETCD_PEER_CLIENT_" if environment.get("ETCD_PEER_CLIENT_CERT_FILE") else "ETCD_PEER_"

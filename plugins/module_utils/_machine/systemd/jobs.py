@@ -34,9 +34,6 @@ def start_jobs(run: RunCommand) -> dict[str, Job]:
 def blocking_units(unit: str, run: RunCommand, *, desired_unit: str = "") -> tuple[str, ...]:
     """Return the units whose start jobs a start of ``unit`` would wait for.
 
-    These are the units in its ``After`` property that have a start or restart job, followed by the units with a running
-    job that they wait for in turn.
-
     :param desired_unit: the text of a unit file that will be installed before the start. Its ``After`` lines count too.
     """
     jobs = start_jobs(run)
@@ -49,7 +46,7 @@ def blocking_units(unit: str, run: RunCommand, *, desired_unit: str = "") -> tup
 def awaited_units(after: t.AbstractSet[str], jobs: t.Mapping[str, Job]) -> tuple[str, ...]:
     """Return the units in ``after`` that have a job, followed by the units with a running job that they wait for.
 
-    ``jobs`` is keyed by unit name. Indirect waits count too.
+    Indirect waits count too.
     """
     direct = sorted(after & jobs.keys())
     reached, todo = set(direct), list(direct)

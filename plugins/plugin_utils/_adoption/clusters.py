@@ -32,8 +32,6 @@ def find_clusters(
 ) -> t.Sequence[t.Sequence[ObservedServer]]:
     """Return the servers of each cluster in inventory order, with standby members last.
 
-    Hosts without an etcd member are left out, and so are hosts whose etcd is a proxy or part of other software.
-
     :param absent: for each host that was not observed, the reason, as words that follow the host's name.
     :param refusals: collects the refusals, which are raised together.
     :raises PlanRefused: there is no cluster, a server cannot be adopted as it runs, members share a name or cannot
@@ -64,8 +62,7 @@ def _with_standby_members(
     """Return the voters, followed by the standby members among ``servers`` that are in the first voter's member list.
 
     A standby member is identified by the cluster and member IDs in its data, because learners accept no login. It is
-    returned as a copy with its entry of the member list in ``listed``. If the first voter reported no status, only the
-    voters are returned.
+    returned as a copy with its entry of the member list in ``listed``.
     """
     local = voters[0].observed.local
     if local is None or local.status is None:
@@ -98,11 +95,7 @@ def _refuse_standby_without_voters(
 
 
 def why_left_out(server: ObservedServer) -> str:
-    """Return why a host's etcd is not a member to adopt, as a phrase to follow the host's name, or an empty string.
-
-    The phrase is "runs an etcd proxy and no member", or "has an etcd that is part of NAME" if the etcd, running or not,
-    belongs to other software (a supervisor of the kind ``owner``).
-    """
+    """Return why a host's etcd is not a member to adopt, as a phrase to follow the host's name, or an empty string."""
     process, service = server.observed.process, server.observed.service
     if process is not None and is_proxy(process.environment):
         return "runs an etcd proxy and no member"
@@ -111,18 +104,7 @@ def why_left_out(server: ObservedServer) -> str:
 
 
 def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None:
-    """Add a refusal for the first of these cases that applies to the host. A host without etcd passes.
-
-    1. The host was not observed as root.
-    2. A server runs and its supervisor has a problem. This is ignored for a healthy server, unless its container
-       runtime is unsupported, such as rootless Podman.
-    3. The instance has a process. The server is refused only if ``_refuse_unadoptable_server`` finds a problem with its
-       health, settings, data or unit.
-    4. Several servers run, and none of them is the selected instance.
-    5. A single server runs without a unit.
-    6. The service is activating or has failed, and there is no data.
-    7. There is data, but no running server.
-    """
+    """Add a refusal for the first problem that prevents adopting a host. A host without etcd passes."""
     host, observed = server.host, server.observed
     service, local = observed.service, observed.local
     keeper = observed.process.keeper if observed.process is not None else service.keeper
@@ -156,17 +138,7 @@ def _refuse(host: str, reason: str, remedy: str, refusals: Refusals) -> None:
 
 
 def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refusals) -> None:
-    """Add a refusal for the first problem that prevents adopting a running server, if there is such a problem.
-
-    The problems are, in this order:
-
-    * The server is a learner but not a standby member.
-    * It listens only on Unix sockets, or restricts clients with ``allowed-cn``.
-    * It is unhealthy, returns no member list, or has an unsupported version.
-    * Its data directory is gone, is private to a ``DynamicUser``, or belongs to a user who does not exist.
-    * Its name has a comma, an equals sign or a space.
-    * A drop-in would override the collection's unit.
-    """
+    """Add a refusal for the first problem that prevents adopting a running server, if there is such a problem."""
     local, settings = observed.local, observed.running
     name = settings.get("ETCD_NAME", "")
     overrides = "; ".join(conflicting_drop_ins(observed.service.drop_ins, "", settings))
@@ -240,11 +212,7 @@ def _refuse_learner(subject: str, member_id: str, observed: ObservedHost, refusa
 
 
 def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: Refusals) -> None:
-    """Add one refusal that explains why a running server is unhealthy or returns no member list.
-
-    The first matching reason is used: the host lacks the gRPC library that the server requires, the server rejects this
-    client's certificate or login, or else the server is unhealthy.
-    """
+    """Add one refusal that explains why a running server is unhealthy or returns no member list."""
     problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
     if needs_grpc(problem):
         reason = f"its HTTP gateway is off or unusable, and the host lacks the library for gRPC ({problem})"
@@ -270,8 +238,7 @@ def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) 
 def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refusals) -> None:
     """Add a refusal for each voter that accepts clients only on loopback, although its peer URL is not on loopback.
 
-    ``hosts`` are the servers of one cluster. The quorum gate on the other machines needs the client port. Add nothing
-    if all voters are on one machine.
+    The quorum gate on the other machines needs the client port.
     """
     voters = [server for server in hosts if not server.member.is_learner]
     if len({server.observed.system.addresses for server in voters}) < 2:
@@ -290,10 +257,7 @@ def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refu
 
 
 def _has_only_sockets(settings: t.Mapping[str, str]) -> bool:
-    """Return whether a server with this environment listens for clients only on Unix sockets.
-
-    The result is false if ``ETCD_LISTEN_CLIENT_URLS`` is unset.
-    """
+    """Return whether a server with this environment listens for clients only on Unix sockets."""
     urls = settings.get("ETCD_LISTEN_CLIENT_URLS") or "http:"
     return all(url.strip().startswith("unix") for url in urls.split(","))
 
@@ -306,18 +270,9 @@ def _refuse_members_without_host(
 ) -> None:
     """Add a refusal for each member in the first host's member list that none of the cluster's hosts runs.
 
-    Learners that run on an observed host are skipped. Unless the cluster allows standby members, any other such learner
-    is first refused for being a learner. The member's host is the host that has the address of its first peer URL. The
-    refusal gives the first explanation that fits, and is omitted if the host that it blames is already refused:
-
-    1. The member may be a further server on a cluster host that runs several servers. Only the member's host is
-       considered, if that is known.
-    2. The member is down on its host.
-    3. The member has no host in the inventory.
-
     :param hosts: the servers of the cluster.
     :param servers: the servers of all hosts, among which the member's host is searched.
-    :param absent: the reason for each host that was not observed, which the last explanation lists.
+    :param absent: the reason for each host that was not observed.
     """
     present = {server.member.id for server in hosts}
     running = {server.observed.data.member_id for server in servers if server.observed.process is not None}

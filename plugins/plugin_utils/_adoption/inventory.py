@@ -47,8 +47,7 @@ def split_shared_variables(
     """Split the hosts' variables, and return the group variables and the remaining variables of each host.
 
     A variable becomes a group variable if all hosts have it, and either have the same value or values that a single
-    Jinja template produces. A dictionary is shared only if all its keys can be shared. With a single host,
-    ``ansible_host``, ``etcd_name`` and ``etcd_address`` stay host variables.
+    Jinja template produces.
 
     :param expressions: the variables that a template may use, each with its value on every host.
     """
@@ -66,20 +65,7 @@ def split_shared_variables(
 
 
 def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expressions) -> object:
-    """Return a single value or Jinja template that gives every host its value, or ``None`` if there is none.
-
-    The first matching rule applies:
-
-    1. Dictionaries are shared only if every key can be shared by these rules.
-    2. With a single host, ``ansible_host``, ``etcd_name`` and ``etcd_address`` are not shared.
-    3. Equal values are returned as they are, except for a single host's setting whose name ends in ``-urls``.
-    4. Values that are not strings, or that contain braces, are not shared.
-    5. In each host's value, the values of ``expressions`` on that host are replaced with ``{{ variable }}``. If that
-       gives all hosts the same string, it is returned, as a ``Template`` if anything was replaced.
-
-    :param name: the name of the variable or setting.
-    :param values: its value on each inventory host.
-    """
+    """Return a single value or Jinja template that gives every host its value, or ``None`` if there is none."""
     first = next(iter(values.values()))
     if all(isinstance(value, dict) for value in values.values()):
         settings = t.cast("t.Mapping[str, Variables]", values)
@@ -105,8 +91,8 @@ def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expres
 def _with_expressions(text: str, host: str, order: t.Sequence[tuple[str, t.Mapping[str, str]]]) -> str:
     """Replace each whole word that equals a variable's value on this host with ``{{ variable }}``.
 
-    Any character other than an ASCII letter or digit ends a word, including ``_``. Longer values are matched first. If
-    several variables have the same value, the first in ``order`` is used.
+    Any character other than an ASCII letter or digit ends a word, including ``_``. If several variables have the same
+    value, the first in ``order`` is used.
 
     :param order: pairs of a variable's name and its value on each host.
     """
@@ -180,11 +166,6 @@ def describe(
 ) -> tuple[ClusterGroup, ...]:
     """Return an inventory group for each cluster, with the variables that describe its servers.
 
-    A single cluster gets the group ``etcd``. Its ``etcd_cluster_name`` is set to the service name only if all its
-    servers share a service name other than ``etcd``, and its first host also runs another etcd server. Several clusters
-    each get a group and an ``etcd_cluster_name`` of the same name: an existing group with their hosts, or
-    ``etcd_NUMBER``.
-
     :param groups: the hosts of each group in the current inventory.
     :param user: the etcd user with which the servers were observed, or empty without a login. A user other than root
         becomes ``etcd_auth_user``.
@@ -203,8 +184,7 @@ def describe(
 def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.Sequence[t.Sequence[ObservedServer]]:
     """Return the clusters with each host renamed after its member, if all hosts are currently named by IP address.
 
-    The address becomes ``ansible_host``, unless that is already set. Nothing is renamed if any member name is
-    duplicated, is invalid as a host name, is a reserved group name, or is etcd's default name ``default``.
+    Nothing is renamed unless all member names are unique and usable as host names.
     """
     member_names = [server.member.name for hosts in clusters for server in hosts]
     usable = len({*member_names}) == len(member_names) and all(
@@ -228,11 +208,7 @@ def _names_of_clusters(
 ) -> t.Iterator[str]:
     """Yield a group name for each cluster: the first existing group that matches the cluster, or else ``etcd_NUMBER``.
 
-    A group matches if it has all hosts of this cluster and no host of another cluster. Hosts outside the clusters do
-    not matter. Reserved group names and groups that are named like a member's host are not used.
-
-    The number is the cluster's position, starting at 1. If another cluster's group already has that name, the next free
-    number above the count of clusters is used.
+    A group matches if it has all hosts of this cluster and no host of another cluster.
     """
     hosts = {server.host for cluster in clusters for server in cluster}
     unusable = {*_OTHER_GROUPS, *hosts}
@@ -250,7 +226,6 @@ def _names_of_clusters(
 def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:
     """Return all role variables of one host of a cluster.
 
-    The result includes the host's ``etcd_connect_*`` variables, and its data center if the cluster has standby members.
     A standby member is described with the settings that it needs after a switchover, which are derived from the first
     voter.
 
@@ -268,11 +243,6 @@ def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]
 
 def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
     """Build the inventory group for one cluster, omitting defaults and moving shared values into group variables.
-
-    Values that differ only by a host's name or address are shared as Jinja templates. The group also gets the
-    connection variables, comments on what the inventory cannot express, ``etcd_auth_user`` for a user other than root,
-    and ``etcd_allow_downtime`` with fewer than three voters. A variable that a file for all hosts, such as
-    ``group_vars/all.yml``, would override with another value is set on each host, even if it has the default value.
 
     :param first: group variables that are written first and take precedence, such as the cluster's name.
     :param user: the etcd user with which the servers were observed.
@@ -313,10 +283,7 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
 
 
 def _without_defaults(server: ObservedServer, described: Variables, overridden: t.Collection[str]) -> Variables:
-    """Return ``described`` without the variables that equal the role's defaults for this server.
-
-    ``etcd_settings`` and the variables named in ``overridden`` are always kept.
-    """
+    """Return ``described`` without the variables that equal the role's defaults for this server."""
     defaults = role_defaults(server.observed, described, server.host)
     return {
         name: value
@@ -326,11 +293,7 @@ def _without_defaults(server: ObservedServer, described: Variables, overridden: 
 
 
 def _template_variables(hosts: t.Sequence[ObservedServer]) -> Expressions:
-    """Return the Ansible variables, such as ``inventory_hostname``, that templates may use, with values by host.
-
-    ``inventory_hostname_short`` is included if a host's name has a domain, and ``ansible_host`` if all hosts have that
-    variable.
-    """
+    """Return the Ansible variables, such as ``inventory_hostname``, that templates may use, with values by host."""
     words = {"inventory_hostname": {server.host: server.host for server in hosts}}
     if any("." in server.host and parse_ip(server.host) is None for server in hosts):
         words["inventory_hostname_short"] = {server.host: server.host.partition(".")[0] for server in hosts}
@@ -342,8 +305,6 @@ def _template_variables(hosts: t.Sequence[ObservedServer]) -> Expressions:
 def _address_variable(hosts: t.Sequence[ObservedServer], described: t.Mapping[str, Variables]) -> Expressions:
     """Return ``etcd_address`` as a further template variable, unless an Ansible variable already has these values.
 
-    In that case the result is empty. The Ansible variables are those that ``_template_variables`` returns.
-
     :param described: the role variables of each inventory host.
     """
     addresses = {host: str(variables["etcd_address"]) for host, variables in described.items()}
@@ -351,13 +312,7 @@ def _address_variable(hosts: t.Sequence[ObservedServer], described: t.Mapping[st
 
 
 def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
-    """Yield comments for the inventory about what it cannot express, each only if it applies.
-
-    * The secrets that were not copied. These include ``etcd_auth_password`` if ``user``, the etcd login, is set.
-    * The name that was invented for the primary data center, if there are standby members.
-    * The other commands that a running server's unit runs with etcd (``ExecStart``).
-    * The other unit directives, apart from the network, that the collection's unit lacks, with advice to use a drop-in.
-    """
+    """Yield comments for the inventory about what it cannot express, each only if it applies."""
     secrets = sorted({name for server in hosts for name in server.secrets})
     if user:
         secrets.append("etcd_auth_password")
@@ -401,10 +356,7 @@ _MAX_LINE_COLUMNS = 110
 
 
 def inventory_text(groups: t.Sequence[ClusterGroup]) -> str:
-    """Render the groups as a complete YAML inventory file.
-
-    A single group is written as ``etcd``, and several groups are written as the children of ``etcd``.
-    """
+    """Render the groups as a complete YAML inventory file."""
     lines = [f"{GROUP}:"]
     if len(groups) == 1:
         lines += _group_lines(groups[0], "  ")
@@ -446,7 +398,7 @@ def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
 
 
 def _render_entry(key: str, value: object, indent: str, *, in_one_line: bool = False) -> list[str]:
-    """Render a key and its value as YAML lines. A dictionary is written in block style, recursively.
+    """Render a key and its value as YAML lines.
 
     :param key: the key as YAML text. Neither this key nor the keys of a dictionary are quoted.
     :param in_one_line: whether to write a flat dictionary in flow style if it fits on the line, and an empty dictionary
@@ -470,8 +422,7 @@ def _render_entry(key: str, value: object, indent: str, *, in_one_line: bool = F
 def _render_scalar(value: object, *, flow: bool = False) -> str:
     """Render a scalar or a list as YAML on one line.
 
-    A ``Template`` is quoted. Any other string with an opening brace or unprintable characters is written as an escaped
-    literal that Ansible does not evaluate.
+    Ansible evaluates only a ``Template``. Any other string is escaped if necessary.
 
     :param flow: whether the value is inside a flow-style list or mapping, where more characters need quoting.
     """

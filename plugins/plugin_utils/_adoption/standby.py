@@ -30,8 +30,7 @@ def allows_standby_members(observed: ObservedHost) -> bool:
 def name_primary_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
     """Return a name for the primary data center, or an empty string if the cluster has no standby members.
 
-    The name is ``main``, or ``other`` if standby members use ``main`` but not ``other``. A name must be invented
-    because only standby members record the name of their data center.
+    A name must be invented because only standby members record the name of their data center.
     """
     taken = set(filter(None, map(standby_datacenter, cluster)))
     return next((name for name in _PRIMARY_NAMES if name not in taken), _PRIMARY_NAMES[0]) if taken else ""
@@ -45,7 +44,7 @@ def environment_after_switchover(
     A standby member listens on loopback and has no quota, whatever the inventory says. If its
     ``ETCD_LISTEN_CLIENT_URLS`` and ``ETCD_QUOTA_BACKEND_BYTES`` were written to the inventory, no client could reach
     the member after a switchover. Both are replaced by the voter's values, with the standby member's own address and
-    port. The rest of the standby member's running environment is unchanged.
+    port.
     """
     hosts = {
         _listen_host(voter): _listen_host(standby),
@@ -62,18 +61,14 @@ def _listen_host(observed: ObservedHost) -> str:
 
 
 def _client_port(observed: ObservedHost) -> int | None:
-    """Return the port of a server's first client listen URL, or ``None`` without a URL or a port.
-
-    :raises ValueError: the port is invalid.
-    """
+    """Return the port of a server's first client listen URL, or ``None`` without a URL or a port."""
     return parse_url(observed.running.get(_LISTEN_CLIENTS, "").partition(",")[0]).port
 
 
 def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | None, int | None]) -> str:
     """Replace the host and the port of an http or https URL according to these mappings, if they are listed there.
 
-    The URL must have a port. The result has only the scheme, host and port. A URL with another scheme or without a host
-    is returned unchanged.
+    The URL must have a port.
     """
     parts = parse_url(url)
     if parts.scheme not in ("http", "https") or not parts.host:

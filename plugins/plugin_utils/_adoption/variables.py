@@ -59,12 +59,8 @@ def server_variables(
 ) -> Variables:
     """Return all role variables that describe a healthy server, in the order in which they go into the inventory.
 
-    The variables cover the member's name, addresses, ports, service, directories, installation method, and the owner of
-    its data as the service user. ``etcd_settings`` has the settings that differ from what the role derives.
-
     Values that cannot be kept are corrected. Advertised addresses that nobody can reach, such as ``0.0.0.0``, are
-    replaced. Data and WAL directories in a container volume, or that the unit's sandbox would hide, get new paths, and
-    so do log files in a container volume.
+    replaced.
 
     :param host: the server's inventory host.
     :param datacenter: the value for ``etcd_datacenter``, which is empty for a cluster in one data center.
@@ -133,8 +129,7 @@ def _log_outputs_on_host(outputs: str, service: str) -> str:
 def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str, int]:
     """Return the address and the port at which peers reach a member, from its first peer URL.
 
-    If that URL has an unusable address such as ``0.0.0.0``, return the host's default address instead, or ``127.0.0.1``
-    if the server listens for peers on loopback. A loopback address in the URL is kept. The port defaults to 2380.
+    An unusable address such as ``0.0.0.0`` is replaced with an address of the host.
     """
     address, port = _first_host_and_port(member.peer_urls[0], PEER_PORT)
     if not unreachable_reason(address, alone=True):
@@ -146,10 +141,9 @@ def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str,
 def _data_dir_variables(observed: ObservedHost) -> Variables:
     """Return the variables ``etcd_data_dir`` and ``etcd_former_data_dir`` for a server.
 
-    ``etcd_data_dir`` is the current directory, unless that is in a container volume or the unit's sandbox would hide
-    it. In these cases, the data moves to ``/var/lib/SERVICE``. ``etcd_former_data_dir`` is empty, unless the data moves
-    and the server runs in a container. It then names the current directory, because nothing else shows which member the
-    data belongs to.
+    Data in a container volume, or that the unit's sandbox would hide, has to move. For a server in a container,
+    ``etcd_former_data_dir`` then names the current directory, because nothing else shows which member the data belongs
+    to.
     """
     if not must_move_data(observed.data.path):
         return {"etcd_data_dir": observed.data.path, "etcd_former_data_dir": ""}
@@ -167,7 +161,7 @@ def _with_published_ports(urls: str, observed: ObservedHost) -> str:
     """Replace a container's port by its first published port on the host, in some of these comma-separated URLs.
 
     A URL is changed only if other machines cannot reach its host, such as ``0.0.0.0`` or loopback, and the container
-    publishes its port. The URL's host is kept.
+    publishes its port.
     """
     supervisor = observed.process.keeper if observed.process is not None else None
     published = (supervisor.ports if supervisor is not None else None) or {}
@@ -180,11 +174,7 @@ def _with_published_ports(urls: str, observed: ObservedHost) -> str:
 
 
 def _find_client_address(environment: t.Mapping[str, str], member_address: str) -> str:
-    """Return the member's address if the server accepts clients there, or else the first address at which it does.
-
-    A wildcard listen address counts as accepting clients at the member's address. The member's address is also returned
-    if no listen URL has a host.
-    """
+    """Return the member's address if the server accepts clients there, or else the first address at which it does."""
     urls = (environment.get("ETCD_LISTEN_CLIENT_URLS") or _DEFAULT_CLIENT_URL).split(",")
     hosts = [host for host, _port in (_first_host_and_port(url, CLIENT_PORT) for url in urls) if host]
     is_served = not hosts or any(host in (member_address, "0.0.0.0", "::") for host in hosts)
@@ -193,9 +183,6 @@ def _find_client_address(environment: t.Mapping[str, str], member_address: str) 
 
 def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
     """Return comma-separated client URLs, without duplicates, with each unreachable host replaced by ``address``.
-
-    Only http and https URLs are changed. A host is unreachable if it is an invalid name, or a wildcard, multicast,
-    link-local IPv6 or loopback address.
 
     :param alone: whether the cluster has a single member, which allows loopback addresses.
     """
@@ -209,9 +196,6 @@ def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
 
 def role_defaults(observed: ObservedHost, variables: Variables, host: str) -> Variables:
     """Return the role's default for each variable that ``server_variables`` describes, for this host.
-
-    The observed version counts as the default of ``etcd_version``. The default directories are named after the observed
-    service.
 
     :param variables: the result of ``server_variables``. Only its ``etcd_user`` is used, as the default of
         ``etcd_group``.
@@ -245,11 +229,7 @@ def _service_group(directory: ObservedPath) -> str:
 
 
 def _usually_unset_variables(observed: ObservedHost) -> Variables:
-    """Return the variables that normally keep their defaults, and are only written if another file overrides them.
-
-    These are the cluster name, the deployment, the configuration directory and ``etcd_tls`` with their defaults, and
-    the observed version.
-    """
+    """Return the variables that normally keep their defaults, and are only written if another file overrides them."""
     return {
         "etcd_cluster_name": "etcd",
         "etcd_deployment": "systemd",
@@ -277,11 +257,7 @@ def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
 
 
 def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[MemberSpec, Variables]:
-    """Return the spec and the value of ``etcd_settings`` that together reproduce a server's environment.
-
-    The spec's ``listen_address`` becomes the IP address of the first peer listen URL if that leaves fewer settings, and
-    is otherwise empty. If the server has the collection's certificates, the spec's ``connections`` are set too.
-    """
+    """Return the spec and the value of ``etcd_settings`` that together reproduce a server's environment."""
     if is_managed(spec, environment):
         spec = dataclasses.replace(spec, connections=_connections(environment))
     urls = environment.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL
@@ -295,11 +271,7 @@ def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[
 
 
 def _connections(environment: t.Mapping[str, str]) -> Connections:
-    """Derive the ``Connections`` of a server that uses the collection's certificates from its environment.
-
-    The client schemes are the schemes of the advertised client URLs. The peer scheme is https if any peer listen URL
-    has that scheme, and otherwise http.
-    """
+    """Derive the ``Connections`` of a server that uses the collection's certificates from its environment."""
     clients = environment.get("ETCD_ADVERTISE_CLIENT_URLS", "")
     peers = "https" if "https:" in environment.get("ETCD_LISTEN_PEER_URLS", "") else "http"
     return Connections(tuple(scheme for scheme in ("http", "https") if f"{scheme}:" in clients), peers, files=True)
@@ -308,8 +280,7 @@ def _connections(environment: t.Mapping[str, str]) -> Connections:
 def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
     """Return the settings whose effective values in the environment differ from what the role derives from the spec.
 
-    The keys are flag names such as ``log-level``, and the values are converted for YAML. Reserved settings, discovery
-    settings, ``data-dir`` and the settings for the collection's certificates are left out.
+    The keys are flag names such as ``log-level``, and the values are converted for YAML.
     """
     version = Version.parse(spec.version)
     own = role_settings(spec)
@@ -330,9 +301,6 @@ def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> V
 
 def _to_yaml_value(name: str, text: str, in_one_spelling: str) -> object:
     """Convert the string value ``text`` of the etcd setting ``name`` to what belongs in YAML, by the setting's type.
-
-    A boolean setting becomes a boolean. A duration in plain nanoseconds becomes a string with a unit. An integer in a
-    setting of an integer or string type becomes an integer. Other values stay strings.
 
     :param in_one_spelling: the value as normalized by ``effective_value``, which is only used for booleans.
     """

@@ -48,15 +48,7 @@ class Action(ActionBase):
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
-        """Validate the options and return the result of ``act``, or a failed result if it raises ``QuorumError``.
-
-        Inside the collection's roles, the task fails before ``act`` if a fact has replaced a role variable, and a
-        failure without a remedy gets a default remedy. Progress lines are printed while ``act`` runs. Control
-        characters in the result's message and warnings are escaped.
-
-        Before ansible-core 2.19, a multi-line failure message is also printed, because Ansible would show it as one
-        line of JSON.
-        """
+        """Validate the options and return the result of ``act``, or a failed result if it raises ``QuorumError``."""
         super().run(tmp, task_vars)
         try:
             refuse_injected_facts(task_vars or {})
@@ -91,12 +83,7 @@ class Action(ActionBase):
         return _explain_syntax_error(result) if result.get("failed") else result
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:
-        """Run a module, and repeat the call while the module asks the controller to parse configuration files.
-
-        Each call receives the settings that were parsed for this task so far. The last result is returned, without the
-        request, once the module asks for no new file or ``MAX_FILES`` files are parsed. Asynchronous calls, and modules
-        that do not read such files, run only once.
-        """
+        """Run a module, and repeat the call while the module asks the controller to parse configuration files."""
         execution = self._execution_options()
         # The result of an asynchronous call does not pass through here, so it must not contain a file.
         offers_parser = module in config_file_exchange.MODULES and not execution.get("wrap_async")
@@ -183,12 +170,7 @@ def find_module_name(action: str) -> str:
 
 
 def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
-    """Return the options that give a module the host tool or its checksum, if this call of the module needs either.
-
-    A Procfile deployment needs neither. Otherwise, ``server_info`` receives the checksum. The host tool's archive is
-    built for ``server`` with the state ``started`` (the default) outside the phase ``wait``, and for
-    ``backup_schedule`` with ``files``. For any other call, the result is empty.
-    """
+    """Return the options that give a module the host tool or its checksum, if this call of the module needs either."""
     if options.get("deployment") == "procfile":
         return {}
     if module == "server_info":
@@ -204,8 +186,6 @@ def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
     A time without a zone is in the controller's time zone. The controller converts the time because the hosts may be in
     other time zones.
-
-    :raises InvalidInput: ``moment`` is not a valid time.
     """
     if not options.get("moment"):
         return dict(options)

@@ -59,10 +59,6 @@ class ValidatingAction(Action):
     def validate(self, variables: Result, only: t.Iterable[str] | None = None) -> tuple[Result, TaskVariables]:
         """Validate the role's variables, after gathering the facts that they need.
 
-        The variables are checked against the role's argument spec, and by the role's own check if it has one. The
-        result includes any gathered facts, and warnings about misspelled names and about values that end with an INI
-        comment. If gathering facts fails, that failed result is returned.
-
         :param only: limits the validation to these variables and to the variables that they use. ``None`` validates all
             variables.
         :returns: the task result, which is failed if there are errors, and the host's variables including its facts.
@@ -112,8 +108,6 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
     Unlike in Ansible, a list or a dictionary may be given as a string or be empty, and an empty string for a number or
     a boolean counts as unset.
 
-    A message shows a shortened value that cannot be converted, unless the variable is secret.
-
     :param spec: the ``options`` of the argument spec, by variable name.
     :param variables: the evaluated values by variable name. Each name must be in ``spec``.
     """
@@ -159,9 +153,8 @@ def spelling_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) 
 def comment_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> list[str]:
     """Return a warning for each string variable whose value seems to end with a comment from an INI inventory.
 
-    There are no warnings if the host has no inventory file, or a YAML or JSON file. Vaulted values are skipped. This is
-    not an error, because a running cluster may already have such a name or password. The values are not shown, because
-    they may be secret.
+    This is not an error, because a running cluster may already have such a name or password. The values are not shown,
+    because they may be secret.
 
     :param names: the variables of the role.
     :param variables: all variables of the host before templating, so that defaults that use such a value are not
@@ -199,7 +192,7 @@ def lacks_facts(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> boo
     """Return whether a variable in ``names`` uses a fact that is missing, directly or through other variables.
 
     The templates are searched instead of evaluated, because ``default`` may hide a missing fact and give a different
-    value. Any ``ansible_*`` word counts as a fact, unless it is a defined variable or a connection variable.
+    value.
 
     :param variables: all variables of the host before templating.
     """

@@ -137,8 +137,7 @@ def is_set_by_task(hostvars: t.Any, host: str, name: str) -> bool:
 def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables with the facts added as Ansible adds them after a task.
 
-    The facts appear at the top level, and they replace the previous content of ``ansible_facts``. Connection variables
-    are removed from the top level.
+    The facts appear at the top level, and they replace the previous content of ``ansible_facts``.
     """
     return {**variables, **clean_facts(facts), **namespace_facts(facts)}
 
@@ -215,10 +214,7 @@ def command_line_option(name: str) -> t.Any:
 
 
 def prints_for_people() -> bool:
-    """Return whether the stdout callback prints human-readable text, and not JSON or a similar format.
-
-    That is assumed for the default callback and its subclasses, and if the configured callback is not found.
-    """
+    """Return whether the stdout callback prints human-readable text, and not JSON or a similar format."""
     callback = callback_loader.get(constants.config.get_config_value("DEFAULT_STDOUT_CALLBACK"), class_only=True)
     return callback is None or issubclass(callback, CallbackModule)
 
@@ -226,8 +222,7 @@ def prints_for_people() -> bool:
 def read_pipelining(connection: t.Any, variables: t.Mapping[str, t.Any]) -> bool | None:
     """Return whether the user has turned pipelining on or off, or ``None`` if it is left to the default.
 
-    The result is ``False`` for a connection without that option. Before 2.18, Ansible copies the default into the
-    task's variables. The variable ``vars`` predates that copy.
+    Before 2.18, Ansible copies the default into the task's variables. The variable ``vars`` predates that copy.
     """
     if CORE < (2, 18):
         variables = variables.get("vars", variables)
@@ -249,8 +244,7 @@ def is_ignored_in_inventory(name: str) -> bool:
 def load_inventory(path: str, loader: DataLoader, group: str) -> tuple[list[str], t.Any]:
     """Load another inventory, and return the names of a group's hosts and the inventory's ``hostvars``.
 
-    The list of hosts is empty if the group does not exist. ``ansible-inventory`` is not used, because it would print
-    the variables without evaluating their templates.
+    ``ansible-inventory`` is not used, because it would print the variables without evaluating their templates.
     """
     manager = InventoryManager(loader=loader, sources=[path])
     hostvars = HostVars(manager, VariableManager(loader=loader, inventory=manager), loader)

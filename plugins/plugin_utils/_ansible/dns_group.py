@@ -46,7 +46,6 @@ def choose_group(groups: t.Mapping[str, t.Sequence[str]], name: object) -> DnsGr
 
     :param name: the value of ``etcd_dns_group``, or ``None`` if that is not set. A value that means "off" selects no
         hosts.
-    :raises InvalidInput: the inventory has no such group.
     """
     if name is None:
         is_explicit = DEDICATED_GROUP in groups

@@ -25,10 +25,7 @@ _MAIN = f"import sys\n\nfrom {_PACKAGE}._host_tool.main import main\n\nsys.exit(
 
 @functools.lru_cache(maxsize=None)
 def collect_entries() -> dict[str, bytes]:
-    """Return the contents of all files of the host tool by archive path, found by following relative imports.
-
-    The result is cached. It includes generated ``__init__.py`` and ``__main__.py`` files, and the version entry.
-    """
+    """Return the contents of all files of the host tool by archive path, found by following relative imports."""
     sources: dict[str, str] = {}
     waiting = [_ENTRY_POINT]
     while waiting:
@@ -48,10 +45,7 @@ def tool_checksum() -> str:
 
 
 def build_archive(entries: t.Mapping[str, bytes] | None = None) -> str:
-    """Build the host tool's zip archive, and return it in Base64. The order is fixed and there are no timestamps.
-
-    :param entries: the contents by archive path. The default is the result of ``collect_entries``.
-    """
+    """Build the host tool's zip archive, and return it in Base64. The order is fixed and there are no timestamps."""
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w") as archive:
         for name, content in sorted((entries or collect_entries()).items()):

@@ -96,8 +96,8 @@ def play_hosts(
 ) -> tuple[PlayHost, ...]:
     """Return a ``PlayHost`` for each of the hosts, with its observed state or the reason why it is absent.
 
-    Only observations of the current batch count. An absent host was excluded from the run, is in another batch, is
-    unreachable, or has failed. A host on which the role does not run is left out, unless etcd lists its member.
+    Only observations of the current batch count. A host on which the role does not run is left out, unless etcd lists
+    its member.
 
     :param variables: the variables of the task.
     :param variables_of: returns the variables of a host. The default reads ``hostvars``.
@@ -110,11 +110,7 @@ def play_hosts(
     acting = active.intersection(map(str, variables.get("ansible_play_batch", active)))
 
     def play_host(known: KnownHost) -> PlayHost:
-        """Return a host with its observation if it is in the current batch and has a usable spec, or else as absent.
-
-        A host that is not in the play, or is in the batch without a usable spec, "was excluded". Any other active host
-        is in another batch. The remaining hosts are unreachable if their result says so, and have otherwise failed.
-        """
+        """Return a host with its observation if it is in the current batch and has a usable spec, or else as absent."""
         record = records[known.host]
         has_spec = record.result.get("spec") and (for_status or not record.result.get("for_status"))
         # Observations of earlier batches are out of date.
@@ -150,8 +146,6 @@ def read_observations(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, Obse
     """Return the observation that this run has of each inventory host, including observations of earlier batches.
 
     Hosts without an observation are left out.
-
-    :raises InvalidInput: a host is not in the inventory.
     """
     records = _read_records(hosts, hostvars)
     return {host: record.observed for host, record in records.items() if record.observed is not None}
@@ -184,11 +178,6 @@ def _identify(
     """Return a ``KnownHost``, with the cluster and the member name, for each host in ``records``, in that order.
 
     A host on which the role does not run is left out, unless the member list of an observed host has its member name.
-    The role does not run on a host that skipped the observation or got no task for it. For a host outside the current
-    batch, a ``when`` condition that is certainly false also counts.
-
-    :param variables_of: returns the variables of a host. The default reads ``hostvars``.
-    :raises InvalidInput: the name of a host's cluster cannot be evaluated.
     """
     variables_of = variables_of or variables["hostvars"].__getitem__
     running = set(map(str, variables.get("ansible_play_hosts", ())))
@@ -208,9 +197,7 @@ def _identify(
 def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
     """Return whether the role does not run on a host although nothing has failed there.
 
-    If the host has a result of the observation task, this is whether that task was skipped, as in an imported role.
-    Without a result, this is whether the host is in the current batch and has no ``ansible_failed_result``, because an
-    included role has no tasks for such a host.
+    An imported role skips the observation task on such a host, whereas an included role has no tasks for the host.
     """
     if record.result:
         return bool(record.result.get("skipped"))
@@ -218,13 +205,7 @@ def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
 
 
 def _known_host(host: str, record: _HostRecord, variables_of: VariablesOf) -> KnownHost:
-    """Identify a host by its spec, or by its inventory variables if it was not observed.
-
-    For an observed host, ``machine`` consists of its hostname and all its addresses. For any other host, ``machine`` is
-    empty, the cluster defaults to ``etcd``, and the member name defaults to the inventory name.
-
-    :raises InvalidInput: the name of the cluster cannot be evaluated, for example because facts are missing.
-    """
+    """Identify a host by its spec, or by its inventory variables if it was not observed."""
     spec = record.result.get("spec")
     if spec and record.observed is not None:
         # Machines from the same image may share a hostname and an internal address, so all addresses count.

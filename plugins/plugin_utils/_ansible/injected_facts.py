@@ -87,11 +87,7 @@ def _describe_injected_facts(host: str, variables: t.Mapping[str, t.Any], hostva
 
 
 def _is_role_variable(name: str) -> bool:
-    """Return whether a name is a documented or a private variable of one of the collection's roles.
-
-    A name that begins with ``etcd_``, ``proxy_`` or ``dnsmasq_`` must be in that role's argument spec. A private name
-    only needs a prefix such as ``__etcd_``.
-    """
+    """Return whether a name is a documented or a private variable of one of the collection's roles."""
     if not name.startswith(_PUBLIC_PREFIXES):
         return name.startswith(_PRIVATE_PREFIXES)
     return name in list_role_variables(name.partition("_")[0])

@@ -22,9 +22,8 @@ _LOOKUP_THREADS = 8
 def name_addresses(variables: t.Mapping[str, t.Any], addresses: t.Collection[str]) -> dict[str, str]:
     """Map each of the IP ``addresses`` to the first inventory host that has it, and omit the addresses of no host.
 
-    A host has the address in its ``ansible_host``, or else its name, and the addresses in its facts. Only if that
-    leaves an address unmatched, the hosts' names are also resolved on the controller, for at most two seconds in total.
-    Templates are not evaluated, because they may run lookups.
+    The hosts' names may be resolved on the controller, for at most two seconds in total. Templates are not evaluated,
+    because they may run lookups.
 
     :param addresses: IP addresses in canonical form. Host names and other spellings never match.
     """
@@ -50,13 +49,11 @@ def _resolve(hosts_by_name: t.Mapping[str, str]) -> dict[str, str]:
     """Resolve host names in parallel threads for at most two seconds, and return the inventory hosts by address.
 
     Names that fail to resolve, or do not resolve in time, are left out.
-
-    :param hosts_by_name: maps each DNS name to resolve to its inventory host.
     """
     pending, resolved = list(hosts_by_name), {}
 
     def resolve_pending() -> None:
-        """Take names from ``pending`` until it is empty, and add their addresses to ``resolved``. Ignore failures."""
+        """Take names from ``pending`` until it is empty, and add their addresses to ``resolved``."""
         with contextlib.suppress(IndexError):
             while name := pending.pop():
                 with contextlib.suppress(OSError, UnicodeError):

@@ -63,8 +63,7 @@ def locked_against_move(path: str) -> t.Iterator[str]:
 def ignore_snapshots_in_git(directory: str) -> None:
     """Add the missing snapshot patterns to a directory's ``.gitignore``, and create that file if needed.
 
-    The patterns match snapshots (``*.db``), their companion files and partial downloads. They do not match
-    ``cluster.json``, which is meant to be committed.
+    The patterns do not match ``cluster.json``, which is meant to be committed.
 
     :raises OSError: ``.gitignore`` cannot be written.
     """
@@ -78,8 +77,7 @@ def ignore_snapshots_in_git(directory: str) -> None:
 def ignore_earlier_snapshots_in_git(directory: str) -> None:
     """Add the snapshot patterns to ``.gitignore`` in ``directory`` and each ``DIRECTORY-*``, if it has ``*.db`` files.
 
-    If only the legacy or hidden counterpart of ``directory`` exists, the counterpart is used. An earlier version may
-    have copied snapshots there without a ``.gitignore``. Write errors are ignored.
+    An earlier version may have copied snapshots there without a ``.gitignore``. Write errors are ignored.
     """
     pattern = glob.escape(existing_path(directory))
     for snapshot_directory in {
@@ -92,8 +90,7 @@ def ignore_earlier_snapshots_in_git(directory: str) -> None:
 def common_default_directory(paths: t.Sequence[str]) -> str:
     """Choose one default directory for a cluster whose hosts come from inventories in different directories.
 
-    Return the first of the paths that exists, with or without its ``.etcd`` component, or else the first path. Return
-    an empty string unless all paths have the same ending after ``/.etcd/``, such as ``pki/etcd``.
+    Return an empty string unless all paths have the same ending after ``/.etcd/``, such as ``pki/etcd``.
     """
     names = {path.rpartition(f"/{HIDDEN}/")[2] for path in paths if _inventory_directory(path)}
     if len(names) != 1 or not all(map(_inventory_directory, paths)):
@@ -111,12 +108,9 @@ def move_out_of_inventory(
 ) -> tuple[list[str], list[str]]:
     """Move legacy directories that Ansible would parse as an inventory to their hidden paths below ``.etcd``.
 
-    A path below ``.etcd`` has a legacy path without that component, which is moved if it exists inside an inventory
-    directory. Check mode only announces the move, and a failed move causes a warning. Any other path was configured by
-    the user. It is never moved, and causes a warning if Ansible parses it.
+    A path that the user has configured is never moved, and causes a warning if Ansible parses it.
 
     :param paths: maps each path that the collection writes to the name of the variable that sets the path.
-    :param sources: the inventory sources.
     :returns: notes about the moved directories, and warnings about paths that Ansible still parses.
     """
     notes, warnings = [], []
@@ -140,10 +134,7 @@ def move_out_of_inventory(
 
 
 def is_parsed_as_inventory(path: str, sources: t.Iterable[str]) -> bool:
-    """Return whether Ansible parses a path as an inventory, because it is inside a directory among ``sources``.
-
-    The result is false if the path has a component that Ansible ignores there, such as a hidden name.
-    """
+    """Return whether Ansible parses a path as an inventory, because it is inside a directory among ``sources``."""
     for source in map(os.path.abspath, filter(os.path.isdir, sources)):
         below = os.path.relpath(os.path.abspath(path), source).split(os.sep)
         if below[0] not in (os.pardir, os.curdir) and not any(map(is_ignored_in_inventory, below)):
@@ -154,7 +145,7 @@ def is_parsed_as_inventory(path: str, sources: t.Iterable[str]) -> bool:
 def _move(former: str, path: str) -> bool:
     """Move the legacy directory ``former`` to its hidden ``path``. Return ``False`` if ``former`` no longer exists.
 
-    A lock ensures that only one of several concurrent runs moves the directory. Its parent is removed if that is empty.
+    A lock ensures that only one of several concurrent runs moves the directory.
 
     :raises OSError: the directory cannot be moved, or the directory or its parent is a symbolic link, whose target
         others may use too.
@@ -176,10 +167,7 @@ def _move(former: str, path: str) -> bool:
 
 
 def _counterpart_path(path: str) -> str:
-    """Convert a hidden path (below ``.etcd``) to its legacy path without that component, or the reverse.
-
-    A legacy path has the form ``DIR/pki/NAME`` or ``DIR/backups/NAME``. Any other path is returned unchanged.
-    """
+    """Convert a hidden path (below ``.etcd``) to its legacy path without that component, or the reverse."""
     inventory = _inventory_directory(path)
     if inventory:
         return os.path.join(inventory, path[len(inventory) + len(HIDDEN) + 2 :])

@@ -19,11 +19,7 @@ from .compat import prints_for_people
 def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[str] = ()) -> str:
     """Build the ``ansible-playbook`` command line for a playbook, with this run's inventories and optional limit.
 
-    The command also sets ``etcd_inventory_group`` if that differs from the default. Inventory paths are relative, and
-    sources that are not files or directories are omitted.
-
     :param playbook: the full name, such as ``quorum.etcd.status``.
-    :param variables: the variables of the task.
     :param limit: the inventory hosts for ``--limit``. The option is omitted if there are none.
     """
     sources = variables.get("ansible_inventory_sources") or ()
@@ -43,7 +39,7 @@ def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[s
 def show(text: str, *, secret: bool = False) -> None:
     """Print text on the controller, unless the stdout callback produces machine-readable output such as JSON.
 
-    Unprintable characters are escaped. Only Ansible's default callback and its subclasses count as human-readable.
+    Unprintable characters are escaped.
 
     :param secret: whether to keep the text out of Ansible's log file.
     """

@@ -44,11 +44,7 @@ _ACTIVITIES = {
 
 
 def describe_module_call(module: str, options: t.Mapping[str, t.Any]) -> str:
-    """Return a phrase for a progress line that says what a module does, such as "stopping the server".
-
-    The phrase for the module and its option ``state`` wins over the phrase for the module. The default is "running
-    MODULE".
-    """
+    """Return a phrase for a progress line that says what a module does, such as "stopping the server"."""
     return _ACTIVITIES.get(f"{module} {options.get('state')}") or _ACTIVITIES.get(module, f"running {module}")
 
 
@@ -56,17 +52,13 @@ class ProgressReporter:
     """Prints the current activity of a task whenever the task has been silent for ``MAX_SILENCE_SECONDS``."""
 
     def __init__(self) -> None:
-        """Start with a generic activity, and count the silence from now. Nothing is printed before ``watching``."""
+        """Start with a generic activity, and count the silence from now."""
         self._describe: t.Callable[[], str] = lambda: _UNKNOWN_ACTIVITY
         self._last_output_time = time.monotonic()
 
     @contextlib.contextmanager
     def watching(self, host: str) -> t.Iterator[None]:
-        """Print progress lines from a background thread for the duration of the context.
-
-        After each ``MAX_SILENCE_SECONDS`` without a progress line, the thread prints the host, the current activity and
-        the time since the context began.
-        """
+        """Print progress lines from a background thread for the duration of the context."""
         began = self._last_output_time = time.monotonic()
         has_ended = threading.Event()
 

@@ -48,11 +48,7 @@ Result = t.Dict[str, t.Any]
 
 @functools.lru_cache(maxsize=None)
 def allowed_keys(module: str) -> frozenset[str]:
-    """Return the keys that a module of this collection may return.
-
-    These are the keys in the module's ``RETURN``, Ansible's common keys and ``DETAIL_KEYS``, and the file attributes if
-    the module returns ``dest``.
-    """
+    """Return the keys that a module of this collection may return."""
     documented = frozenset(_read_return_values(module))
     return documented | _COMMON_KEYS | DETAIL_KEYS | (_FILE_KEYS if "dest" in documented else frozenset())
 
@@ -68,9 +64,9 @@ def _read_return_values(module: str) -> t.Mapping[str, t.Any]:
 def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
     """Return only the documented keys of a module's result, with a warning added if other keys were dropped.
 
-    The keys that all modules may return, such as ``changed`` and the error details, count as documented. The only fact
-    that is kept is the discovered Python interpreter. Control characters in messages are escaped, and ``needs``, the
-    release that the host asks for, is reduced to a release and a valid version, or else to an empty dictionary.
+    The only fact that is kept is the discovered Python interpreter. Control characters in messages are escaped, and
+    ``needs``, the release that the host asks for, is reduced to a release and a valid version, or else to an empty
+    dictionary.
     """
     result = _filter_keys(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
     if "needs" in result:
@@ -79,20 +75,14 @@ def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
 
 
 def filter_facts(answer: t.Mapping[str, t.Any]) -> Result:
-    """Return the result of the module ``setup`` without the facts that could override variables.
-
-    The facts that are kept begin with ``ansible_``, ``facter_`` or ``ohai_``, or describe the gathering itself. Keys
-    that are not common to all modules are dropped too, and a warning names everything that was dropped. Control
-    characters in messages are escaped.
-    """
+    """Return the result of the module ``setup`` without the facts that could override variables."""
     return _filter_keys(answer, _COMMON_KEYS, lambda name: bool(_SETUP_FACT.match(name)))
 
 
 def _filter_keys(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact: t.Callable[[str], bool]) -> Result:
     """Return a copy of a module's result with only the allowed ``keys``, and the facts that ``is_fact`` accepts.
 
-    Ansible's internal ``_ansible_*`` keys are kept too. A warning names everything that was dropped. Control characters
-    in ``msg``, ``warnings`` and ``diff`` are escaped.
+    Control characters in ``msg``, ``warnings`` and ``diff`` are escaped.
     """
     result = {key: value for key, value in answer.items() if key in keys or key.startswith(_INTERNAL_PREFIX)}
     facts = answer.get("ansible_facts")

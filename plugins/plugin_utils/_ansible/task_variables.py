@@ -87,12 +87,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return any(map(self._is_false, self._conditions))
 
     def _is_false(self, condition: t.Any) -> bool:
-        """Return whether a ``when`` condition is certainly false.
-
-        A condition that fails to evaluate, or that uses undefined variables, ``ansible_*`` variables or the role's
-        private variables, does not count as false. Neither does a condition that is not a plain Jinja expression, for
-        example because it is enclosed in braces.
-        """
+        """Return whether a ``when`` condition is certainly false."""
         with contextlib.suppress(AnsibleError, TemplateSyntaxError):
             needed = _variables_in_template(f"{{{{ 1 if {condition} else '' }}}}")
             if needed <= self.raw.keys() and not any(name.startswith(("ansible_", "__etcd")) for name in needed):
@@ -103,7 +98,6 @@ class TaskVariables(t.Mapping[str, t.Any]):
 def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield these names, and the names of the variables that they may use, directly or through other variables.
 
-    Only names that are in ``variables`` are yielded, once each. ``groups``, ``hostvars`` and ``vars`` are skipped.
     ``variables`` has the values before templating, and any word in a template counts as a possible name.
     """
     waiting, seen = list(names), {"groups", "hostvars", "vars"}
@@ -141,13 +135,11 @@ def evaluate_spec_fields(
     """Evaluate and parse a host's variables, and return the values keyed by the fields of ``MemberSpec``.
 
     Secrets are masked, because the values become part of task results. Variables that are missing or evaluate to
-    ``omit`` are left out, and invalid values are returned unconverted. Once the host is observed, directories are
-    spelled as in its files.
+    ``omit`` are left out, and invalid values are returned unconverted.
 
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     :param unset_version: returns the version to use if none is set, given the fields so far. The remaining variables
         are evaluated with that version.
-    :param only: the names of the fields to evaluate, by default all fields.
     """
     fields: dict[str, t.Any] = {}
     for field, name in variables_of_fields(computed).items():
@@ -192,10 +184,7 @@ def _variables_in_template(template: str) -> frozenset[str]:
 
 
 def require_linear_strategy(task: t.Any) -> None:
-    """Check that the play uses a strategy in which hosts wait for each other, such as ``linear``.
-
-    :raises Refused: the strategy is ``free`` or any other that is not known to be linear.
-    """
+    """Check that the play uses a strategy in which hosts wait for each other, such as ``linear``."""
     strategy = play_strategy(task)
     if strategy.rpartition(".")[2] not in ("linear", "debug", "mitogen_linear"):
         configured, origin = setting_with_origin("DEFAULT_STRATEGY")

@@ -66,10 +66,7 @@ class _RemoteDirectoryAction(Action):
             yield directory
 
     def _sweep(self, directory: str) -> None:
-        """Mark a directory on the host with this process's ID, and remove the sibling directories of killed runs.
-
-        A sibling is removed only if its marker file names this controller and a process that no longer runs.
-        """
+        """Mark a directory on the host with this process's ID, and remove the sibling directories of killed runs."""
         quote = shlex.quote
         mark = quote(os.path.join(directory, process_mark(os.getpid())))
         others = quote(os.path.dirname(directory.rstrip("/")))
@@ -92,12 +89,6 @@ class TransferringAction(_RemoteDirectoryAction):
         fetch: t.Mapping[str, str] | None = None,
     ) -> dict[str, t.Any]:
         """Upload files to the host, run a module, download the files that it produces, and return its result.
-
-        Without ``upload`` and ``fetch``, only the module runs. In check mode, if a file to upload does not exist,
-        nothing runs and the result is ``changed``. Otherwise, the temporary files of killed runs are first removed from
-        the controller and the host. If the host has too little free space for an upload, the result is a failure and
-        the module does not run. A failure message of the module names the controller's file instead of the uploaded
-        copy.
 
         :param upload: maps a module option to a controller file. The option receives the path of the uploaded copy.
             A data directory is uploaded as a tar file.
@@ -147,9 +138,8 @@ class TransferringAction(_RemoteDirectoryAction):
     def _fetch(self, remote_directory: str, names: t.Sequence[str], directory: str) -> None:
         """Download a snapshot and its companion files from ``remote_directory`` to ``directory`` on the controller.
 
-        The directory is created if necessary, Git is told to ignore the snapshots, and partial downloads of killed runs
-        are removed. The files of a snapshot are skipped if its ``.db.json`` file already exists, which marks a complete
-        copy. Each file appears atomically, and only this user or the team can read it.
+        The files of a snapshot are skipped if its ``.db.json`` file already exists, which marks a complete copy. Each
+        file appears atomically, and only this user or the team can read it.
 
         :param names: the names of the files in ``remote_directory``. They are downloaded in this order, so a
             ``.db.json`` file must follow the other files of its snapshot.
@@ -191,10 +181,7 @@ class CopyingAction(_RemoteDirectoryAction):
         """Run the module repeatedly, uploading each controller file that it asks for, and return its final result.
 
         The module asks, in its result ``wanted``, for one of the ``controller://`` URLs in ``sources``, which is a file
-        or a directory with release archives. The next call receives the uploaded copy and the later sources in
-        ``options``, which is changed in place. If the controller lacks the file, the next call receives only the later
-        sources, and without any, the result is a failure. In check mode, an existing file is not uploaded, and the
-        result is ``changed`` with that ``source``. A failure message names the source instead of the uploaded copy.
+        or a directory with release archives. ``options`` is changed in place.
 
         :raises Refused: the module asks for something that is not one of the remaining sources on the controller.
         """
@@ -225,10 +212,7 @@ class CopyingAction(_RemoteDirectoryAction):
                     return {"failed": True, "msg": f"The controller has {what}: {next_source}."}
 
     def _call_long(self, options: Result, variables: Result) -> Result:
-        """Run the module, poll its background job while showing its progress, and return the final result.
-
-        A progress line is printed about every 20 seconds while the job runs.
-        """
+        """Run the module, poll its background job while showing its progress, and return the final result."""
         began = time.monotonic()
         job: dict[str, str] = {}
         while True:
@@ -242,7 +226,7 @@ class CopyingAction(_RemoteDirectoryAction):
     def _copy(self, path: str, temporary: str) -> str:
         """Upload a controller file to the host's directory ``temporary``, and return the copy's ``file://`` URL.
 
-        A ``SHA256SUMS`` file next to the file is uploaded too. The copies are made readable for the module's user.
+        A ``SHA256SUMS`` file next to the file is uploaded too.
         """
         sums = os.path.join(os.path.dirname(path), SUMS)
         copied = [self._remote.upload(file, temporary) for file in ((path, sums) if os.path.exists(sums) else (path,))]
@@ -311,8 +295,8 @@ def _position_of_wanted(wanted: t.Any, sources: t.Sequence[str]) -> int:
 def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> list[str]:
     """Return the relative paths that a release archive may have in a source directory: ``vVERSION/NAME`` and ``NAME``.
 
-    The version is the option ``version``. Only the architecture is taken from the host's request, from the first of its
-    ``names``. The list is empty if the architecture or the version is invalid.
+    Only the architecture is taken from the host's request. The list is empty if the architecture or the version is
+    invalid.
     """
     architecture = _ARCHITECTURE.search(str(next(iter(wanted.get("names") or ()), "")))
     version = Version.parse_or_none(str(options.get("version")))

@@ -61,13 +61,7 @@ def read_owner(directory: str) -> NamedCluster | None:
 
 
 def read_directory(path: str) -> Directory:
-    """Read what the files in and around a directory say about its owner.
-
-    The result has the owner in ``cluster.json`` and whether its inventory file still exists, or without a record, the
-    hosts in ``etcdctl.env``. It also says whether the directory is the original or a copy.
-
-    :raises InvalidInput: the record is damaged.
-    """
+    """Read what the files in and around a directory say about its owner."""
     owner = read_owner(path)
     if owner is None:
         endpoints = _etcdctl_variables(path).get("ETCDCTL_ENDPOINTS", "").split(",")
@@ -90,11 +84,7 @@ def own_directory(
 ) -> tuple[str, str]:
     """Return the directory of a cluster whose default directory is ``path``, and a directory whose CA it shares.
 
-    A ``path`` that is not a default directory is always the cluster's. Otherwise, the first value is ``path`` or the
-    sibling that ``choose_directory`` selects, or else an unused numbered sibling. Nothing is created.
-
-    The second value is empty, except that with an unused sibling it is ``path`` in two cases: ``accepts(path)`` is
-    true, or a cluster without data restores a snapshot of version 1.0 of the collection and ``is_used(path)`` is true.
+    The second value is empty if the cluster shares no CA. Nothing is created.
 
     :param accepts: returns whether the members trust the CA in a directory, and have a certificate from that CA.
     :param restored: the cluster whose snapshot is being restored, if the machines are new.
@@ -154,7 +144,7 @@ def is_original(directory: str) -> bool | None:
 
 
 def _etcdctl_variables(directory: str) -> dict[str, str]:
-    """Return the variables in a CA directory's ``etcdctl.env``. A missing or malformed file has no variables."""
+    """Return the variables in a CA directory's ``etcdctl.env``."""
     with contextlib.suppress(ValueError):
         words = shlex.split(read_text(os.path.join(existing_path(directory), "etcdctl.env")))
         return dict(word.split("=", 1) for word in words if "=" in word)
@@ -164,13 +154,7 @@ def _etcdctl_variables(directory: str) -> dict[str, str]:
 def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
     """Resolve a default CA directory to itself or to the sibling whose recorded owner has hosts in ``hostvars``.
 
-    ``path`` is returned unchanged if it is not a default CA directory, is numbered, or has no sibling for a cluster of
-    the same name. Otherwise, the candidates are the directories whose owner has the address of a host
-    (``ansible_host``, or else its name). The first candidate whose owner also has a host's inventory file wins, or else
-    the only candidate.
-
-    :param hostvars: the variables of each host, by inventory name.
-    :raises InvalidInput: there is no candidate, or there are several and the inventory files do not decide.
+    :raises InvalidInput: the path can mean several clusters, and the inventory does not decide.
     """
     recorded = {sibling: read_owner(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
     owners = {directory: owner for directory, owner in recorded.items() if owner and is_default(path, owner)}
@@ -190,15 +174,11 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
     """Return the controller directory for copies of a cluster's snapshots, given the configured ``path``.
 
-    A ``path`` that is not a default directory is returned unchanged. Otherwise, the first choice is the sibling with
-    the name of the default CA directory, such as ``etcd-2``. If that directory belongs to another cluster, the
-    cluster's own sibling or an unused sibling is chosen. An unused sibling is also chosen if only the hosts' reports
-    tie the choice to this cluster. Nothing is created.
+    The first choice is the sibling with the name of the default CA directory, such as ``etcd-2``. Nothing is created.
 
     :param authorities: the path of the cluster's CA directory.
-    :param reads: whether the caller only reads copies. If the chosen directory does not exist yet, ``path`` is then
-        returned, unless only the hosts' reports tie ``path`` to the cluster, or ``path`` has an owner and the cluster
-        has no ID by which to distinguish its copies.
+    :param reads: whether the caller only reads copies. If the chosen directory does not exist yet, the result may then
+        be ``path``.
     :raises InvalidInput: the owner of the directory is uncertain, and ``reads`` is false.
     """
     own = path
@@ -212,18 +192,15 @@ def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, 
 
 
 def _is_only_reported(cluster: NamedCluster, directory: str) -> bool:
-    """Return whether only the hosts' reports, and not the inventory, tie a cluster to a default backup directory.
-
-    The hosts then report an ID or an address of the recorded owner, while ``count_ties`` is 0.
-    """
+    """Return whether only the hosts' reports, and not the inventory, tie a cluster to a default backup directory."""
     return f"/{HIDDEN}/backups/" in directory and is_unsupported_claim(cluster, read_directory(directory))
 
 
 def with_recorded_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
     """Return the cluster with the IDs recorded in ``directory``, if it has no ID and is the recorded owner.
 
-    A cluster has no ID if its hosts have lost all data. Otherwise, the record is not read and no ID is added: hosts
-    with data report their previous IDs themselves, and any other recorded ID belongs to a destroyed predecessor.
+    A cluster has no ID if its hosts have lost all data. Hosts with data report their previous IDs themselves, and any
+    other recorded ID belongs to a destroyed predecessor.
     """
     recorded = Directory(directory) if cluster.ids else read_directory(directory)
     is_own = compare_with_owner(cluster, recorded).verdict is Ownership.OWN
@@ -255,8 +232,8 @@ def record_ids(path: str, cluster: NamedCluster) -> None:
 def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     """Record the cluster as the owner of a default directory in ``cluster.json``, and create the directory if needed.
 
-    The IDs and inventory files of the cluster's existing record are kept. Do nothing if the user has chosen the
-    directory. Write errors are ignored, because no cluster can claim a read-only directory.
+    Do nothing if the user has chosen the directory. Write errors are ignored, because no cluster can claim a read-only
+    directory.
 
     :param complete: whether all members were observed. If not, an existing record is left unchanged.
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
@@ -274,9 +251,7 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
 def assign_directory(path: str, cluster: NamedCluster) -> None:
     """Record the cluster as the owner of a default directory, even if the directory has another owner.
 
-    A record that already has an ID or an address of the cluster is kept. The record of a sibling directory is deleted
-    if it has an ID or an address of the cluster, and also matches the inventory by an address or the inventory file. Do
-    nothing if ``path`` is not a default directory, and ignore write errors.
+    The cluster's record in a sibling directory is deleted. Write errors are ignored.
     """
     if not is_default(path, cluster):
         return
@@ -305,9 +280,6 @@ def _locked_for_change(path: str) -> t.Iterator[str]:
 
 def claim_copies(path: str, cluster: NamedCluster) -> None:
     """Claim a directory for snapshot copies, and move the cluster's snapshots there from the default directory.
-
-    The snapshots move with their metadata, and only if ``path`` is a numbered sibling of the default directory.
-    Snapshots with an ID of the default directory's owner stay.
 
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
     :raises OSError: a snapshot cannot be moved.
@@ -343,8 +315,7 @@ def _with_siblings(path: str) -> list[str]:
 def _merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
     """Return the cluster with the IDs and inventory files of the ``present`` record added.
 
-    Return the cluster unchanged if there is no record, or if ``is_same`` does not confirm that the record is of this
-    cluster, as with the record of a destroyed predecessor.
+    The record of another cluster, such as a destroyed predecessor, adds nothing.
     """
     if present is None or not cluster.is_same(present):
         return cluster

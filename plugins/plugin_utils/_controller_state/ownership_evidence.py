@@ -139,16 +139,7 @@ def choose_directory(
 ) -> Choice | None:
     """Return the directory that is or may be the cluster's, or ``None`` if the cluster needs a new directory.
 
-    The first of these candidates whose evidence is not ``FOREIGN`` is returned with that evidence, which may be
-    ``UNKNOWN``:
-
-    1. A directory whose cluster ID, or else whose CA, the hosts report, if the report is credible. It is credible if no
-       other directory has more ties to the inventory (``count_ties``). With ``signs`` and no ties at all, the members
-       must also accept the directory's CA.
-    2. The directories recorded for a cluster of this name: certain verdicts first, then owners with an address of the
-       cluster. If the hosts report the owner's ID or address but that is not credible, the directory is foreign, or
-       uncertain if no directory has ties.
-    3. The default directory, if it has no record.
+    The evidence in the result may be ``UNKNOWN``.
 
     :param directories: the cluster's default directory, followed by its siblings.
     :param accepts: tells whether the members accept the CA at a path, and have a certificate from that CA.
@@ -159,11 +150,7 @@ def choose_directory(
     most_ties = max(count_ties(cluster, directory) for directory in directories)
 
     def is_credible(directory: Directory) -> bool:
-        """Return whether the inventory supports the hosts' claim to a directory well enough to believe it.
-
-        No other directory may have more ties to the inventory. If there are no ties and the keys will sign, the members
-        must also accept the directory's CA.
-        """
+        """Return whether the inventory supports the hosts' claim to a directory well enough to believe it."""
         # Hosts can report any ID, address or CA file, so they only choose among the directories with the most ties.
         # Without any tie, hosts get a signature only from a CA that has already issued their certificates.
         if count_ties(cluster, directory) < most_ties:
@@ -193,10 +180,7 @@ def choose_directory(
 
 
 def count_ties(cluster: NamedCluster, directory: Directory) -> int:
-    """Count what the inventory has in common with a directory's owner: 1 for an address, plus 1 for the inventory file.
-
-    The inventory file only counts if the cluster's name also matches, and the directory is not a copy of the original.
-    """
+    """Count what the inventory has in common with a directory's owner: an address, and the inventory file."""
     owner = directory.owner
     if owner is None:
         return 0
@@ -215,18 +199,8 @@ def belongs_to_other_inventory(cluster: NamedCluster, directory: Directory) -> b
 def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
     """Return the first kind of evidence that applies to the cluster and a directory's recorded owner.
 
-    1. ``NO_RECORD``: the directory has no recorded owner.
-    2. ``SAME_ID``: both share a cluster ID.
-    3. Both have IDs that differ: ``RESTORED_IN_PLACE`` if they share an address, and otherwise ``OTHER_ID``.
-    4. ``SAME_ADDRESS``: they share an address, and the cluster has an ID or the owner is in no other existing
-       inventory.
-    5. ``LOOKALIKE``: they share an address and a member name.
-    6. ``OTHER_INVENTORY``: the owner is in another inventory file that still exists.
-    7. ``SAME_INVENTORY``: they share an inventory file, and the directory is known to be the original.
-    8. ``NOTHING_IN_COMMON`` if their identities are known to differ, and otherwise ``INCONCLUSIVE``.
-
     A cluster has no ID before its first start, or after it has lost all data. Addresses and member names are weaker
-    evidence: two networks can have the same addresses, and two clusters the same member names.
+    evidence than IDs: two networks can have the same addresses, and two clusters the same member names.
     """
     owner = directory.owner
     if owner is None:
@@ -263,9 +237,7 @@ def _reported_directories(
 ) -> t.Iterator[Choice]:
     """Yield the directories that match what the hosts report, each with its evidence. A directory may occur twice.
 
-    First come the directories whose record shares a cluster ID with the cluster. Then come the directories for which
-    ``accepts`` says that the members accept the CA, unless the record shows another owner. The cluster's name is
-    ignored, because it may have changed.
+    The cluster's name is ignored, because it may have changed.
     """
     for directory in directories:
         if compare_with_owner(cluster, directory) is Evidence.SAME_ID:
@@ -280,11 +252,8 @@ def _weigh_recorded(
 ) -> Evidence:
     """Return the evidence about whether a directory with a recorded owner belongs to the cluster.
 
-    The result of ``compare_with_owner`` is returned if it confirms the ownership, or if there is no ``restored``
-    snapshot that can be compared with the owner. Otherwise, the snapshot decides, because a restored cluster replaces
-    the cluster that the snapshot came from. The snapshot of another cluster makes the directory foreign. The owner's
-    snapshot makes it the cluster's, but only uncertainly if the owner is in another existing inventory or the directory
-    is a copy.
+    Unless the ownership is already confirmed, the ``restored`` snapshot decides, because a restored cluster replaces
+    the cluster that the snapshot came from.
     """
     evidence = compare_with_owner(cluster, directory)
     if restored is None or evidence.verdict is Ownership.OWN:
@@ -302,17 +271,7 @@ def _weigh_recorded(
 def _weigh_unrecorded(
     cluster: NamedCluster, directory: Directory, restored: Identity | None, *, is_used: bool
 ) -> Evidence:
-    """Return the evidence about whether a default directory without ``cluster.json`` belongs to the cluster.
-
-    The first rule that applies decides:
-
-    1. The directory is the cluster's if ``etcdctl.env`` has no endpoints and no run has created CAs (``is_used``).
-    2. It is the cluster's if an endpoint has an address from the inventory.
-    3. It is uncertain if an endpoint has an address that only the hosts report.
-    4. It is the cluster's if the ``restored`` snapshot is from version 1.0 of the collection or has an endpoint's
-       address, but uncertain if the directory is a copy.
-    5. It is foreign if the cluster has an ID, and otherwise uncertain.
-    """
+    """Return the evidence about whether a default directory without ``cluster.json`` belongs to the cluster."""
 
     def has_endpoint(addresses: t.Iterable[str]) -> bool:
         """Return whether the host of any of these addresses is an endpoint in the directory's ``etcdctl.env``."""

@@ -30,10 +30,7 @@ _RESTIC_REQUIRED_VARIABLES = (
 
 
 def check_backup(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in a host's ``etcd_backup_*`` variables.
-
-    This covers the schedule, restic's repository and password, and a schedule with a Procfile, which has no timers.
-    """
+    """Yield the errors in a host's ``etcd_backup_*`` variables."""
     schedule_errors = check_schedule(spec.backup_every, spec.backup_log_every, spec.backup_keep, spec.backup_dir)
     for error in (*schedule_errors, *check_repository(spec.backup_restic)):
         yield dataclasses.replace(error, subject=f"etcd_backup_{error.subject}")
@@ -43,8 +40,6 @@ def check_backup(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 def check_repository(names: t.Collection[str]) -> t.Iterator[ValidationError]:
     """Yield an error if restic's environment variables lack a repository, and an error if they lack a password.
-
-    The subject of the errors is ``restic``.
 
     :param names: the names of the variables that are set. If there are no names, restic is not used and nothing is
         wrong.
@@ -67,12 +62,6 @@ def check_timers(specs: t.Iterable[MemberSpec], observed: t.Mapping[str, Observe
 
 def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.Iterator[ValidationError]:
     """Yield the errors in a backup schedule: its intervals, its retention and its directory.
-
-    1. A directory must be absolute. Without ``every``, it may also start with ``~`` or ``$``.
-    2. Each duration that is set must parse, but ``log_every`` may also be "off". The first malformed duration ends all
-       checks.
-    3. Only if ``every`` is set: the directory must be set and be outside ``/tmp`` and ``/var/tmp``, ``every`` must
-       divide an hour or be a number of hours that divides a day, and ``keep`` must be set.
 
     ``every`` is the interval of snapshots, ``log_every`` the interval of WAL archiving, and ``keep`` the retention,
     each as a duration such as ``12h``. The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``.
@@ -128,11 +117,7 @@ def _schedule_offset_seconds(cluster: str, every: int) -> int:
 
 
 def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Build the ``options`` argument of ``render_schedule_files`` from the fields of a host's ``MemberSpec``.
-
-    The result has ``cluster``, ``service``, ``config_dir``, ``every``, ``log_every``, ``keep``, ``directory`` and
-    ``metrics``. A missing field becomes an empty string.
-    """
+    """Build the ``options`` argument of ``render_schedule_files`` from the fields of a host's ``MemberSpec``."""
     names = {"directory": "backup_dir", "metrics": "backup_metrics_dir"}
     names.update({name: f"backup_{name}" for name in ("every", "log_every", "keep")})
     names.update({name: name for name in ("cluster", "service", "config_dir")})
@@ -142,21 +127,15 @@ def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def timer_environment(restic: t.Mapping[str, t.Any], user: object, password: object) -> dict[str, t.Any]:
-    """Build the environment of scheduled backups: restic's variables, and etcdctl's login if there is a user.
-
-    The login is ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD``.
-    """
+    """Build the environment of scheduled backups: restic's variables, and etcdctl's login if there is a user."""
     return {**restic, **({"ETCDCTL_USER": user, "ETCDCTL_PASSWORD": password} if user else {})}
 
 
 def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Render the files for scheduled backups, or return an empty dictionary if the schedule is off or invalid.
 
-    The values are the files' contents. The keys are ``config``, ``environment``, ``service`` and ``timer``, and
-    ``log_service`` if the WAL is archived. The host tool that the units run is not included.
-
-    The timer is delayed by an offset that depends on the cluster's name. The units are sandboxed, and have a private
-    ``/tmp`` unless the server's files are there. Environment variables without a value are omitted.
+    The keys are ``config``, ``environment``, ``service`` and ``timer``, and ``log_service`` if the WAL is archived. The
+    host tool that the units run is not included.
 
     :param options: ``cluster``, ``service``, ``config_dir``, ``every``, ``log_every``, ``keep``, ``directory`` and
         ``metrics``. For an unmanaged server, ``server`` has its ``data_dir``, ``wal_dir``, ``programs`` and
@@ -195,14 +174,7 @@ def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
 
 
 def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, str], *, private_tmp: bool) -> str:
-    """Render the systemd directives that confine both backup units, with a wider sandbox if restic is used.
-
-    The backup, metrics and ``programs`` directories are writable. So are ``/tmp`` and ``/var/tmp`` without
-    ``private_tmp``, and the parent of a local restic repository below ``/usr`` or ``/etc``.
-
-    :param config: the host tool's configuration, of which ``directory``, ``metrics`` and ``config_dir`` are read.
-    :param environment: the units' environment variables. restic is used if they name a repository.
-    """
+    """Render the systemd directives that confine both backup units, with a wider sandbox if restic is used."""
     writable = [config["directory"], config["metrics"], f"{config['config_dir']}/programs"]
     writable += [] if private_tmp else ["/tmp", "/var/tmp"]  # noqa: S108
     # A local repository may be below /usr or /etc. The first backup creates it, so its parent must be writable.

@@ -34,11 +34,7 @@ def datacenter_names(specs: Specs) -> tuple[str, ...]:
 
 
 def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
-    """Yield the errors in ``etcd_datacenter`` of the members of one cluster.
-
-    The variable must be set on all hosts or on no host, and may name at most two data centers. It needs etcd 3.6 or
-    newer, and two data centers need a static bootstrap.
-    """
+    """Yield the errors in ``etcd_datacenter`` of the members of one cluster."""
     names = datacenter_names(specs)
     unset = [spec.host for spec in specs if not spec.datacenter]
     if names and unset:
@@ -73,12 +69,7 @@ def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]
     """Return the names of the data centers of these hosts that have voters.
 
     That is normally one data center, and both during a switchover. The result is empty if all of these hosts are
-    standby members. The first source that exists decides:
-
-    1. The member list of a server with a quorum, matched to the hosts by the member IDs in their data.
-    2. The environments of the members with data: the data centers with a member that has no standby marker
-       (``QUORUM_STANDS_BY``), or, if all these members have the marker, the other data centers.
-    3. Otherwise, as in a new cluster, the first host's data center is the primary.
+    standby members.
     """
     names = datacenter_names(specs)
     members = listed_members(observed.values(), with_quorum=True)
@@ -98,13 +89,10 @@ def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]
 def with_standby_roles(specs: Specs, observed: ObservedHosts, *, changes: bool = False) -> tuple[MemberSpec, ...]:
     """Return the specs of one cluster with ``stands_by`` set for the members of a data center without voters.
 
-    While both data centers have voters, every member that is not a voter counts as a standby member. In a cluster
-    without data centers, only ``had_learners`` is set, on all specs, if any server still has the learner limit for two
-    data centers.
+    In a cluster without data centers, only ``had_learners`` is set.
 
     :param changes: whether the run is a switchover, a failover or a restore. All members outside the primary data
-        center are then standby members. The primary is ``etcd_failover_to``, or else ``etcd_switchover_to``, or else
-        the first data center with voters, or else the first data center of these hosts.
+        center are then standby members.
     """
     names = datacenter_names(specs)
     if not names:

@@ -31,10 +31,6 @@ _OBSERVED = "__etcd_observed"
 def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
     """Return the value of ``dnsmasq_etcd_domains``: an entry for each domain and service name, in host order.
 
-    An entry has ``domain``, ``service_name``, ``servers``, and the flags ``tls`` and ``client_tls``, which say whether
-    the peer and client records are for https. Each of the ``servers`` has ``name``, ``addresses``, ``peer_port`` and
-    ``client_port``.
-
     :param hosts: the name and the variables of each inventory host. Hosts that do not bootstrap by DNS are skipped.
     :raises InvalidInput: variables are invalid. The message lists all errors.
     """
@@ -62,12 +58,6 @@ def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
 
 def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     """Return whether the SRV records for peers (``tls``) and for clients (``client_tls``) are for https.
-
-    The first source that decides is used:
-
-    1. The scheme that most observed servers use, unless there is a tie.
-    2. The URLs in the members' ``etcd_settings``. With both schemes, peers get https and clients get http.
-    3. The first member's ``etcd_tls``. If that is unset, only a new cluster without its own TLS settings gets https.
 
     If TLS is optional for clients, the client records are for http only. A client that finds both kinds of records
     tries both, and fails at https if it has no certificate.
@@ -102,10 +92,9 @@ def _environment(variables: Variables) -> t.Mapping[str, str]:
 def _majority_scheme(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
     """Return the scheme, http or https, that most running servers use in an environment variable.
 
-    A tie goes to the ``desired`` scheme, including when no server runs. A server with both schemes counts for both.
+    A tie goes to the ``desired`` scheme, including when no server runs.
 
     :param running: the environment of each server.
-    :param setting: the name of the environment variable, such as ``ETCD_LISTEN_PEER_URLS``.
     """
     served = [_schemes(environment.get(setting, "").split(",")) for environment in running]
     other = "http" if desired == "https" else "https"
@@ -120,8 +109,7 @@ def _schemes(urls: t.Iterable[str]) -> set[str]:
 def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
     """Return the value of ``etcd_settings`` as a mapping, without copying a dictionary.
 
-    A string is parsed as YAML, and ``None`` gives an empty mapping. Ansible templates each value when it is read, and a
-    copy would read settings that use facts that are not known yet.
+    Ansible templates each value when it is read, and a copy would read settings that use facts that are not known yet.
 
     :raises ValueError: the value is not a dictionary.
     """
@@ -129,14 +117,7 @@ def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
 
 
 def _read_server_entry(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
-    """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records.
-
-    The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``, but omits an invalid port. The name is
-    ``etcd_address``, or else the member's name in the domain. The name and the domain are returned in lower case
-    without a trailing dot. The addresses are ``etcd_dns_addresses``, or else the address that Ansible connects to, if
-    that is an IP address other than loopback or link-local. The ports default to 2380 and 2379. The ports, ``etcd_tls``
-    and the type of ``etcd_settings`` are validated too.
-    """
+    """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records."""
     # Empty variables count as unset, as in the role.
     domain = normalize_host_name(str(variables.get("etcd_dns_domain") or ""))
     service_name = str(variables.get("etcd_dns_service_name") or "")

@@ -27,15 +27,12 @@ from .variables import READS_NEWER_DATA, MemberSpec, member_settings, peer_url, 
 
 
 def default_member_address(observed: ObservedHost, named: t.Iterable[str] = ()) -> str:
-    """Return the address to use if ``etcd_address`` is not set.
+    """Return the address to use if ``etcd_address`` is not set, or an empty string if it is unknown.
 
-    The first of these that exists is used:
+    A member keeps its current address, so that it does not move when the inventory or the default route changes, for
+    example because of a VPN.
 
-    1. The member's current peer address, if the host still has it. A member therefore does not move when the inventory
-       or the default route changes, for example because of a VPN.
-    2. The first of the inventory's addresses (``named``) that is a permanent address of the host. An address that the
-       host does not have belongs to a NAT.
-    3. The address of the default route, or an empty string if that is unknown.
+    :param named: the host's addresses in the inventory. An address that the host does not have belongs to a NAT.
     """
     kept = _current_member_address(observed)
     if kept:
@@ -45,10 +42,7 @@ def default_member_address(observed: ObservedHost, named: t.Iterable[str] = ()) 
 
 
 def _current_member_address(observed: ObservedHost) -> str:
-    """Return the first IP address in the member's peer URLs that the host still has, or else an empty string.
-
-    The URLs come from the running process's environment, or else from the environment file. Host names are ignored.
-    """
+    """Return the first IP address in the member's peer URLs that the host still has, or else an empty string."""
     process, files = observed.process, observed.files
     environment = (process.environment if process is not None else None) or files.environment or {}
     for url in environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(","):
@@ -61,9 +55,6 @@ def _current_member_address(observed: ObservedHost) -> str:
 
 def joining_address(observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
     """Return a new member's default-route address if the existing members use theirs, and otherwise an empty string.
-
-    Only members whose hosts have several addresses are considered, and all of them must use the address of their
-    default route. The result is also empty if there is no such member, or if this host already has a member address.
 
     :param cluster: all observed hosts of the cluster.
     """
@@ -82,15 +73,7 @@ def current_member_version(observed: ObservedHost) -> str:
 def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
     """Return the version to use for a host if ``etcd_version`` is not set, or an empty string if it is unknown.
 
-    The first rule that applies decides:
-
-    1. An unused server that a package has started keeps its version if the desired address is a loopback address.
-    2. A member keeps its version, if that is known, unless ``etcd_replace_members`` names the member.
-    3. If the collection does not install etcd on the host, and no required package is missing, use the version of the
-       installed binary, or else of the package.
-    4. Use the oldest version of the healthy members, or of all members if no member is healthy. That version also works
-       during an upgrade or a downgrade.
-    5. A cluster without members gets the newest known release.
+    A joining member usually gets the oldest version in the cluster, which also works during an upgrade or a downgrade.
 
     :param cluster: all observed hosts of the cluster, including this host.
     """
@@ -120,10 +103,8 @@ DOWNGRADE_SOURCE_VERSION = (3, 5)
 def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
     """Return the spec with ``newer_data`` set if the member is being downgraded from 3.5 to 3.4, or has been.
 
-    The spec is unchanged unless the member has data, and its desired version is a 3.4 release from 3.4.32 on.
-    ``newer_data`` is then true if the observed version is 3.5 or newer, or if the server already has
-    ``next-cluster-version-compatible`` on. The member keeps that setting after the downgrade, because removing it would
-    need a restart.
+    The member keeps ``next-cluster-version-compatible`` after the downgrade, because removing the setting would need a
+    restart.
     """
     version = Version.parse_or_none(spec.version)
     if (
@@ -141,13 +122,7 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
 
 
 def desired_member(spec: MemberSpec) -> Desired:
-    """Build a member's desired state, including its environment, unit, URLs and release, from a valid spec.
-
-    In addition to the settings, the environment has the peer URL, ``initial-cluster`` settings that keep a member
-    without data from bootstrapping a new cluster, the digest of the unit, the marker of a standby member, and the
-    variable that etcd 3.4 needs on arm64. With a bootstrap by DNS, ``first_start`` has the ``ETCD_DISCOVERY_SRV*``
-    variables.
-    """
+    """Build a member's desired state, including its environment, unit, URLs and release, from a valid spec."""
     merged = member_settings(spec)
     peer_urls = (peer_url(spec),)
     environment = settings.environment(merged)
@@ -180,8 +155,6 @@ def desired_member(spec: MemberSpec) -> Desired:
 
 def desired_release(spec: MemberSpec) -> str:
     """Return the directory of the member's release or, for a container, the full name of its image.
-
-    A short image name gets Docker's default registry and the tag ``latest`` if it lacks them.
 
     :raises ValueError: the image name is invalid.
     """

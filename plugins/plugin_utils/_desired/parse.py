@@ -23,8 +23,7 @@ from .variables import MemberSpec, normalize_host_name
 def to_list(value: t.Any) -> list[t.Any]:
     """Convert a variable's value to a list.
 
-    A string is parsed as YAML if it starts like a YAML list, and is otherwise split at commas. ``None`` and ``False``
-    give an empty list.
+    A string is parsed as YAML if it starts like a YAML list, and is otherwise split at commas.
 
     :raises ValueError: the value cannot be converted.
     """
@@ -43,7 +42,7 @@ def to_list(value: t.Any) -> list[t.Any]:
 def to_dict(value: t.Any) -> dict[str, t.Any]:
     """Convert a variable's value to a dictionary.
 
-    A string is parsed as YAML or JSON. ``None`` and ``False`` give an empty dictionary.
+    A string is parsed as YAML or JSON.
 
     :raises ValueError: the value cannot be converted.
     """
@@ -94,11 +93,8 @@ def read(
 ) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
     """Parse a host's variables, and return either its spec and no errors, or ``None`` and all errors.
 
-    Only types and required values are checked here. An unset value gets the field's default. An optional string, or a
-    number whose default is 0, may also be "off" (see ``is_off``). With a bootstrap by DNS, the address is converted to
-    lower case without a trailing dot.
+    Only types and required values are checked here.
 
-    :param host: the host's inventory name.
     :param machine: a string that is equal for all hosts on the same machine.
     :param variables: the values, keyed by the field names of ``MemberSpec``.
     """
@@ -138,9 +134,7 @@ def _none_if_blank(field: str, value: t.Any) -> t.Any:
 def convert_field(field: str, value: t.Any) -> t.Any:
     """Convert a value to the type of a ``MemberSpec`` field, with lists instead of tuples.
 
-    ``None``, and an empty string for a number or a boolean, give ``None``. A value that means "off" gives ``""`` for an
-    optional string, and 0 for a number whose default is 0. An invalid value is returned unchanged, so that ``read``
-    reports it later.
+    An invalid value is returned unchanged, so that it is reported later, when the spec is parsed.
     """
     try:
         value = _none_if_blank(field, value)
@@ -152,8 +146,6 @@ def convert_field(field: str, value: t.Any) -> t.Any:
 
 def variables_of_fields(computed: t.Mapping[str, str]) -> dict[str, str]:
     """Map each field of ``MemberSpec`` to the variable that it comes from, in the order of evaluation.
-
-    Fields that come from no variable, such as ``host`` and ``connections``, are left out.
 
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     """
@@ -205,10 +197,7 @@ def _to_directory(value: t.Any) -> str:
 
 
 def _to_string_tuple(value: t.Any) -> tuple[str, ...]:
-    """Convert a value to a tuple of strings, and raise ``ValueError`` if that is not possible.
-
-    A string is split at commas, or parsed as a YAML list. Items must not be booleans, lists or dictionaries.
-    """
+    """Convert a value to a tuple of strings, and raise ``ValueError`` if that is not possible."""
     return tuple(_to_string(item) for item in to_list(value))
 
 
@@ -259,12 +248,7 @@ _ITEM_DESCRIPTIONS = {
 
 
 def _reader_for_field(name: str, annotation: object) -> _Reader:
-    """Return the reader that converts values for a ``MemberSpec`` field with this type annotation.
-
-    An optional type, such as ``bool | None``, uses the reader of its base type. A string that is not required, and a
-    number whose default is 0, also accept the values that mean "off". The field ``tls`` is read by ``tls_mode``. For a
-    list or a dictionary, the reader's description also names the items.
-    """
+    """Return the reader that converts values for a ``MemberSpec`` field with this type annotation."""
     if name == "tls":
         return _Reader(tls_mode, "true, optional or false")
     options = t.get_args(annotation)

@@ -34,7 +34,6 @@ _TARGET = re.compile(r"([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):[0-9]+")
 def proxy_errors(variables: t.Mapping[str, t.Any]) -> list[str]:
     """Return the error messages for the proxy variables, or an empty list if ``proxy_state`` is ``absent``.
 
-    This checks the endpoints or the SRV domain, the certificates, the version, the service name and ``proxy_settings``.
     The types must already have been checked. Lists and dictionaries may still be given as strings.
     """
     if variables["proxy_state"] == "absent":
@@ -48,10 +47,7 @@ def proxy_errors(variables: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def _member_errors(variables: t.Mapping[str, t.Any], endpoints: t.Sequence[t.Any]) -> t.Iterator[str]:
-    """Yield a message unless exactly one of ``endpoints`` and the SRV domain is set, and for each malformed endpoint.
-
-    An endpoint must be ``HOST:PORT``, optionally as a URL.
-    """
+    """Yield the errors in the proxy's ``endpoints`` and SRV domain."""
     if bool(endpoints) == bool(variables["proxy_discovery_srv"]):
         yield "Set either proxy_endpoints or proxy_discovery_srv."
     for endpoint in endpoints:
@@ -71,12 +67,7 @@ def _certificate_errors(variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def _setting_errors(variables: t.Mapping[str, t.Any], settings: t.Mapping[t.Any, t.Any]) -> t.Iterator[str]:
-    """Yield messages for an invalid version, service name or flag name, and for values with control characters.
-
-    A version that is set must be an exact release of 3.4 to 3.7. A flag in ``settings``, the value of
-    ``proxy_settings``, is also rejected if another variable of the role sets that flag. Control characters are searched
-    for in the values of ``settings`` and of the variables in ``_STRING_VARIABLES``.
-    """
+    """Yield messages for an invalid version, service name or flag name, and for values with control characters."""
     version, service = str(variables["proxy_version"] or ""), str(variables["proxy_service"])
     if version and not re.fullmatch(r"3\.[4-7]\.[0-9]+", version):
         yield f"proxy_version is {version}, and must be an exact version of 3.4 to 3.7."

@@ -80,7 +80,7 @@ def moment_to_observe(text: str) -> float | None:
 def _parse_point_in_time(setting: str) -> float | None:
     """Parse a date and time into seconds since the epoch. Return ``None`` if the string has another format.
 
-    A time without a time zone is the controller's local time. A date alone gives ``None``.
+    A time without a time zone is the controller's local time.
 
     :raises InvalidInput: the time does not exist or is ambiguous.
     """

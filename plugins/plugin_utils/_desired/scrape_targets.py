@@ -19,10 +19,6 @@ from .variables import str_list
 def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[str, t.Any]]:
     """Return a Prometheus target group, with ``targets`` and ``labels``, for each member.
 
-    The target is ``etcd_address``, or else ``ansible_host`` or the inventory name, with the member's metrics port. The
-    labels are ``cluster``, ``instance``, ``__scheme__`` and, if set, ``datacenter``. The instance is the member's name,
-    or the inventory name if another host has the same cluster name and member name.
-
     With a bootstrap by discovery, a cluster's hosts beyond ``etcd_discovery_size`` are skipped, because they run a
     proxy, which would show the metrics of an arbitrary member.
 
@@ -65,10 +61,6 @@ def _cluster_and_member_name(host: str, variables: t.Mapping[str, t.Any]) -> tup
 
 def _metrics_scheme_and_port(variables: t.Mapping[str, t.Any], address: str) -> tuple[str, int]:
     """Return the scheme and the port at which other hosts can scrape a member's metrics.
-
-    The first non-loopback URL with a port in ``listen-metrics-urls``, ``advertise-client-urls`` or
-    ``listen-client-urls`` is used. Otherwise the port is ``etcd_client_port``, and the scheme is https if ``etcd_tls``
-    is true, or is unset for a member whose ``address`` and ``etcd_listen_address`` are not loopback addresses.
 
     :raises ValueError: a variable is invalid.
     """

@@ -76,18 +76,8 @@ class TlsChange:
 def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True) -> TlsChange:
     """Return the next step toward the TLS mode in ``etcd_tls``, given the servers' current settings.
 
-    If ``etcd_tls`` is unset, an existing cluster keeps its mode, which is ``false`` without the collection's
-    certificates. A new cluster then gets TLS, unless it only uses loopback or has the user's certificates. Peer URLs
-    change their scheme in two steps, because every member must be able to reach the others at all times. The first step
-    is marked as unfinished.
-
-    * Turning TLS on: all members get certificates. Peers switch to https once every existing server has a CA file for
-      peers, or immediately if no server uses http for peers, as in a new cluster.
-    * Turning TLS off: peers switch to http. The collection's certificates stay while a member that has them still
-      listens for peers with https.
-
-    The result also names the healthy hosts whose clients the change would cut off, and, if TLS is on, the healthy hosts
-    that accept TLS clients without certificates. It says whether peers must be accepted from any address.
+    Peer URLs change their scheme in two steps, because every member must be able to reach the others at all times. The
+    first step is marked as unfinished.
 
     :param complete: whether every member was observed. Without that, certificates are not removed, and the switch to
         https only continues if a server has already switched.
@@ -125,13 +115,8 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
 def _needs_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]]) -> bool:
     """Return whether members must accept peers from addresses that are not in the peers' certificates.
 
-    The first rule that applies decides:
-
-    1. False if all member addresses are IPv4 addresses.
-    2. True if an existing server has ``peer-skip-client-san-verification`` on, because removing it would need a
-       restart.
-    3. True if a host has temporary IPv6 addresses, which change after a certificate is issued. The exception is a
-       single member that already exists, because it has no peers.
+    Temporary IPv6 addresses change after a certificate is issued. A cluster that has
+    ``peer-skip-client-san-verification`` on keeps the setting, because removing it would need a restart.
 
     :param running: the environment of each existing server, by host.
     """
@@ -151,10 +136,7 @@ def server_environment(observed: ObservedHost) -> t.Mapping[str, str]:
 
 
 def is_managed(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
-    """Return whether a server with this environment uses certificates that the collection manages.
-
-    The evidence is that ``ETCD_PEER_TRUSTED_CA_FILE`` names a CA file of the collection in ``CONFIG_DIR/tls``.
-    """
+    """Return whether a server with this environment uses certificates that the collection manages."""
     return _certificate_names.is_managed(environment, spec.config_dir.rstrip("/"))
 
 
@@ -173,15 +155,7 @@ def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
 
 
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables.
-
-    The errors are:
-
-    * an invalid name in ``etcd_tls_names``, if the host gets the collection's certificates;
-    * ``etcd_tls`` set to true or optional together with the user's own TLS settings;
-    * a relative ``etcd_connect_*`` path, or a client certificate or key without the other;
-    * any ``etcd_connect_*`` path together with the collection's certificates.
-    """
+    """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables."""
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield invalid("etcd_tls_names", name=name)
@@ -202,10 +176,6 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
     """Return the cluster's TLS mode: the first host's ``etcd_tls``, or a default if that is unset.
-
-    For an existing cluster, the advertised client URLs of the ``managed`` servers decide. The mode is ``false`` if
-    there is no such server or any of them lacks https, ``optional`` if any also advertises http, and otherwise
-    ``true``. A new cluster gets TLS, unless it only uses loopback addresses or the user provides the certificates.
 
     :param running: the environment of each existing server, by host.
     :param managed: the hosts whose servers use the collection's certificates.

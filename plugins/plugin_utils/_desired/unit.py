@@ -57,14 +57,7 @@ class Privileges(t.NamedTuple):
 
 
 def required_privileges(spec: MemberSpec) -> Privileges:
-    """Return the privileges that the server of a valid spec requires.
-
-    * ``locked_memory``: a setting turns on mlock.
-    * ``low_ports``: the server listens on a port below 1024.
-    * ``all_files``: the server runs as root, and a setting other than ``data-dir`` has a path.
-    * ``homes`` and ``temporary``: such a path is in a home directory, or in a temporary directory. Outside a container,
-      the configuration and release directories count too.
-    """
+    """Return the privileges that the server of a valid spec requires."""
     values = settings.environment({name: value for name, value in spec.settings.items() if name != "data-dir"})
     files = [path for value in values.values() for path in _PATH.findall(value)]
     programs = [] if spec.contained else [spec.config_dir, spec.release]
@@ -80,10 +73,7 @@ def required_privileges(spec: MemberSpec) -> Privileges:
 def host_warnings(spec: MemberSpec) -> t.Iterator[str]:
     """Yield warnings about data in a container volume, and about privileges that the deployment cannot grant.
 
-    * The data directory is in a container volume, so pruning volumes deletes it.
-    * The server needs locked memory with a Procfile, which has no unit to raise the limit.
-    * The server listens on a port below 1024 with a Procfile, or as a non-root user in Docker's host network, because
-      Docker has no ambient capabilities.
+    A Procfile has no unit to raise the limit for locked memory, and Docker has no ambient capabilities.
     """
     if containing_volume(spec.data_dir):
         yield (
@@ -175,12 +165,7 @@ def unit_text(file: str, **values: object) -> str:
 
 
 def render_unit(spec: MemberSpec) -> str:
-    """Render the systemd unit, or the Procfile entry, that starts the server of a valid spec.
-
-    A unit grants only the privileges that the settings require. It includes fencing if the member has a data center,
-    and draining at shutdown if ``etcd_shutdown_wait`` is set. The unit of a container runs Docker or Podman, and any
-    other unit also creates missing log directories.
-    """
+    """Render the systemd unit, or the Procfile entry, that starts the server of a valid spec."""
     if spec.deployment == "procfile":
         return _PROCFILE.format(service=spec.service, config_dir=spec.config_dir, proxies=" ".join(_PROXIES))
     seconds = spec.shutdown_wait
@@ -210,11 +195,7 @@ def render_unit(spec: MemberSpec) -> str:
 
 
 def _make_log_dir(path: str, user: str, group: str) -> str:
-    """Return the ``ExecStartPre`` line that creates a missing directory for log files or sockets, with mode 0700.
-
-    The directory belongs to ``user`` and ``group``. If the user owns a parent directory, the line creates the directory
-    as that user instead of as root.
-    """
+    """Return the ``ExecStartPre`` line that creates a missing directory for log files or sockets, with mode 0700."""
     parents = ["/", *(path[:end] for end in range(1, len(path)) if path[end] == "/")]
     return _MAKE_LOG_DIR.format(path=path, parents=" ".join(parents), user=user, group=group)
 
@@ -222,9 +203,7 @@ def _make_log_dir(path: str, user: str, group: str) -> str:
 def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shutdown: str) -> str:
     """Render the systemd unit that runs the server in a Docker or Podman container.
 
-    The container is read-only, has only the capabilities in ``needs``, and has empty proxy variables. It mounts the TLS
-    and data directories, and gets the spec's network, nameservers, limits, mounts and options. ``fence`` and
-    ``shutdown`` are the rendered unit lines for fencing and for draining at shutdown.
+    ``fence`` and ``shutdown`` are the rendered unit lines for fencing and for draining at shutdown.
     """
     unit_lines, service_lines, options = _ENGINES[spec.deployment]
     lines = [
@@ -257,8 +236,7 @@ def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shut
 def _container_ulimits(spec: MemberSpec, needs: Privileges) -> t.Sequence[str]:
     """Return the container's ``--ulimit`` values: the user's limits, possibly preceded by an unlimited ``memlock``.
 
-    That limit is added if the server needs locked memory, the engine is Docker, and the user has set no ``memlock``
-    limit. Docker grants capabilities only to root, so locking memory needs a raised limit there.
+    Docker grants capabilities only to root, so locking memory needs a raised limit there.
     """
     is_needed = needs.locked_memory and spec.deployment == "docker"
     is_given = any(limit.startswith("memlock=") for limit in spec.container_limits)
@@ -268,9 +246,7 @@ def _container_ulimits(spec: MemberSpec, needs: Privileges) -> t.Sequence[str]:
 def _publish_options(spec: MemberSpec) -> list[str]:
     """Return the ``--publish`` options for the client and peer ports of a container in a bridge network.
 
-    Both ports are published at the listen address, where ``::`` also includes ``0.0.0.0``. Unless that is a wildcard
-    address, the client port is also published on loopback, so that the host itself can reach it. A standby member
-    publishes the client port only on loopback.
+    The client port is also published on loopback, so that the host itself can reach it.
     """
     listen = listen_address(spec)
     # Engines publish "::" for IPv6 only, while a server that listens there also accepts IPv4.
@@ -287,10 +263,7 @@ def _publish_options(spec: MemberSpec) -> list[str]:
 def _etcdctl_endpoint(spec: MemberSpec) -> str:
     """Return the ``HOST:PORT`` at which etcdctl inside the container reaches the server.
 
-    The http client listeners are used if there are any, and otherwise the other client listeners. A wildcard address
-    becomes ``127.0.0.1``. The first loopback address is preferred, except for https with the user's certificate, which
-    rarely includes loopback: then the first other address is preferred. Without listeners, the result is ``127.0.0.1``
-    with the client port.
+    A loopback address is preferred, except for https with the user's certificate, which rarely includes loopback.
     """
     listens = parse_listeners(spec, "listen-client-urls")
     plain = [listener for listener in listens if listener.scheme == "http"]  # the unit also prefers http
@@ -316,10 +289,7 @@ def _expand_mount(mount: str) -> str:
 
 
 def _split_option(option: str) -> list[str]:
-    """Split an option such as ``--option value`` or ``-o value`` into two words at its first whitespace.
-
-    An option without whitespace before its first ``=``, such as ``--option=a b``, stays one word.
-    """
+    """Split an option such as ``--option value`` or ``-o value`` into two words at its first whitespace."""
     return option.split(None, 1) if re.match(r"[^=]*\s", option) else [option]
 
 
@@ -334,9 +304,7 @@ def _quote_unit_word(text: str) -> str:
 def _writable_dirs(spec: MemberSpec) -> list[str]:
     """Return the directories that etcd must be able to write: the data directory, and the parent of ``wal-dir``.
 
-    The parent is omitted if ``wal-dir`` is unset or inside the data directory. etcd creates a WAL directory next to its
-    final path and then renames it, so the parent must be writable. If that parent is ``/``, the WAL directory itself is
-    returned instead.
+    etcd creates a WAL directory next to its final path and then renames it, so the parent must be writable.
     """
     log = str(spec.settings.get("wal-dir") or "").rstrip("/")
     if not log or f"{log}/".startswith(f"{spec.data_dir.rstrip('/')}/"):
@@ -346,11 +314,7 @@ def _writable_dirs(spec: MemberSpec) -> list[str]:
 
 
 def _log_dirs(spec: MemberSpec) -> list[str]:
-    """Return the directories of etcd's log files and Unix sockets, except for ``/``, ``/dev`` and ``/proc``.
-
-    The directories come from the absolute paths in the user's ``log-outputs``, ``listen-client-urls`` and
-    ``listen-peer-urls``. Directories below ``/dev`` and ``/proc`` are left out too.
-    """
+    """Return the directories of etcd's log files and Unix sockets, except for ``/``, ``/dev`` and ``/proc``."""
     listed = (str_list(spec.settings.get(name)) for name in ("log-outputs", "listen-client-urls", "listen-peer-urls"))
     files = (re.sub(r"\Aunixs?://", "", item.strip()) for items in listed for item in items)
     places = (posixpath.dirname(file) for file in files if file.startswith("/"))

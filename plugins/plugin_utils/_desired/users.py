@@ -28,9 +28,7 @@ _USER_OPTIONS = ("password", "certificate", *ACCESS, "state")
 def without_secrets(field: str, value: t.Any) -> t.Any:
     """Return the value of a ``MemberSpec`` field with its passwords masked, so that it can appear in task results.
 
-    A field whose name ends in ``password`` becomes ``***``, or an empty string if it is unset. The passwords in
-    ``release_sources`` URLs, and the passwords and unknown options in ``users``, are masked too. If either field has
-    the wrong type, its value is masked entirely, and remains invalid. Other fields are returned unchanged.
+    If ``release_sources`` or ``users`` has the wrong type, its value is masked entirely, and remains invalid.
     """
     if field.endswith("password"):
         return _MASK if value else ""
@@ -56,20 +54,14 @@ def _mask_release_sources(value: t.Any) -> t.Any:
 
 
 def _mask_user_options(user: t.Any) -> t.Any:
-    """Mask the password in one user's options, and all unknown options, which may be secrets too.
-
-    Empty values stay unmasked. A value that is not a dictionary is masked entirely, or becomes ``None`` if it is empty.
-    """
+    """Mask the password in one user's options, and all unknown options, which may be secrets too."""
     if not isinstance(user, dict):
         return _MASK if user else None
     return {name: value if value in (None, "") or name in _USER_OPTIONS[1:] else _MASK for name, value in user.items()}
 
 
 def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """Convert a valid ``etcd_users`` dictionary to the list of users that the module ``auth`` takes.
-
-    Each entry has the user's options and ``name``. The keys of each kind of access are converted to a list of strings.
-    """
+    """Convert a valid ``etcd_users`` dictionary to the list of users that the module ``auth`` takes."""
     users = []
     for name, options in named.items():
         ranges = {access: [str(keys) for keys in to_list(options[access])] for access in ACCESS if access in options}
@@ -78,13 +70,7 @@ def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str,
 
 
 def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster.
-
-    All three variables must be the same on all members, and the other checks use the first member's values. With
-    ``etcd_auth``, a password must be set, and if it is, ``etcd_auth_user`` must be root. The user that the playbooks
-    log in as must not be in ``etcd_users``, and neither must root. Each other entry needs valid options, and a present
-    user needs either a password or ``certificate: true``.
-    """
+    """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster."""
     first = specs[0]
     for name in ("auth", "auth_user", "users"):
         if any(getattr(spec, name) != getattr(first, name) for spec in specs):
@@ -108,8 +94,6 @@ def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
 def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield a warning for each user that is to log in by certificate, but whose name is too long for a certificate.
 
-    The limit is 64 bytes. Users with ``state: absent`` are skipped.
-
     :param users: the value of ``etcd_users``: each user's options, by name.
     """
     for name, options in users.items():
@@ -122,12 +106,7 @@ def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def _user_problems(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
-    """Yield a problem and its remedy for each error in one entry of ``etcd_users``.
-
-    An entry for root, or an entry that is not a dictionary, gets only that error. Any other entry needs known options,
-    a valid ``state``, a boolean ``certificate`` and valid lists of keys. A present user needs either a password or
-    ``certificate: true``, but not both.
-    """
+    """Yield a problem and its remedy for each error in one entry of ``etcd_users``."""
     if name == ROOT:
         yield "is not managed here.", "Remove it. Set etcd_auth_password, and etcd_auth_new_password to change that."
         return

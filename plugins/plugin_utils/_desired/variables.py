@@ -193,11 +193,7 @@ class MemberSpec:
 
     @property
     def missing_package(self) -> str:
-        """The required package that the distribution lacks, or an empty string.
-
-        A container deployment requires its engine if ``engine_install`` is set. Other deployments require ``etcd`` if
-        the installation method is ``package``.
-        """
+        """The required package that the distribution lacks, or an empty string."""
         if self.contained:
             needed_package = self.deployment if self.engine_install else ""
         else:
@@ -206,10 +202,7 @@ class MemberSpec:
 
     @property
     def own_addresses(self) -> tuple[str, ...]:
-        """The IP addresses for the host's DNS records: ``dns_addresses``, or else the IP address that Ansible uses.
-
-        The result is empty if the fallback is a host name, a loopback address or a link-local address.
-        """
+        """The IP addresses for the host's DNS records: ``dns_addresses``, or else the IP address that Ansible uses."""
         return served_addresses(self.dns_addresses, self.reached_at)
 
     @property
@@ -230,32 +223,19 @@ class MemberSpec:
 def connect_options(fields: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Return the module options for the variables ``etcd_connect_*`` that are set, given the fields of a spec.
 
-    The keys are ``ca_path``, ``client_cert`` and ``client_key``, and the values are paths on the host.
+    The values are paths on the host.
     """
     return {option: fields[f"connect_{option}"] for option in CONNECT_OPTIONS if fields.get(f"connect_{option}")}
 
 
 def listen_address(spec: MemberSpec) -> str:
-    """Return the IP address on which the server listens, or on which its container's ports are published.
-
-    That is ``etcd_listen_address``, or else ``etcd_address`` if it is an IP address, or else a wildcard address. The
-    wildcard is ``::`` if the bootstrap method is ``dns`` and the addresses for the host's DNS records
-    (``own_addresses``) include an IPv6 address, and otherwise ``0.0.0.0``.
-    """
+    """Return the IP address on which the server listens, or on which its container's ports are published."""
     named = "::" if spec.bootstrap == "dns" and any(":" in address for address in spec.own_addresses) else "0.0.0.0"
     return spec.listen_address or (spec.address if parse_ip(spec.address) else named)
 
 
 def role_settings(spec: MemberSpec) -> dict[str, object]:
-    """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied.
-
-    These are always the name, the data directory, the listen URLs and the advertised client URLs. Clients can also
-    connect on loopback. In a bridge network, the server listens on all addresses of its container.
-
-    The TLS settings are added if the member has certificates from the collection, and
-    ``next-cluster-version-compatible`` if ``spec.newer_data`` is set. ``max-learners`` is added if the member has a
-    data center, or previously had the learner limit for data centers (``spec.had_learners``).
-    """
+    """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied."""
     listen = listen_address(spec)
     if spec.contained and spec.container_network == "bridge":
         listen = "::" if ":" in listen else "0.0.0.0"  # inside the container; the unit publishes the ports
@@ -324,10 +304,7 @@ def _tls_settings(spec: MemberSpec) -> dict[str, object]:
 
 
 def any_source_setting(version: str) -> str:
-    """Return the name that ``peer-skip-client-san-verification`` has in this etcd version.
-
-    The name has the prefix ``experimental-`` in 3.4 and 3.5.
-    """
+    """Return the name that ``peer-skip-client-san-verification`` has in this etcd version."""
     return ANY_SOURCE[1] if version.startswith(("3.4.", "3.5.")) else ANY_SOURCE[0]
 
 
@@ -337,11 +314,7 @@ def accepts_any_source(environment: t.Mapping[str, str]) -> bool:
 
 
 def peer_url(spec: MemberSpec) -> str:
-    """Return the member's advertised peer URL, with the scheme of its listener on the peer port.
-
-    The URL has ``etcd_address`` and ``etcd_peer_port``. Among several listeners, the listener at ``etcd_address`` wins,
-    and listeners on loopback come last. The scheme is http if no listener uses the peer port.
-    """
+    """Return the member's advertised peer URL, with the scheme of its listener on the peer port."""
     best = min(
         peer_listeners(spec),
         key=lambda listener: (listener.host != spec.address, is_loopback(listener.host)),
@@ -372,7 +345,7 @@ def served_addresses(addresses: t.Sequence[str], reached_at: str) -> tuple[str, 
 def str_list(value: object) -> list[str]:
     """Convert a setting's value, which is a list, a comma-separated string or ``None``, to a list of strings.
 
-    Whitespace and empty items are kept, so an empty string gives ``[""]``. ``None`` gives an empty list.
+    Whitespace and empty items are kept, so an empty string gives ``[""]``.
     """
     if value is None:
         return []
@@ -393,8 +366,7 @@ class DesiredListener(t.NamedTuple):
 def parse_listeners(spec: MemberSpec, name: str) -> list[DesiredListener]:
     """Parse the URLs of a member's setting, such as ``listen-peer-urls``, into listeners.
 
-    The setting comes from ``member_settings``, so the role's default applies. URLs without a valid host and port are
-    skipped. The validation of settings reports invalid URLs.
+    URLs without a valid host and port are skipped. The validation of settings reports invalid URLs.
     """
     listeners = []
     for url in str_list(member_settings(spec).get(name)):
@@ -422,9 +394,7 @@ def _url(address: str, port: int, scheme: str = "http") -> str:
 def cluster_id_history(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
     """Return the current ID of the hosts' cluster, followed by the previous IDs that its hosts have recorded.
 
-    A host may have leftover data of another cluster, so the current ID is the ID that most hosts have. The other IDs
-    come from the hosts whose data has the current ID among its IDs. The result has no duplicates, and is empty if no
-    host has an ID.
+    A host may have leftover data of another cluster, so the current ID is the ID that most hosts have.
     """
     counted = collections.Counter(filter(None, map(observed_cluster_id, observed)))
     present = counted.most_common(1)[0][0] if counted else ""
@@ -436,8 +406,7 @@ def cluster_identity(specs: Specs, observed: ObservedHosts) -> Identity:
     """Build the ``Identity`` of a cluster: its IDs, peer addresses and member names.
 
     The IDs come from ``cluster_id_history``, without the ID that all unconfigured servers share. The addresses have the
-    form ``HOST:PORT``, and exclude loopback. The addresses and names come from the specs, including the addresses that
-    Ansible connects to, and from the data and member lists of hosts with the current cluster ID.
+    form ``HOST:PORT``, and exclude loopback.
     """
     ids = cluster_id_history([observed[spec.host] for spec in specs])
     urls = [

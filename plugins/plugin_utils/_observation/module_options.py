@@ -39,19 +39,7 @@ _TLS_FILES = tuple(f"{port}{file}" for port in ("", "peer-") for file in ("cert-
 
 
 def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
-    """Build the options for the module ``server_info`` from a host's spec, without ``None`` and empty strings.
-
-    The connection options, the users, the TLS files and the fields in ``_PASSED_FIELDS``, such as the service, its
-    directories and the version, are copied. The WAL directory defaults to ``member/wal`` in the data directory. The
-    other options request observations:
-
-    * the release directory and, for a package installation, the package, unless the server runs in a container
-    * the last WAL entry, for a failover or a restore from survivors
-    * the point in time, for a point-in-time recovery
-    * the client and peer ports, if the spec has a firewall
-    * the Python client, if ``installs_client`` is true and the spec has a client; only a venv has requirements to
-      compare
-    """
+    """Build the options for the module ``server_info`` from a host's spec, without ``None`` and empty strings."""
     settings, client = spec.get("settings") or {}, spec.get("python_client")
     contained = spec.get("deployment") in CONTAINER_ENGINES
     options = {
@@ -78,10 +66,6 @@ def with_secrets(
     options: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
     """Return a copy of the module's options with only the passwords that are needed, and the backup timer's digest.
-
-    ``password`` and ``new_password`` are removed if they are empty or if ``known`` has no ``auth_user``. If ``known``
-    has ``backup_every``, ``backup_digest`` is added. It covers the timer's rendered files, including the ``restic``
-    settings and the login, for which ``new_password`` takes precedence over ``password``.
 
     :param known: the fields of the spec that are evaluated before the observation.
     """

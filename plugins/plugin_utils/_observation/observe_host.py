@@ -74,8 +74,8 @@ def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *,
 def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> bool:
     """Return whether an observation from earlier in the run can be reused.
 
-    The observation must be of the same service, and the server must have been running. The host's ``/etc/hosts`` must
-    not have mapped any host name to a loopback address, because a DNS play may have changed such entries since.
+    The host's ``/etc/hosts`` must not have mapped any host name to a loopback address, because a DNS play may have
+    changed such entries since.
     """
     return earlier.service.name == options.get("service") and bool(earlier.process) and not earlier.system.own_names
 

@@ -57,8 +57,7 @@ class Observer:
         """Return the default for ``etcd_address``, as ``default_member_address`` chooses it from the observation.
 
         If the host has several addresses, the addresses of ``known["reached_at"]``, at which Ansible reaches the host,
-        help to choose between them. A host name is only resolved for an SSH connection, and only if the member has no
-        address yet.
+        help to choose between them.
         """
         names = [str(known.get("reached_at", ""))] if len(server.system.addresses) > 1 else []
         by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # only SSH host names are resolvable names

@@ -28,8 +28,6 @@ def list_client_notes(
 ) -> list[str]:
     """Return the warnings about clients that the plan affects, and about advertised URLs that no client can use.
 
-    The advertised URLs are only checked in a convergence, and not on hosts that run a proxy.
-
     :param variables: the task's variables, with which client addresses are mapped to inventory hosts.
     :param client_ca: whether the CA for clients is new, and which CAs the members stop trusting.
     """

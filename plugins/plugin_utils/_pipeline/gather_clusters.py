@@ -45,13 +45,9 @@ def gather_cluster(
 ) -> Cluster:
     """Return the ``Cluster`` with this name: its observed and absent hosts, their specs, and the errors in the specs.
 
-    The specs have their standby roles, and common directories on the controller.
-
     :param hosts: the hosts of all clusters.
     :param errors: conflicts between this cluster and other clusters.
     :param evaluate: evaluates a host's variables for an etcd version and a default address.
-    :param operation: only ``converge`` has specs for the intermediate steps of an upgrade. Only a restore or a
-        switchover may choose another primary data center.
     :param rounds: how many plans this run has made for the cluster before.
     :raises Refused: a host of the cluster has failed in an earlier task.
     """
@@ -84,23 +80,16 @@ def build_specs(
 ) -> tuple[list[list[MemberSpec]], tuple[ValidationError, ...]]:
     """Return the specs of a cluster's observed hosts for each step of an upgrade, and the errors in these specs.
 
-    The last list of specs is the desired state. Without ``in_steps``, it is the only list. In that list, ``newer_data``
-    is set for each member that is or was downgraded from 3.5 to 3.4. In the lists before it, the settings are
-    translated to the version of the step. Hosts with invalid variables are left out.
+    The last list of specs is the desired state. Without ``in_steps``, it is the only list. Hosts with invalid variables
+    are left out.
 
-    A host's variables are evaluated again if its version or its default address differs from the first evaluation. The
-    version of a host without ``etcd_version`` depends on its cluster, and so does the address of a new host without
+    The version of a host without ``etcd_version`` depends on its cluster, and so does the address of a new host without
     ``etcd_address``.
-
-    :param evaluate: evaluates a host's variables for an etcd version and a default address.
     """
     errors: dict[ValidationError, None] = {}
 
     def spec_of(host: PlayHost, version: str) -> MemberSpec | None:
-        """Return a host's spec for an etcd version, or ``None`` if the variables are invalid, and record the errors.
-
-        The variables are only evaluated again if the version or the default address differs from the first evaluation.
-        """
+        """Return a host's spec for an etcd version, or ``None`` if the variables are invalid, and record the errors."""
         known = host.known
         address = joining_address(observed[known.host], observed.values()) or host.address
         if (version, address) == (str((host.spec or {}).get("version")), host.address):
@@ -133,11 +122,8 @@ def build_specs(
 def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[str, ...]:
     """Return the intermediate versions of an upgrade from the lowest current version to the highest desired version.
 
-    The result is empty if one step is enough, if no current or no desired version is known, or if any host does not get
-    its release from the collection. The first member's ``upgrade_through`` chooses among the releases.
-
-    If there are intermediate versions, and the cluster has no quorum or has an unmanaged server, the lowest current
-    version is put first. The cluster is then started or adopted before it is upgraded.
+    If the cluster has no quorum or has an unmanaged server, a result that is not empty begins with the lowest current
+    version, so that the cluster is started or adopted before it is upgraded.
     """
     present = list(filter(None, (Version.parse_or_none(host.version) for host, _spec in members)))
     desired = list(filter(None, (Version.parse_or_none(spec.version) for _host, spec in members)))
@@ -154,8 +140,7 @@ def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[
 def version_at_step(step: str, desired: str, present: str) -> str:
     """Return a host's version at an upgrade step: the lower of ``step`` and ``desired``, or ``present`` if higher.
 
-    All arguments are etcd versions, and ``present`` is the host's current version. A version that is empty or invalid
-    is ignored, but ``step`` or ``desired`` must be valid.
+    A version that is empty or invalid is ignored, but ``step`` or ``desired`` must be valid.
     """
     versions = [Version.parse_or_none(text) for text in (step, desired, present)]
     ahead = min(filter(None, versions[:2]))
@@ -165,9 +150,7 @@ def version_at_step(step: str, desired: str, present: str) -> str:
 def with_shared_directories(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, ...]:
     """Return the specs with one common TLS directory and one common backup directory on the controller.
 
-    The default directories differ if the cluster's hosts are in several inventories. The first directory that exists is
-    then chosen, or else the first directory. A setting is left unchanged unless all hosts have the same path below
-    their inventory's ``.etcd``.
+    The default directories differ if the cluster's hosts are in several inventories.
     """
     places = {
         name: common_default_directory([getattr(spec, name) for spec in specs])

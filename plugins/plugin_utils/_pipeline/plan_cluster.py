@@ -110,12 +110,7 @@ class ClusterPlan(t.NamedTuple):
 def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     """Gather and validate the named cluster, plan the run's operation, and return the text and each host's part.
 
-    A backup, a defragmentation, a usage report, a destruction and a restore of selected keys use the servers with their
-    current settings. The other operations apply the desired settings and certificates.
-
-    For a restore, the source is found first. A failover is planned as a restore from the surviving data, and prefers a
-    host in the new primary data center if the data is equal. Outside check mode, planning may write the cluster's CAs
-    and other files on the controller.
+    Outside check mode, planning may write the cluster's CAs and other files on the controller.
 
     :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster.
     :raises QuorumError: the variables are invalid, or the plan is refused.
@@ -187,7 +182,7 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     """Plan an operation that uses the servers with their current settings, such as a backup or a defragmentation.
 
     Outside check mode, a backup also claims the cluster's directory for snapshot copies on the controller, and moves
-    earlier copies there. The plan of a usage report has no text.
+    earlier copies there.
 
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
@@ -208,11 +203,7 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
 def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
     """Plan a convergence, a restore or a switchover, which apply the desired settings and certificates.
 
-    Outside check mode, this may write CAs and the operator's client files on the controller. The plan's text has the
-    notes and warnings of all stages. The text is empty in a later round that has neither turns nor notes.
-
-    With ``--tags install``, the hosts' parts have no turns. Otherwise, the last round of a convergence adds a final
-    summary of the members, unless the run is in check mode or its only plan has no turns.
+    Outside check mode, this may write CAs and the operator's client files on the controller.
 
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
@@ -263,8 +254,6 @@ def _with_kept_names(
 ) -> tuple[tuple[MemberSpec, ...], tuple[Desired, ...]]:
     """Return the specs and the desired members, with the hosts in ``names`` renamed.
 
-    The desired member of a renamed host is built again from its new spec.
-
     :param names: by host, the name that a member keeps until the next run.
     """
     renamed = {spec.host: dataclasses.replace(spec, name=names[spec.host]) for spec in specs if spec.host in names}
@@ -279,8 +268,8 @@ def _make_cluster_plan(
 ) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
-    Each part has the ``nonce`` of its host's observation. Unless the run's operation is ``converge``, ``done`` is
-    dropped, and the users and the backup timer are left to the later rounds.
+    Unless the run's operation is ``converge``, ``done`` is dropped, and the users and the backup timer are left to the
+    later rounds.
 
     :param done: the summary to print after the last turn. It becomes the key ``done`` of the first part, or is appended
         to ``text`` if all hosts are idle.
@@ -314,12 +303,7 @@ def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:
 def done_text(
     cluster: Cluster, desired: t.Sequence[Desired], cluster_plan: Plan, variables: t.Mapping[str, t.Any]
 ) -> str:
-    """Return the summary to print after the plan is carried out: the members, and the command that shows their status.
-
-    Members that are removed are left out, and proxies are listed separately. The command names the first inventory
-    group that contains all desired hosts, except ``all`` and ``ungrouped``. It names no group if the group ``etcd``
-    contains these hosts.
-    """
+    """Return the summary to print after the plan is carried out."""
     hosts, groups = {member.host for member in desired}, variables["groups"]
     own = [name for name in groups if name not in ("all", "ungrouped") and hosts <= set(groups[name])]
     group = own[0] if own and "etcd" not in own else ""
@@ -333,11 +317,7 @@ def done_text(
 
 
 def as_observed(desired: Desired, observed: ObservedHost) -> Desired:
-    """Return the desired member with its environment, unit and client URLs replaced by the observed values.
-
-    The member is unchanged if no environment was observed. The desired client URLs stay if the observed environment
-    advertises none.
-    """
+    """Return the desired member with its environment, unit and client URLs replaced by the observed values."""
     environment = observed.environment
     if not environment:
         return desired
@@ -359,11 +339,7 @@ def refuse_unknown_clusters(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> No
 
 
 def refuse_restore_of_several(cluster: Cluster, run: Run) -> None:
-    """Raise ``InvalidInput`` if a snapshot file or etcd_allow_data_loss would apply to several clusters.
-
-    That is the case if the play's hosts belong to several clusters, and this cluster either sets etcd_allow_data_loss
-    or has a path in etcd_restore.
-    """
+    """Raise ``InvalidInput`` if a snapshot file or etcd_allow_data_loss would apply to several clusters."""
     everyone = set(map(str, run.variables["ansible_play_hosts_all"]))
     selected = [host.known for host in run.hosts if host.known.host in everyone]
     names = sorted({known.cluster for known in selected})
@@ -389,11 +365,7 @@ def refuse_empty_keys(cluster: Cluster) -> None:
 
 
 def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
-    """Raise ``InvalidInput`` if a name to remove or replace would apply to members of several clusters.
-
-    That is the case if this cluster and another cluster each have a host with that member name, and both list the name
-    in the same variable: etcd_remove_members or etcd_replace_members.
-    """
+    """Raise ``InvalidInput`` if a name to remove or replace would apply to members of several clusters."""
     spec = cluster.specs[0]
     named = {*spec.remove, *spec.replace} & {member.name for member in cluster.specs}
     for host in hosts if named else ():
@@ -408,11 +380,7 @@ def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
 
 
 def count_voters_after_run(cluster: Cluster) -> int:
-    """Return how many hosts are voters or proxies after this run, including absent hosts.
-
-    Standbys and members that are removed do not count. An absent host is a standby if it is not in the primary data
-    center.
-    """
+    """Return how many hosts are voters or proxies after this run, including absent hosts."""
     serving = {spec.datacenter for spec in cluster.specs if not spec.stands_by}
     names = [spec.name for spec in cluster.specs if not spec.stands_by]
     names += [host.name for host in cluster.absent if not serving or host.datacenter in serving]

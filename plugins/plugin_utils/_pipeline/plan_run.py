@@ -142,9 +142,6 @@ def count_previous_plans(members: t.Iterable[PlayHost], former: Parts) -> int | 
 def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, again: bool) -> Parts:
     """Return a failed result for each host of a cluster that could not be planned.
 
-    The first host's message has the full reasons, and the other hosts' messages refer to that host. If the error is not
-    a ``QuorumError``, the cluster's refusal headline is put before the reasons.
-
     :param again: whether the run has planned the cluster before. This only affects the headline.
     """
     first, *others = (member.known.host for member in members)
@@ -157,8 +154,7 @@ def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exceptio
 def failure(error: Exception) -> dict[str, t.Any]:
     """Convert an error to a failed task result, with its ``details``, or with the traceback if it is unexpected.
 
-    A ``QuorumError`` or an ``AnsibleError`` is expected. For any other error, call this function while the error is
-    being handled, because the traceback is that of the current exception.
+    Call this function while the error is being handled, because the traceback is that of the current exception.
     """
     is_expected = isinstance(error, (QuorumError, AnsibleError))
     details = getattr(error, "details", {}) if is_expected else {"exception": traceback.format_exc()}

@@ -60,20 +60,10 @@ def prepare_tls(
 ) -> SecuredPlan:
     """Choose a cluster's TLS settings, plan with them, and write new CAs on the controller if the plan needs them.
 
-    The order matters:
+    The order matters. The members get their URLs before their CAs, because the validation compares settings with these
+    URLs. The first plan only treats the directory as if it had the new CAs, and nothing is written unless that plan is
+    accepted.
 
-    1. ``next_change`` chooses the next step towards the desired TLS mode.
-    2. ``with_connections`` gives the members the URLs of that step. Their CAs are still missing, but ``check_steps``
-       compares settings with these URLs.
-    3. The variables and the user's own certificates are checked, and so are the backup timers in the first round of a
-       convergence. The plan is refused if clients would be cut off, unless downtime is allowed.
-    4. ``secure`` finds the CAs and certificates that are needed, and ``make_plan`` plans with them. Nothing is written
-       yet: the directory is only treated as if it had the new CAs. ``tls_new_authority`` only counts in the first
-       round.
-    5. If the CAs must change, the plan has turns, and the run is not in check mode, the cluster is recorded as the
-       directory's owner and the CAs are written. Step 4 is then repeated with them.
-
-    :param open_directory: opens the CA directory at a path.
     :param others: the names of other clusters' members.
     :raises InvalidInput: the variables or the user's certificates are invalid.
     :raises PlanRefused: the TLS change or the plan is refused.
@@ -125,8 +115,6 @@ def make_plan(
 ) -> Plan:
     """Return a cluster's plan, with a first turn for new certificates and with forecasts of later upgrade steps.
 
-    If certificates have expired, the plan of a convergence only installs certificates.
-
     :param desired: the members that follow from ``secured.specs``.
     :param others: the names of other clusters' members.
     :raises PlanRefused: the plan is refused.
@@ -154,9 +142,6 @@ def plan_options(
 ) -> PlanOptions:
     """Return the planner's options from one member's spec. These variables are the same for all members.
 
-    The operation, the restore's source and ``again`` come from ``cluster``. ``size`` is 0 unless the cluster bootstraps
-    through a discovery service.
-
     :param others: the names of other clusters' members.
     """
     return fill(
@@ -178,11 +163,7 @@ def plan_options(
 
 
 def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
-    """Raise ``PlanRefused`` if a TLS change would cut off the cluster's clients, unless downtime is allowed.
-
-    Clients are cut off if a member stops serving the scheme that they use (``change.cut_off``), or starts to require
-    client certificates (``change.open``).
-    """
+    """Raise ``PlanRefused`` if a TLS change would cut off the cluster's clients, unless downtime is allowed."""
     if cluster.specs[0].allow_downtime:
         return
     refusals = Refusals(cluster.name, again=cluster.round > 0)
@@ -197,9 +178,7 @@ def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
 def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
     """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
 
-    The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs. If the
-    hosts report no cluster ID, ``owner`` then gets the IDs that are recorded in the CA directory, or else in the
-    directory for snapshot copies.
+    The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs.
 
     :param inventories: the names of the inventory files that contain the cluster's hosts.
     :raises InvalidInput: in a backup, it is not certain which cluster owns the directory for snapshot copies.
@@ -227,9 +206,8 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
 def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, check_mode: bool) -> tuple[Cluster, str]:
     """Return the cluster with ``tls_dir`` set to its own CA directory, and a note for the user or an empty string.
 
-    The cluster is unchanged if it needs no managed certificates, or if a restore has no source. Otherwise, outside
-    check mode, this may record the directory's owner, or copy a directory that another cluster shares.
-    ``tls_new_authority`` is set if the CAs in the directory must be replaced. Only the first round has a note.
+    Outside check mode, this may record the directory's owner, or copy a directory that another cluster shares.
+    ``tls_new_authority`` is set if the CAs in the directory must be replaced.
 
     :raises InvalidInput: it is not certain which cluster owns the CAs next to the inventory.
     """
@@ -260,12 +238,8 @@ def update_operator_files(
 ) -> t.Iterator[str]:
     """Update the operator's client files in the CA directory, and encrypt its keys if there is a vault password.
 
-    Does nothing if the directory does not outlast the run (``is_kept``). Otherwise, the cluster is first recorded as
-    the directory's owner.
-
-    Yields a note if keys in clear text were encrypted. If new client files were written, yields a note on how to use
-    them and, without a vault password, a note that the keys are not encrypted. Nothing is written until the caller
-    iterates over the notes.
+    If the directory outlasts the run, the cluster is recorded as its owner. Nothing is written until the caller
+    iterates over the notes that this function yields.
     """
     if not directory.is_kept:
         return

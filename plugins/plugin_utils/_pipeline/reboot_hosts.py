@@ -73,9 +73,6 @@ def plan_host_reboots(hosts: t.Sequence[PlayHost], request: RebootRequest, hostv
 def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> bool:
     """Return whether rebooting the observed host would end this Ansible process.
 
-    The result is always true for a local connection. Otherwise, the host must have the controller's boot ID, and be in
-    the initial PID namespace or in the controller's PID namespace.
-
     All processes of a machine share its boot ID, even in containers. Rebooting a container only ends the processes in
     its PID namespace, so the namespaces are compared as well. The machine ID is not suitable: clones and containers may
     share it, and a controller in a container has a different machine ID.
@@ -91,11 +88,7 @@ def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> 
 
 
 def _manual_reboot_command(host: PlayHost, observed: ObservedHost) -> str:
-    """Return the command that an operator runs on the machine to reboot it, such as ``etcd-away --reboot``.
-
-    If that drain command is not installed, ``(run quorum.etcd.site first)`` is appended. The command is ``reboot`` if
-    the host has no environment file or uses a Procfile.
-    """
+    """Return the command that an operator runs on the machine to reboot it, such as ``etcd-away --reboot``."""
     spec, files = host.spec or {}, observed.files
     if files.environment is None or spec.get("deployment") == "procfile":
         return "reboot"
@@ -115,9 +108,6 @@ def _cluster_title(host: PlayHost, registries: t.Container[str]) -> str:
 
 def host_step_result(planned: t.Mapping[str, t.Any], turn: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a task result whose ``step`` is this host's step in the given turn, or ``{}`` in any other turn.
-
-    The result is a failure in turn 0 if the host's cluster was refused, and in the host's own turn if a host that had
-    to reboot earlier has failed. The second kind of failure has ``left`` set.
 
     :param planned: the result of the action's earlier call, which made the plan.
     """

@@ -18,14 +18,7 @@ _DEFAULT_INVENTORY = "/etc/ansible/hosts"
 def require_hosts(
     groups: t.Mapping[str, t.Sequence[str]], name: str, instead: t.Sequence[str], sources: t.Sequence[str]
 ) -> None:
-    """Check that the group ``name`` has hosts.
-
-    The group may be empty if the inventory has hosts and all of them are in the groups ``instead``, or if Ansible only
-    lists or checks syntax.
-
-    :param sources: the inventory sources, which are only used for the error message.
-    :raises LookupFailed: the group has no hosts in any other case.
-    """
+    """Check that the group ``name`` has hosts."""
     hosts = set(groups.get("all", ()))
     others = {host for group in instead for host in groups.get(group, ())}
     if groups.get(name) or (hosts and hosts <= others) or any(map(command_line_option, _LIST_ONLY_OPTIONS)):
@@ -36,10 +29,6 @@ def require_hosts(
 def _reason(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> str:
     """Return a message that explains why the group has no hosts, and how to correct the inventory.
 
-    The message names the first cause that applies: an inventory path other than Ansible's default does not exist, there
-    is no inventory, the inventory has no hosts at all, or only the group is empty.
-
-    :param sources: the inventory sources.
     :param hosts: all hosts of the inventory.
     """
     missing = [source for source in sources if "," not in source and not os.path.exists(source)]

@@ -196,7 +196,6 @@ def _describe_copy(snapshot: Snapshot) -> ObservedBackup:
 def _others_text(others: t.Iterable[Trace], now: float, setting: str) -> str:
     """Return sentences that list the backups of other clusters, and the option that chooses among them.
 
-    :param now: the current time, in seconds since the epoch.
     :param setting: the value of ``etcd_restore`` to suggest, such as ``latest@ID``.
     """
     return f"There are also backups of {clusters_text(others, now)}. To choose one: -e etcd_restore={setting}"
@@ -310,8 +309,7 @@ def _find_moment_source(search: _Search, own: OwnBackups, moment: float, others:
 def _estimate_read_time(written: float, now: float) -> float:
     """Estimate the time up to which a host has read its WAL, if its archive ends at the time ``written``.
 
-    Returns ``now`` if the archive was written within ``_MAX_ARCHIVE_LAG_SECONDS``, and otherwise ``written``. All times
-    are in seconds since the epoch.
+    All times are in seconds since the epoch.
     """
     return now if now - written < _MAX_ARCHIVE_LAG_SECONDS else written
 
@@ -341,8 +339,5 @@ def _make_archive_source(search: _Search, moment: float, host: str, backup: Obse
 
 
 def _describe_snapshot(path: str, age: float, revision: int) -> str:
-    """Describe a snapshot, such as ``PATH, 3 h old, revision 1,234``. ``age`` is in seconds.
-
-    A revision of 0 (unknown) is omitted.
-    """
+    """Describe a snapshot, such as ``PATH, 3 h old, revision 1,234``. ``age`` is in seconds."""
     return f"{path}, {duration_text(max(age, 0))} old" + (f", revision {revision:,}" if revision else "")

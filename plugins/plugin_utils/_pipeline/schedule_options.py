@@ -29,8 +29,7 @@ def require_valid_options(options: t.Mapping[str, t.Any]) -> None:
 def build_schedule(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Build the input of ``backup.render_schedule_files`` from the module's validated options.
 
-    ``environment`` has the restic settings and the login. ``server`` describes an unmanaged server, and is empty
-    without ``data_dir``.
+    ``server`` describes an unmanaged server, and is empty without ``data_dir``.
     """
     schedule_options = {name: options[name] for name in ("cluster", "every", "log_every", "keep")}
     server = {}
@@ -48,11 +47,7 @@ def build_schedule(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def validate_options(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationError]:
-    """Yield a validation error for each invalid option value. The values are written into systemd units.
-
-    The checks cover the intervals, ``keep``, ``path``, the names of the non-empty ``restic`` settings, ``service``,
-    ``config_dir`` and ``cluster``. The other directories and the TLS files must be absolute paths if they are set.
-    """
+    """Yield a validation error for each invalid option value. The values are written into systemd units."""
     for problem in backup.check_schedule(*(options[name] for name in ("every", "log_every", "keep", "path"))):
         yield dataclasses.replace(problem, subject="path") if problem.subject == "dir" else problem
     yield from backup.check_repository([name for name, value in options["restic"].items() if value])
@@ -65,11 +60,7 @@ def validate_options(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationErr
 
 
 def missing_options(options: t.Mapping[str, t.Any]) -> str:
-    """Return an error message that names the missing options for an unmanaged server, or an empty string.
-
-    ``data_dir``, ``programs`` and ``endpoint`` are all required as soon as any of them, ``wal_dir`` or a TLS file is
-    set.
-    """
+    """Return an error message that names the missing options for an unmanaged server, or an empty string."""
     needed = ("data_dir", "programs", "endpoint")
     missing = [name for name in needed if not options[name]]
     if not missing or not any(options[name] for name in (*needed, "wal_dir", *_FILES)):

@@ -123,14 +123,8 @@ def host_plan(
 ) -> HostPlan:
     """Return what a host needs of its cluster's plan.
 
-    The main parts are the host's step in each turn, the options of the modules, the hosts that must succeed before
-    another round, and the host's other tasks: releases to install, ports to open and verify, certificates, a proxy,
-    users and the backup timer. The first member that is not removed manages the users. Standbys take no scheduled
-    backups, and the timer of a proxy's host is left alone.
-
     :param desired: the host's member. In an operation such as a backup, this is the server as it runs.
     :param at_once: whether tasks run on all hosts of the play at the same time.
-    :param secured: the cluster's certificates.
     """
     spec = next(spec for spec in cluster.specs if spec.host == desired.host)
     # Learners cannot verify a snapshot, because they do not list the members.
@@ -219,8 +213,7 @@ def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:
 def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
     """Return the lowest observed minor version and this plan's highest desired version, in an upgrade in steps.
 
-    The result is an empty tuple if this is the first round and no later steps follow, if no version was observed, or if
-    no server is older than that desired version.
+    The result is empty for any other plan.
     """
     if not (cluster.later or cluster.round):  # an operation accepts any version, even an invalid version
         return ()
@@ -235,9 +228,6 @@ def new_releases(
     desired: Desired, cluster_plan: Plan, cluster: Cluster, *, replaces: bool
 ) -> t.Iterator[dict[str, t.Any]]:
     """Yield ``version``, ``release`` (a path or an image) and ``sources`` for each release that the host must install.
-
-    These are the release for this plan if a step starts the host's server, and the releases for later steps of an
-    upgrade. Releases that are installed and trusted are left out. A proxy needs no release.
 
     :param replaces: whether the installed release must be replaced, because its version does not match its name.
     """
@@ -265,10 +255,9 @@ def _operation_fields(
 ) -> dict[str, t.Any]:
     """Return the ``HostPlan`` fields ``operation`` and ``local`` for a backup, a restore or a defragmentation.
 
-    ``operation`` has the module's options. ``local`` is the controller's directory for a backup's copy, or its path of
-    a restore's snapshot; a defragmentation has no ``local``. For other kinds of plans, the result is empty.
+    ``local`` is the controller's directory for a backup's copy, or its path of a restore's snapshot; a defragmentation
+    has no ``local``.
 
-    :param kind: the kind of the plan. A restore of keys counts as a restore.
     :param login: the module options for connecting to the cluster, such as ``ca_path``.
     :param others: the client URLs of the other voters.
     """
@@ -311,11 +300,7 @@ def _operation_fields(
 
 
 def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
-    """Return the etcd ports that the firewall blocks, such as ``{"firewall": "ufw", "ports": [2380]}``, or else ``{}``.
-
-    The client port and the peer port are checked; for a proxy, only the client port. If a firewalld zone has one of the
-    member's addresses, that zone decides and is returned as ``zone``. Otherwise, the default rules decide.
-    """
+    """Return the etcd ports that the firewall blocks, such as ``{"firewall": "ufw", "ports": [2380]}``."""
     firewall = cluster.observed[spec.host].firewall
     if firewall is None:
         return {}
@@ -330,7 +315,7 @@ def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: M
     """Return the peer URLs, by host, to which this member is going to connect for the first time.
 
     A member that starts for the first time connects to all others, and they connect to it. Members on the same machine
-    are left out, because no firewall is between them. So are proxies and members that are removed.
+    are left out, because no firewall is between them.
     """
     new = {step.host for turn in cluster_plan.turns for step in turn.steps if step.starts_new_member}
     if spec.host in cluster_plan.proxies or spec.name in spec.remove:
@@ -346,10 +331,7 @@ def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: M
 
 
 def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
-    """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``.
-
-    A relative directory is joined to ``spec.procfile_dir``.
-    """
+    """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``."""
     steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
     if not any(step.starts_new_member for step in steps):
         return ""
@@ -357,11 +339,7 @@ def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
 
 
 def _needs_schedule(spec: MemberSpec, observed: ObservedHost) -> bool:
-    """Return whether the host's backup timer must be written or removed.
-
-    With ``backup_every``, that is the case unless the timer is up to date. Without it, that is the case if a timer
-    exists.
-    """
+    """Return whether the host's backup timer must be written or removed."""
     backup = observed.backup
     if not spec.backup_every:
         return backup is not None and backup.scheduled
@@ -372,7 +350,7 @@ def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
     """Return the client URLs through which a proxy reaches the members, sorted because a new order restarts the proxy.
 
     Members may serve clients both with and without TLS, but a proxy uses only one scheme: the scheme of its own first
-    client URL, which is http if there are both. If no member has that scheme, all URLs are returned.
+    client URL, which is http if there are both.
 
     :param others: the members' client URLs to choose from.
     """
@@ -393,10 +371,7 @@ def certificate_options(
 
 
 def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
-    """Return the options of the module ``server`` that are the same in every turn, without empty strings.
-
-    They include the service, deployment, directories, owner and connection, but not the release, environment or unit.
-    """
+    """Return the options of the module ``server`` that are the same in every turn, without empty strings."""
     options = {
         **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
         **{name: getattr(spec, name) for name in _SPEC_OPTIONS},
@@ -423,11 +398,7 @@ def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
 
 
 def without_turns(plan: HostPlan) -> HostPlan:
-    """Return a host's plan for ``--tags install``, which keeps the releases to install.
-
-    The result has no turns, further rounds, proxy, ports to open or verify, user management or changes to the backup
-    timer.
-    """
+    """Return a host's plan for ``--tags install``, which keeps the releases to install."""
     return dataclasses.replace(
         without_users_and_schedule(plan),
         length=0,
@@ -446,19 +417,13 @@ def without_users_and_schedule(plan: HostPlan) -> HostPlan:
 
 
 def is_idle(plan: HostPlan) -> bool:
-    """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task.
-
-    The other tasks are to install releases, open ports, run a proxy, manage users and change the backup timer.
-    """
+    """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task."""
     has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
     return not (plan.length or has_tasks)
 
 
 def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
     """Yield the role's task files that carry out these host plans, in order, such as ``{"tasks": "install"}``.
-
-    A file is yielded if any plan has a value in one of the fields that ``_TASKS`` lists for the file. Each turn of the
-    longest plan has its own entry, with the turn's index, counted from 0, in ``turn``.
 
     Ansible runs the includes of a loop in the order of the hosts, not of the loop. So all hosts include the same files,
     and skip the tasks that they do not need.
@@ -474,11 +439,7 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
 
 
 def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
-    """Return the name of the task file for the turn with index ``number`` in the encoded host plans ``parts``.
-
-    That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` for a restore of the cluster or of
-    keys, or for servers that start at the same time, and otherwise ``turn``.
-    """
+    """Return the name of the task file for the turn with index ``number`` in the encoded host plans ``parts``."""
     acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
     if any(part["steps"][number]["action"] == "bootstrap" and part["spec"]["bootstrap"] != "static" for part in acting):
         return "find"
@@ -489,16 +450,8 @@ def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: i
 def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
     """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
 
-    A switchover or a failover that an earlier run has completed is still followed by a convergence. Otherwise, these
-    are the hosts that have a step in this plan, in two cases:
-
-    * The plan is ``unfinished``, or is a new or resumed bootstrap of a cluster with standbys, and ``_LAST_ROUND`` is
-      not reached.
-    * The plan is a cold start, a restore or a switchover, or only installs certificates, and
-      ``_LAST_ROUND_AFTER_COLD_START`` is not reached. This lower limit keeps a run from restarting a cluster that loses
-      its quorum again after each cold start.
-
-    Apart from that, a plan without steps is the last, even if it is ``unfinished``.
+    ``_LAST_ROUND_AFTER_COLD_START`` keeps a run from restarting a cluster that loses its quorum again after each cold
+    start.
 
     :param unfinished: whether an upgrade or a TLS change needs another plan.
     """
@@ -560,9 +513,8 @@ def _find_required_hosts(own: Step, cluster_plan: Plan, number: int, everyone: t
 def credentials(desired: Desired) -> dict[str, str]:
     """Return the module options ``ca_path``, ``client_cert`` and ``client_key`` for connecting to the cluster.
 
-    The result is empty if the server has no trusted CA file or no HTTPS client URL. The certificate and key are the
-    server's client certificate (``ETCD_CLIENT_CERT_FILE``) if that is set, or else its server certificate, which
-    usually works as a client certificate. Paths in a container are converted to paths on the host.
+    The result is empty if the server has no trusted CA file or no HTTPS client URL. A server without a client
+    certificate uses its server certificate, which usually works as a client certificate.
     """
     settings = desired.environment
     authority = settings.get("ETCD_TRUSTED_CA_FILE", "")
@@ -577,13 +529,11 @@ def credentials(desired: Desired) -> dict[str, str]:
 def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.Sequence[str]) -> dict[str, str]:
     """Return the environment variables for etcdctl on the host: its endpoints, its certificates and ``NO_PROXY``.
 
-    The endpoints are the member's own client URLs. A standby member uses its listen URLs instead, because it does not
-    serve at the URLs that it advertises. With ``ETCD_AUTO_TLS`` and no CA in ``login``, etcdctl skips the verification
-    of the server's self-signed certificate.
+    A standby member uses its listen URLs, because it does not serve at the URLs that it advertises.
 
     :param login: the options ``ca_path``, ``client_cert`` and ``client_key``, or an empty mapping.
-    :param others: the client URLs of other members. ``NO_PROXY`` has their hosts as well as the member's own, so that
-        ``--cluster`` reaches them directly.
+    :param others: the client URLs of other members. ``NO_PROXY`` has their hosts as well as the member's own,
+        so that ``--cluster`` reaches them directly.
     """
     stands_by = STANDS_BY in desired.environment
     own = desired.environment["ETCD_LISTEN_CLIENT_URLS"] if stands_by else ",".join(desired.client_urls)
@@ -601,9 +551,7 @@ def peers(
 ) -> list[str]:
     """Return the client URLs of the other voters without duplicates: first the desired URLs, then the listed URLs.
 
-    The member list also covers the voters on absent hosts. Listed URLs that other machines cannot use, such as wildcard
-    addresses, are left out. So are listed loopback URLs, unless all hosts are on one machine. The member's own desired
-    URLs and the desired URLs of proxies are never included.
+    The member list also covers the voters on absent hosts.
 
     :param leaving: the names of members to leave out. A listed member may also be given by its ID.
     """

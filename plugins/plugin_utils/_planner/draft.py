@@ -47,8 +47,6 @@ def make_step(
 ) -> Step:
     """Return a step for the desired member's host, with the changes that the step lists in the plan.
 
-    By default, these are the changes that need a restart or, if there are none, the changes to the host's files.
-
     :param fields: further fields of the ``Step``.
     """
     observed = view.observed[desired.host]
@@ -60,13 +58,8 @@ def make_step(
 def make_first_start_step(view: ClusterView, desired: Desired, member: Member, members: t.Sequence[Member]) -> Step:
     """Return the ``bootstrap`` step of a listed member that has never started, and therefore has no data to lose.
 
-    The server joins the existing cluster at its listed peer URLs. A learner is promoted, unless it is a standby or the
-    cluster would forget the promotion (see ``forgets_promotions``).
-
     etcd lists every founding member as started. A member that is not started was added later, whatever ran on its host
     before.
-
-    :param members: the member list, which gives ``ETCD_INITIAL_CLUSTER`` and the listed peer URLs.
     """
     environment = {
         "ETCD_INITIAL_CLUSTER": initial_cluster_for_join(members, member.id, desired.name),

@@ -26,10 +26,6 @@ _UNUSED_SERVER_REASON = "the package's unused etcd is stopped and disabled, and 
 def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
     """Check each server start in a draft, and return the plan with its notes and warnings.
 
-    Adds the preparations of each step (see ``_prepare``), a turn that removes unused servers from proxy hosts, and
-    warnings about temporary or public addresses. The draft's cleanup turns come first, unchanged. In a cold start, a
-    port or address that is unavailable is only a warning.
-
     :param earlier_messages: the messages of the stages before the draft.
     :raises PlanRefused: the messages contain refusals, or a server cannot start.
     """
@@ -69,18 +65,7 @@ def _free_proxy_ports(view: ClusterView) -> list[Turn]:
 
 
 def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:
-    """Return the step with its preparations added to its fields and its reason.
-
-    In this order:
-
-    1. A step that decommissions a member's server gets the member ID that the data must have: the ID in the observed
-       data, or else the ID of the member that the step removes.
-    2. The reason of a new member's first start gets the member's address.
-    3. A step that starts a server on a host with an unused server first decommissions the unused server. Its reason
-       says only that, unless the step also removes a member. Nothing else is added to such a step.
-    4. The reason of a ``start`` or ``restart`` step gets the moves of the data. If the host's entry in
-       ``version_paths`` asks for it, the step also takes a raft snapshot first, or enables a downgrade.
-    """
+    """Return the step with its preparations added to its fields and its reason."""
     if step.decommission and step.host not in view.unused:
         # Only this member's data may be moved aside: another run may put a new member on the host in the meantime.
         # Without data, expect the removed member's ID, because a person may have left a copy of its data.
@@ -106,21 +91,14 @@ def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, Versio
 
 
 def _describe_moves(observed: ObservedHost) -> str:
-    """Describe the directories that the step moves or that a person has moved, as clauses to append to a reason.
-
-    Each clause starts with a semicolon. The result is empty if nothing moves or was moved.
-    """
+    """Describe the directories that the step moves or that a person has moved, as clauses to append to a reason."""
     clauses = "".join(f"; moves {move}" for move in observed.data.moves)
     moved_to = _find_manual_move(observed)
     return f"{clauses}; continues with the data that was moved to {moved_to}" if moved_to else clauses
 
 
 def _find_manual_move(observed: ObservedHost) -> str:
-    """Return the directory to which a person has moved the data or the WAL, or an empty string.
-
-    That is the observed data directory if it differs from the configured directory, or else the observed WAL directory
-    if that differs. The result is empty if the host has no data, or if the configured data directory is not absolute.
-    """
+    """Return the directory to which a person has moved the data or the WAL, or an empty string."""
     settings, data = observed.environment or {}, observed.data
     data_dir = settings.get("ETCD_DATA_DIR", "")
     if not data.initialised or not data_dir.startswith("/"):

@@ -420,11 +420,7 @@ def condition(observed: ObservedHost) -> str:
 
 
 def decommissioned(observed: ObservedHost) -> ObservedHost:
-    """Return the observation that a host would give after it is decommissioned.
-
-    The result has no service, files, data, process or fencing, and no listeners on the server's ports. The data paths,
-    the missing mounts and the unit's drop-ins are kept.
-    """
+    """Return the observation that a host would give after it is decommissioned."""
     ports = {port for _address, port in listen_addresses(observed.files.unit or "", observed.running)}
     return dataclasses.replace(
         observed,
@@ -443,9 +439,7 @@ def decommissioned(observed: ObservedHost) -> ObservedHost:
 def find_restart_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
     """Return the differences between the running process and the desired server that need a restart.
 
-    These are differences in flags, settings, release or version, a release that another user can change, and files that
-    have changed since the process loaded them. Differences in the unit are only returned if there are no other
-    differences. Bootstrap settings are ignored. The result is empty if no process runs.
+    The result is empty if no process runs.
     """
     process = observed.process
     if process is None:
@@ -481,12 +475,7 @@ def make_correction(unsafe: UnsafePath) -> Change:
 
 
 def find_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
-    """Return the differences between the host's files and the desired files. Correcting the files needs no restart.
-
-    The comparison covers ``etcd.env``, the unit and whether it is enabled, the release, the owner and mode of the data
-    and WAL directories, unsafe paths, the protection against restarts by package managers, ``etcd-away``, fencing, and
-    a previous supervisor that would start another server.
-    """
+    """Return the differences between the host's files and the desired files. Correcting the files needs no restart."""
     changes: list[Change] = []
     if observed.files.environment is not None:
         changes += environment_changes(observed.files.environment, desired.environment, ignore=())
@@ -524,8 +513,7 @@ CERTIFY = "certify"
 def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     """Return the plan with a new first turn that installs certificates. Hosts that leave the cluster are skipped.
 
-    A plan of the kind ``nothing`` becomes ``converge``. If no host needs certificates, the plan is unchanged. etcd
-    reads its certificates again for each connection, so no server has to restart.
+    etcd reads its certificates again for each connection, so no server has to restart.
 
     :param reasons: why each host needs new certificates, by host.
     """
@@ -550,10 +538,7 @@ def with_name(desired: Desired, name: str) -> Desired:
 
 
 def find_current_name(desired: Desired, observed: ObservedHost, member: Member | None) -> str:
-    """Return the current name of a host's member: from the member list, else its configuration, else as desired.
-
-    The configuration only counts if the host's condition is ``formed`` or ``lost``.
-    """
+    """Return the current name of a host's member: from the member list, else its configuration, else as desired."""
     if member is not None and member.name:
         return member.name
     formed = condition(observed) in ("formed", "lost")
@@ -565,11 +550,8 @@ def kept_names(
 ) -> dict[str, str]:
     """Return the current names, by host, of the members that must not be renamed in this run.
 
-    The result has every member whose desired name differs, if the old or the new name of any of them is in
-    etcd_remove_members, or is in etcd_replace_members and currently in use. Otherwise, the result is empty.
-
-    A name in these variables refers to the member that has the name now. If the name passed to another member in the
-    same run, the next run with the same variables would remove that member.
+    A name in etcd_remove_members or etcd_replace_members refers to the member that has the name now. If the name passed
+    to another member in the same run, the next run with the same variables would remove that member.
 
     :param present: the current member names, by host.
     :param listed: the names in the member list.

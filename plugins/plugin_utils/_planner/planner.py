@@ -101,10 +101,6 @@ def plan(
 ) -> Plan:
     """Return the plan that carries out ``options.operation`` on one cluster.
 
-    A convergence first resolves a split brain. A convergence and a restore postpone renames that would make a name
-    ambiguous. Every operation checks the names in etcd_replace_members. A restore is a failover if
-    ``options.failover_to`` is set, and otherwise leaves out the standbys.
-
     :param observed: the observation of every desired host.
     :param absent: the hosts that could not be observed.
     :param rename: returns a desired member under another name.
@@ -133,13 +129,6 @@ def plan(
 
 def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) -> Plan:
     """Plan the changes that bring the observed cluster to its desired state.
-
-    First warns of fencing problems, sets aside unused servers and the servers of other clusters, checks the host names,
-    paths and data, and selects the proxies.
-
-    With a quorum, the plan changes the members, and ends with a backup if the scheduled backups are from another minor
-    version. Without a quorum, the standbys are left out. The plan is then empty if no host remains, a bootstrap if the
-    cluster has not formed, and otherwise a cold start.
 
     :raises PlanRefused: a check fails, or servers may be healthy although they gave no member list.
     """
@@ -172,9 +161,6 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
 
 def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
     """Draft the changes to a cluster that has a quorum, and therefore a reliable member list.
-
-    Finds the starts, restarts, joins and removals, checks that they are safe, and puts them into turns. The draft also
-    updates the fence record, disarms NOSPACE if possible, and cancels a downgrade that is no longer desired.
 
     :raises PlanRefused: a change is not safe, or no order of the changes keeps the quorum.
     """
@@ -222,9 +208,6 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
 def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> Plan:
     """Plan a failover, or the rest of an interrupted failover.
 
-    If the surviving data center already has all votes, the plan is empty, or it converges the surviving hosts if some
-    of them still have data of the old cluster.
-
     :raises PlanRefused: the other data center is not lost, or the restore or the convergence is refused.
     """
     datacenter = view.options.failover_to
@@ -244,8 +227,6 @@ def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> 
 
 def _draft_operation(view: ClusterView) -> Draft:
     """Draft the backup, defragmentation, destruction, restore, switchover or usage report that the options ask for.
-
-    If the options list ``keys``, a restore only restores these keys.
 
     :raises PlanRefused: the hosts are in several clusters, or the operation is refused.
     """

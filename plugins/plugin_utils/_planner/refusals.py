@@ -76,7 +76,7 @@ class Refusals:
         self._found: dict[Refusal, None] = {}
 
     def add(self, code: str, subject: str, **values: object) -> None:
-        """Collect a refusal without raising it. The arguments are the same as for ``Refusal.of``."""
+        """Collect a refusal without raising it."""
         self.extend([Refusal.of(code, subject, **values)])
 
     def refuse(self, code: str, subject: str, **values: object) -> None:

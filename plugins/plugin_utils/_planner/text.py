@@ -18,8 +18,8 @@ _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}
 def plan_text(plan: Plan, warnings: t.Sequence[str] = (), *, diff: bool = False) -> str:
     """Format a plan: a title with its notes, the ``warnings``, and each turn with its steps and their changes.
 
-    The forecasts in ``plan.later`` are included. The changes of a first start are only shown with ``diff``.
-    ``plan.warnings`` are only shown if the caller passes them in ``warnings``. Equal warnings appear once.
+    The changes of a first start are only shown with ``diff``. ``plan.warnings`` are only shown if the caller passes
+    them in ``warnings``.
     """
     title = f"cluster {plan.cluster}: " + ("nothing to do" if not plan.turns else plan.kind)
     lines = [title + "".join(f", {note}" for note in plan.notes)]
@@ -34,18 +34,13 @@ def plan_text(plan: Plan, warnings: t.Sequence[str] = (), *, diff: bool = False)
 
 
 def step_text(step: Step) -> str:
-    """Format a step as "label (reason)", or as the reason alone if the reason up to its first comma is the label.
-
-    The label is the action, except for ``bootstrap`` ("first start") and ``certify`` ("new certificates").
-    """
+    """Format a step as "label (reason)", or as the reason alone if the reason up to its first comma is the label."""
     label = _ACTION_LABELS.get(step.action, step.action)
     return step.reason if step.reason.partition(",")[0] == label else f"{label} ({step.reason})"
 
 
 def members_text(cluster: str, members: t.Sequence[Desired], proxies: t.Sequence[str], command: str) -> str:
     """Format the members of a cluster after a plan was carried out, and the ``command`` that shows their state.
-
-    A table shows each member's name, version and client URLs.
 
     :param proxies: the hosts that run a proxy, which are listed below the table.
     """

@@ -76,10 +76,7 @@ class ClusterView:
         return self.observed[host].files.bootstrap or {}
 
     def leader_id(self) -> str:
-        """Return the member ID of the leader, or an empty string if it is unknown.
-
-        The desired hosts' servers are consulted. If they disagree, the server with the highest raft term decides.
-        """
+        """Return the member ID of the leader, or an empty string if it is unknown."""
         answers = [self.observed[desired.host].local for desired in self.desired]
         return reported_leader_id(local.status for local in answers if local is not None and local.status is not None)
 

@@ -10,10 +10,7 @@ import typing as t
 
 
 def find_mixed_clusters(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
-    """Map each cluster name in a status result whose hosts belong to several etcd clusters to those clusters.
-
-    Each list item has the cluster ``id`` and the inventory ``hosts`` of one etcd cluster. Other names are left out.
-    """
+    """Map each cluster name in a status result whose hosts belong to several etcd clusters to those clusters."""
     return {
         cluster["name"]: [
             {"id": part["id"], "hosts": [row["host"] for row in part["rows"] if row["host"]]}
@@ -29,16 +26,8 @@ def summary(
 ) -> dict[str, t.Any]:
     """Return the outcome of the run with its changed, failed and unreachable hosts, its refusals and its errors.
 
-    A host whose failure was rescued does not count as failed. Refusals are listed once for each code and subject.
-    ``errors`` has the message of each failed host without refusals. The ``outcome`` is the first that applies:
+    A host whose failure was rescued does not count as failed.
 
-    1. ``failed`` if there is an error, or if the run had no host
-    2. ``refused`` if there is a refusal
-    3. ``failed`` if a host was unreachable
-    4. ``changed``, or ``pending`` in check mode, if a host has changed
-    5. ``unchanged``
-
-    :param stats: Ansible's statistics of the run.
     :param failures: the result of each host's last failed task.
     """
     results = {host: failures.get(host, {}) for host in sorted(stats.failures)}

@@ -49,11 +49,7 @@ E = t.TypeVar("E", bound="x509.ExtensionType")
 
 
 def parsing_problem(certificate: x509.Certificate) -> str:
-    """Return why etcd cannot parse this certificate, such as "its serial number is negative", or an empty string.
-
-    The other problems are a critical extension that must not be critical, and an IP address in a name constraint for
-    URIs.
-    """
+    """Return why etcd cannot parse this certificate, such as "its serial number is negative", or an empty string."""
     if certificate.serial_number < 0:
         return "its serial number is negative"
     for extension in certificate.extensions:
@@ -67,19 +63,12 @@ def parsing_problem(certificate: x509.Certificate) -> str:
 
 
 def signing_problem(authority: x509.Certificate) -> str:
-    """Return why members would reject certificates that this CA signs, such as "it has no name", or an empty string.
-
-    This checks that etcd can parse the CA, and checks its subject, its extensions, and the type and size of its key.
-    """
+    """Return why members would reject certificates that this CA signs, such as "it has no name", or an empty string."""
     return parsing_problem(authority) or _extension_problem(authority) or _key_problem(authority)
 
 
 def _extension_problem(authority: x509.Certificate) -> str:
-    """Return why a CA's subject or extensions make it unusable, such as "it has no name", or an empty string.
-
-    The problems are an empty subject, a key usage without certificate signing, an extended key usage that lacks servers
-    or clients, and a critical extension that Go does not support.
-    """
+    """Return why a CA's subject or extensions make it unusable, such as "it has no name", or an empty string."""
     usage, purposes = find_extension(authority, x509.KeyUsage), find_extension(authority, x509.ExtendedKeyUsage)
     if not authority.subject.rdns:
         return "it has no name"
@@ -94,11 +83,7 @@ def _extension_problem(authority: x509.Certificate) -> str:
 
 
 def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
-    """Return whether Go's verifier handles an extension, which it must if the extension is critical.
-
-    In name constraints, all names must be of a type that Go knows. In subject alternative names, one such name is
-    enough. Any other extension must be in ``_KNOWN_TO_GO``, as the basic constraints and the key usages are.
-    """
+    """Return whether Go's verifier handles an extension, which it must if the extension is critical."""
     if isinstance(extension.value, x509.NameConstraints):
         return all(isinstance(name, _NAMES_KNOWN_TO_GO) for name in _subtrees(extension.value))
     if isinstance(extension.value, x509.SubjectAlternativeName):
@@ -107,11 +92,7 @@ def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
 
 
 def _key_problem(authority: x509.Certificate) -> str:
-    """Return why members reject a CA's key, such as "its RSA key has 1,024 bits, and needs 2,048", or an empty string.
-
-    Members accept RSA keys of at least 2,048 bits that are not limited to RSA-PSS, ECDSA keys on a NIST curve, and
-    Ed25519 keys.
-    """
+    """Return why members reject a CA's key, or an empty string."""
     key = authority.public_key()
     if isinstance(key, rsa.RSAPublicKey):
         kind = getattr(authority, "public_key_algorithm_oid", None)  # since version 43 of cryptography
@@ -129,12 +110,7 @@ def _key_problem(authority: x509.Certificate) -> str:
 def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
     """Return why clients or peers would reject a member's certificate, or an empty string if they accept it.
 
-    The first of these problems is returned, as a phrase without a subject, such as "cannot be read by etcd: ...":
-
-    1. etcd cannot parse the certificate.
-    2. The certificate is signed with a broken hash, such as SHA-1, and is not self-signed.
-    3. It has an extended key usage that allows neither "any" nor server authentication (with ``connects``, both server
-       and client authentication).
+    The reason is a phrase without a subject, such as "cannot be read by etcd: ...".
 
     :param connects: whether the member also uses the certificate as a client certificate.
     """
@@ -152,11 +128,7 @@ def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
 
 
 def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Iterator[str]:
-    """Yield the host names and addresses for which a CA's name constraints forbid certificates.
-
-    A name is forbidden if the CA has permitted subtrees of the name's type (DNS or IP) and the name is in none of them,
-    if it is in an excluded subtree, or if it is a wildcard that covers an excluded domain.
-    """
+    """Yield the host names and addresses for which a CA's name constraints forbid certificates."""
     constraints = find_extension(authority, x509.NameConstraints)
     if constraints is None:
         return
@@ -172,8 +144,7 @@ def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Ite
 def _is_in_subtrees(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
     """Return whether an IP address is in a network of the subtrees, or a DNS name is in or below one of their domains.
 
-    Case is ignored. An empty domain matches every DNS name, and a domain with a leading dot matches only its
-    subdomains. Other types of names never match.
+    An empty domain matches every DNS name, and a domain with a leading dot matches only its subdomains.
     """
     for subtree in subtrees:
         if isinstance(name, x509.IPAddress) and isinstance(subtree, x509.IPAddress):

@@ -99,12 +99,7 @@ def default_names(host: str) -> list[str]:
 
 
 def check(user: str, names: t.Iterable[str], file: str, ca_file: str) -> None:
-    """Validate the user, the names and the file names of a client certificate.
-
-    :param names: the host names and IP addresses that the certificate is for.
-    :raises InvalidInput: the user name is longer than 64 bytes, a name is not a host name or IP address, or the
-        certificate and the CA have the same file name.
-    """
+    """Validate the user, the names and the file names of a client certificate."""
     if len(user.encode()) > _MAX_USER_BYTES:
         raise InvalidInput(f"user: the user name in a certificate is limited to {_MAX_USER_BYTES} bytes in UTF-8.")
     for name in names:
@@ -126,9 +121,7 @@ def replacement_reason(
 ) -> str:
     """Return the first reason why the application needs a new certificate, or an empty string if there is none.
 
-    The reason is a phrase that follows the file name, such as "does not fit its key". The reasons of
-    ``certificates.replacement_reason`` come first: a missing certificate, its names, its CA and its lifetime. Then the
-    certificate must match the key, which must exist, and its common name must be ``user``.
+    The reason is a phrase that follows the file name, such as "does not fit its key".
 
     :param text: the current PEM certificate, or ``None`` if the file does not exist.
     :param public_key: the public half of the application's key, or ``None`` if there is no key.

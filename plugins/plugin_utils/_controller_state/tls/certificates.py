@@ -60,8 +60,7 @@ class SigningCA:
 def generate_ca(name: str, now: dt.datetime) -> SigningCA:
     """Generate a self-signed CA with a new P-256 key, valid from a day before ``now`` until 20 years after.
 
-    The common name is ``name``, cut to 48 bytes, followed by a digest of the key. The common name must be unique
-    because clients look up issuers by name.
+    The common name ends with a digest of the key. The name must be unique because clients look up issuers by name.
     """
     key = ec.generate_private_key(ec.SECP256R1())
     public_key = key.public_key()
@@ -232,8 +231,6 @@ def make_key() -> tuple[str, str]:
 def load_ca(certificates: str, key: str, now: dt.datetime, *, path: str) -> SigningCA:
     """Load a CA from the PEM contents of its certificate file and its key file.
 
-    The result's chain has the CA and its issuers from the file, without the self-signed root.
-
     :param certificates: the CA's own certificate, optionally followed by its issuers.
     :param path: the name of the certificate file, for messages.
     :raises InvalidInput: a file cannot be parsed, ``check_ca`` rejects the CA, or the key does not match.
@@ -308,13 +305,6 @@ def replacement_reason(
 ) -> str:
     """Return why a certificate must be replaced, such as "is missing", or an empty string if it can stay.
 
-    The first check that applies decides:
-
-    1. The certificate is missing, unreadable, or outside its validity period.
-    2. ``authority`` has not signed it. If a CA in ``keeps`` has, the certificate stays without further checks.
-    3. It lacks one of the ``names``.
-    4. With ``renews``, it is past half of its lifetime.
-
     :param text: the content of the certificate file, or ``None`` if there is no file. Only the first certificate is
         checked.
     :param names: the names that the certificate must be valid for. It may have more names.
@@ -375,10 +365,7 @@ def is_pair(text: str | None, private_key: str | None) -> bool:
 
 
 def common_name(certificate: x509.Certificate) -> str:
-    """Return the common name in a certificate's subject, or an empty string if there is no common name.
-
-    Several common names are concatenated without a separator.
-    """
+    """Return the common name in a certificate's subject, or an empty string if there is no common name."""
     return "".join(
         str(attribute.value) for attribute in certificate.subject.get_attributes_for_oid(NameOID.COMMON_NAME)
     )
@@ -400,8 +387,7 @@ def summary(text: str) -> str:
 def is_issuer(authority: x509.Certificate, certificate: x509.Certificate) -> bool:
     """Return whether a certificate names this CA as its issuer.
 
-    The authority key identifier decides if the certificate has that extension. Only otherwise is the issuer's name
-    compared. The signature is not verified; ``has_issued`` does that.
+    The signature is not verified; ``has_issued`` does that.
     """
     named = find_extension(certificate, x509.AuthorityKeyIdentifier)
     if named is None or named.key_identifier is None:
@@ -540,8 +526,6 @@ def _build_ca_certificate(
     limits: t.Iterable[x509.Extension[t.Any]] = (),
 ) -> x509.Certificate:
     """Build a CA certificate for ``subject``, and sign it with ``issuer_key``.
-
-    The certificate is valid from a day before ``now`` until ``life`` after ``now``.
 
     :param serial: the serial number. A random number is used if this is 0 or out of range.
     :param limits: further extensions to include, such as name constraints.

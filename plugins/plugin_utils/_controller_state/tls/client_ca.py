@@ -22,9 +22,8 @@ class ClientCaChange(t.NamedTuple):
 def compare_client_cas(trusted_files: t.Iterable[str], desired: Trust) -> ClientCaChange:
     """Return whether the desired client CA is new to the members, and the common names of the CAs that they will drop.
 
-    The CA is new if the members' present CA files (the contents in ``trusted_files``) have CAs, but not this CA. A
-    present CA is dropped if the desired bundle lacks it. CAs are compared by their subjects and keys, because a renewed
-    CA certificate accepts the same clients.
+    ``trusted_files`` are the contents of the members' CA files. CAs are compared by their subjects and keys, because a
+    renewed CA certificate accepts the same clients.
     """
     present = [ca for text in trusted_files for ca in certificates.readable_certificates(text)]
     kept = certificates.readable_certificates(desired.text)

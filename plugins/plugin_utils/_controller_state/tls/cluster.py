@@ -60,10 +60,6 @@ def needed_certificates(
 ) -> NeededCertificates:
     """Compare the hosts' certificates and CA files with the desired state, and return the changes that are needed.
 
-    A host needs a change if a certificate must be replaced, a CA file is missing or was altered, or a file has the
-    wrong owner, group or mode. The result also says how far a CA rotation has come, and whether a repair must precede
-    planning, because a server uses a missing or invalid certificate, an unreadable key or an altered CA file.
-
     A new CA only replaces valid certificates once the new certificates will be accepted. That is immediately if the
     previous CA has cross-signed the new CA. Otherwise, peer certificates wait until all members have loaded the new CA,
     and server certificates wait until the user removes ``previous-ca.crt``.
@@ -130,9 +126,7 @@ def needed_certificates(
 def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:
     """Return the user that a member runs as if it has yet to restart with a new group, or else an empty string.
 
-    This is the owner of the data directory, provided that the server runs with the collection's certificates, the spec
-    has a service user, and the directory's group differs from the spec's group. Until the restart, this user owns the
-    keys, because the running server cannot read them through the new group.
+    Until the restart, this user owns the keys, because the running server cannot read them through the new group.
     """
     data = next((directory for directory in observed.directories if directory.path == observed.data.path), None)
     runs = observed.process is not None and is_managed(spec, server_environment(observed))
@@ -151,10 +145,7 @@ def _own_files(spec: MemberSpec, observed: ObservedHost) -> list[ObservedCertifi
 
 
 def _keys_of_other_groups(spec: MemberSpec, observed: ObservedHost) -> list[str]:
-    """Return a message for each key of the collection's certificates whose group is known and is not the service's.
-
-    The list is empty if the spec has no service user.
-    """
+    """Return a message for each key of the collection's certificates whose group is known and is not the service's."""
     return [
         f"the key of {file.path} has the group {file.key_group}"
         for file in _own_files(spec, observed)
@@ -163,12 +154,7 @@ def _keys_of_other_groups(spec: MemberSpec, observed: ObservedHost) -> list[str]
 
 
 def _unsafe_access(spec: MemberSpec, observed: ObservedHost) -> list[str]:
-    """Return a message for each of the collection's certificate files, keys or directories with unsafe access.
-
-    Access is unsafe if the host reports that the owner, group or mode needs to be corrected. While the member has yet
-    to restart with a new group, these reports are ignored, and only the keys that do not have the new group are
-    described.
-    """
+    """Return a message for each of the collection's certificate files, keys or directories with unsafe access."""
     files = _own_files(spec, observed)
     if previous_user(spec, observed):
         keys = [file for file in files if not is_ca_file(file.path) and file.key_group != spec.group]
@@ -181,9 +167,8 @@ def trusted_by_members(
 ) -> dict[str, tuple[str, ...]]:
     """Return the distinct contents of the parsable CA files that members trust, by kind of CA.
 
-    The kinds are ``CLIENTS`` and ``PEERS``. The result is empty if no member has the collection's files. If a file's
-    name has the digest of a CA bundle in ``trusts``, the bundle's content is used instead, because the run restores
-    that content.
+    The result is empty if no member has the collection's files. If a file's name has the digest of a CA bundle in
+    ``trusts``, the bundle's content is used instead, because the run restores that content.
     """
     trusted = {}
     for kind, files in trusted_files(specs, observed).items():
@@ -196,8 +181,6 @@ def trusted_everywhere(kind: str, specs: Specs, observed: ObservedHosts, trusts:
     """Return whether every existing server is configured with the current CA file of this kind.
 
     The result is also true if no server exists. Only the names of the files are compared.
-
-    :param kind: ``CLIENTS`` or ``PEERS``.
     """
     environments = [server_environment(observed[spec.host]) for spec in specs]
     running = [trusted_path.get(TRUST_SETTINGS[kind], "") for trusted_path in environments if trusted_path]

@@ -133,13 +133,7 @@ class Directory:
         *,
         is_chosen: bool = False,
     ) -> None:
-        """Refer to the directory without reading or creating it.
-
-        :param vault: the vault passwords. By default, there are no passwords.
-        :param texts: file contents by name. If any are given, the CAs are in memory, and these contents are read
-            instead of the files.
-        :param is_chosen: whether the user has named the directory for this run in an extra variable.
-        """
+        """Refer to the directory without reading or creating it."""
         self._path = path
         self.is_chosen = is_chosen
         self._vault = vault or Vault()
@@ -178,9 +172,6 @@ class Directory:
     def trusts(self) -> Trusts | None:
         """Return the CAs that servers should trust, by kind, or ``None`` if the client CA or the peer CA is missing.
 
-        The kinds are ``CLIENTS`` and ``PEERS``. Each bundle has the current CA and the previous CA. The bundle for
-        clients also has the CAs in ``accepted/``.
-
         :raises InvalidInput: a file cannot be used.
         """
         return self._read_consistently(self._trusts)
@@ -188,8 +179,7 @@ class Directory:
     def _trusts(self) -> Trusts | None:
         """Read the CAs that servers should trust, by kind, or return ``None`` if either CA is missing.
 
-        Each bundle has the current CA and the previous CA, and for clients also the CAs in ``accepted/``. Unlike
-        ``trusts``, this does not guard against concurrent updates.
+        Unlike ``trusts``, this does not guard against concurrent updates.
         """
         trusts = {}
         for kind in KINDS:
@@ -203,8 +193,6 @@ class Directory:
 
     def for_clients(self) -> tuple[x509.Certificate, ...]:
         """Return the CA certificates that applications need to trust the servers, with the current CA first.
-
-        The previous CA is included during a rotation.
 
         :raises InvalidInput: the client CA is missing, or a file cannot be used.
         """
@@ -237,22 +225,14 @@ class Directory:
         return dataclasses.replace(authority, chain=(*authority.chain, *cross))
 
     def _cross(self, kind: str, previous: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate, ...]:
-        """Return the cross-signed certificate of the current CA, followed by the previous CA's intermediates.
-
-        Return an empty tuple if ``KIND-cross.crt`` is missing, if there is no ``previous`` CA, or if the path length
-        constraints of the previous CA forbid cross-signing.
-        """
+        """Return the cross-signed certificate of the current CA, followed by the previous CA's intermediates."""
         text = self.read(f"{kind}-cross.crt")
         if not text or not previous or not certificates.can_cross_sign(previous):
             return ()
         return (*self._certificates(f"{kind}-cross.crt", text), *certificates.intermediates(previous))
 
     def _issuers(self, kind: str) -> tuple[tuple[x509.Certificate, ...], ...]:
-        """Return two tuples: the certificates in ``KIND.crt`` (the current CA) and in ``previous-KIND.crt``.
-
-        The second tuple is empty without a previous CA. Both are empty without a current CA, even if a previous CA
-        exists.
-        """
+        """Return two tuples: the certificates in ``KIND.crt`` (the current CA) and in ``previous-KIND.crt``."""
         text, before = self.read(f"{kind}.crt"), self.read(f"previous-{kind}.crt")
         if text is None:
             return (), ()
@@ -264,8 +244,7 @@ class Directory:
     def preview(self, update: Update, now: dt.datetime) -> Directory:
         """Return an in-memory copy of the directory with an update applied. The update is not written to disk.
 
-        The copy has only the files of the CAs and the accepted CAs. If the update creates CAs, each call generates
-        different CAs.
+        If the update creates CAs, each call generates different CAs.
 
         :raises InvalidInput: a file cannot be used, or no vault identity is chosen for a new key.
         """
@@ -298,8 +277,6 @@ class Directory:
     def encrypt_keys(self) -> bool:
         """Encrypt any plaintext CA keys if the run has a vault password, and return whether a key was encrypted.
 
-        CAs in memory are left unchanged.
-
         :raises InvalidInput: no vault identity is chosen for the encryption.
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
@@ -317,8 +294,6 @@ class Directory:
 
     def copy_to(self, path: str, owner: str) -> None:
         """Atomically copy the CAs to a new directory for another cluster, unless ``path`` already exists.
-
-        The operator's certificate and ``etcdctl.env`` are not copied.
 
         :param owner: the content of the new directory's ``cluster.json``.
         :raises Refused: this directory cannot be locked, or the copy cannot be written.
@@ -340,7 +315,7 @@ class Directory:
     def write(self, name: str, text: str) -> bool:
         """Write a file in the directory unless it already has this content, and return whether it was written.
 
-        The directory is created if needed. The content is not encrypted.
+        The content is not encrypted.
 
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
@@ -364,31 +339,14 @@ class Directory:
                 write_atomically(os.path.join(self.path, name), text, 0o644)
 
     def _convert_to_pem(self, name: str) -> str:
-        """Return a certificate file as plain PEM, or an empty string if the file is already PEM or is encrypted.
-
-        :raises InvalidInput: the file is missing, or has no certificate that can be parsed.
-        """
+        """Return a certificate file as plain PEM, or an empty string if the file is already PEM or is encrypted."""
         text = (self._data(name) or b"").decode("utf-8", errors="replace")
         if is_pem(text) or is_vault_data(text):
             return ""
         return "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or "")))
 
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
-        """Return the new content of each file that an update changes, with ``None`` for a file to remove.
-
-        Write nothing.
-
-        For each kind of CA, only the first matching case applies:
-
-        1. The peer CA is missing, and the client CA has issued ``update.former_peer``: reuse the client CA for peers.
-        2. With ``update.adopt``, the CA exists: record the CAs that the members trust as its previous CAs.
-        3. The CA is missing, or ``update.replace`` is set and there is no previous CA yet: generate a new CA. The
-           replaced CA, or else the CAs in ``update.trusted``, become the previous CA.
-        4. The CA is self-signed and past half of its lifetime: renew its certificate.
-
-        Then ``update.forget`` removes the previous peer CA, and ``update.replaced_peers`` is appended to the previous
-        peer CAs if it is not there yet. These two changes and case 2 also remove the cross-signed certificate.
-        """
+        """Return the new content of each file that an update changes, with ``None`` for a file to remove."""
         texts: dict[str, str | None] = {}
         for kind in KINDS:
             before = self.read(f"{kind}.crt")
@@ -479,10 +437,7 @@ class Directory:
         return str(self._vault.encrypt(text, secrets[chosen], vault_id=chosen).decode())
 
     def _write(self, texts: t.Mapping[str, str | None]) -> None:
-        """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock.
-
-        :param texts: the contents by file name. ``None`` counts as empty.
-        """
+        """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock."""
         if not texts:
             return
         prepared = os.path.join(self.path, f"{_STAGING_NAME}.{os.getpid()}")
@@ -493,7 +448,7 @@ class Directory:
         self._move_into_place()
 
     def _file_mode(self, name: str) -> int:
-        """Return the mode for a file. Only keys are secret."""
+        """Return the mode for a file."""
         return secret_file_mode(self.path) if name.endswith(".key") else 0o644
 
     def _move_into_place(self) -> None:
@@ -509,8 +464,8 @@ class Directory:
     def _read_consistently(self, read: t.Callable[[], T]) -> T:
         """Call ``read`` and return its result, and retry if the files changed during the call.
 
-        Another process, such as the worker of another host, may update the directory at any time. An interrupted update
-        is completed first. ``InvalidInput`` from ``read`` is only raised if no file has changed.
+        Another process, such as the worker of another host, may update the directory at any time. ``InvalidInput`` from
+        ``read`` is only raised if no file has changed.
         """
         while not self._given:
             self._complete_update()
@@ -526,11 +481,7 @@ class Directory:
         return read()
 
     def _inodes(self) -> dict[str, int]:
-        """Return the inode number of each directory entry by name. The number changes when a file is replaced.
-
-        The lock file and staging directories that are still being written are left out. A missing directory has no
-        entries.
-        """
+        """Return the inode number of each directory entry by name. The number changes when a file is replaced."""
         try:
             with os.scandir(self.path) as entries:
                 lasting = (entry for entry in entries if not entry.name.startswith((f"{_STAGING_NAME}.", LOCK_FILE)))
@@ -549,8 +500,6 @@ class Directory:
     @contextlib.contextmanager
     def _locked(self) -> t.Iterator[None]:
         """Create and lock the directory for the duration of the context, and first clean up after interrupted updates.
-
-        A fully staged update is completed, and partly staged updates are deleted.
 
         :raises Refused: the CAs are in memory, the directory cannot be written, or its files would not outlast the run.
             An ``OSError`` inside the context is converted too.
@@ -608,13 +557,7 @@ class Directory:
             raise InvalidInput(f"{self._name(name)} cannot be read: {error.strerror or error}.") from error
 
     def _accepted(self) -> t.Iterator[x509.Certificate]:
-        """Yield the certificates of the additional client CAs in ``accepted/``.
-
-        Files whose names do not end in one of ``_CERTIFICATE_SUFFIXES`` are ignored. For CAs in memory, the entry
-        ``accepted`` has the certificates.
-
-        :raises InvalidInput: a file cannot be read or parsed.
-        """
+        """Yield the certificates of the additional client CAs in ``accepted/``."""
         if self._given:
             yield from self._certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             return
@@ -640,10 +583,7 @@ class Directory:
 
 
 def _mount_point(path: str) -> str:
-    """Return the nearest mount point at or above a path, without resolving symbolic links.
-
-    The path does not need to exist.
-    """
+    """Return the nearest mount point at or above a path, without resolving symbolic links."""
     path = os.path.abspath(path)
     return path if os.path.ismount(path) else _mount_point(os.path.dirname(path))
 
@@ -653,8 +593,6 @@ def open_ca_directory(loader: DataLoader, templar: t.Any, variables: t.Mapping[s
 
     If ``etcd_tls_authorities`` is set, its contents replace the files. That variable holds private keys, so it is only
     read here and never appears in a result.
-
-    The directory is marked as chosen if ``etcd_tls_dir`` is an extra variable.
 
     :raises InvalidInput: ``etcd_tls_authorities`` cannot be converted to a dictionary.
     """

@@ -51,8 +51,7 @@ class TrustedFile(t.NamedTuple):
 def trusted_files(specs: Specs, observed: ObservedHosts) -> dict[str, list[TrustedFile]]:
     """Return the CA file of each member that uses the collection's certificates, grouped by kind of CA.
 
-    The kinds are ``CLIENTS`` and ``PEERS``. The result is empty if there is no such member. A file that was not
-    observed has an empty ``text``.
+    The result is empty if there is no such member. A file that was not observed has an empty ``text``.
     """
     files: dict[str, list[TrustedFile]] = {}
     for spec in specs:
@@ -68,8 +67,7 @@ def trusted_files(specs: Specs, observed: ObservedHosts) -> dict[str, list[Trust
 def majority_cas(files: t.Iterable[TrustedFile]) -> tuple[x509.Certificate, ...]:
     """Return the CAs that are in more than half of the intact files, and in at least two of them.
 
-    A file is intact if its content matches the digest in its name. The minimum of two ensures that no single host can
-    add a CA.
+    The minimum of two ensures that no single host can add a CA.
     """
     intact = [certificates.readable_certificates(file.text) for file in files if file.is_intact]
     counts = collections.Counter(authority for authorities in intact for authority in dict.fromkeys(authorities))

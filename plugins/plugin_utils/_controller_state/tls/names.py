@@ -56,11 +56,7 @@ class Names:
 
 
 def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> dict[str, Names]:
-    """Return the ``Names`` for the certificates that the CAs in ``trusts`` will sign, by inventory host.
-
-    The names come from the inventory, from the hosts' IP addresses and from verified current certificates. A host name
-    that only the host reports is signed only if the collection generated all signing CAs.
-    """
+    """Return the ``Names`` for the certificates that the CAs in ``trusts`` will sign, by inventory host."""
     known = _known_cas(specs, observed, trusts)
     is_dedicated = all(certificates.is_generated(trust.authority) for trust in trusts.values())
     # The default of etcd_address is the IP address of the default route, as the host reports it.
@@ -101,17 +97,6 @@ def _member_names(
 ) -> Names:
     """Return the ``Names`` for one member's certificates: which names are required, signed, added and omitted.
 
-    * Required: the trusted ``etcd_address``, loopback, ``etcd_tls_names``, the permanent addresses that match the
-      listen address or from which the host connects to its peers, and the member's peer hosts in the member list. With
-      discovery, all members' addresses are required too, and with DNS bootstrap the domain.
-    * Signed: the required names, the address at which Ansible reaches the host, all its IP addresses, its hostname, and
-      the verified names of its current certificate.
-    * Added: the signed names, apart from loopback, that the current server or peer certificate lacks.
-    * Omitted: the names that the host reports or that its current certificate claims, but that are not signed.
-
-    The hostname and the peer hosts are only reported by the host. They are included if they are IP addresses, if the
-    inventory or the verified certificate confirms them, or if ``is_dedicated`` is set and they are not wildcards.
-
     :param addresses: ``etcd_address`` of each host for which that value can be trusted: an IP address, or a name other
         than the default address that the host reports.
     :param peers: an IP address of each member.
@@ -125,11 +110,7 @@ def _member_names(
     own_names = {name for name in _normalize_names([address, spec.reached_at, spec.host]) if not is_loopback(name)}
 
     def kept_from(text: str) -> frozenset[str]:
-        """Return the names of an existing certificate that a new certificate may keep.
-
-        A known CA must have signed the certificate. Unless the signing CAs are dedicated to this cluster, the
-        certificate must also have a name of this host. Otherwise the result is empty.
-        """
+        """Return the names of an existing certificate that a new certificate may keep."""
         names = verified_names(text, known)
         return names if is_dedicated or not own_names.isdisjoint(names) else frozenset()
 
@@ -139,11 +120,7 @@ def _member_names(
     confirmed |= {name.partition(".")[0] for name in own_names if parse_ip(name) is None}
 
     def is_signed(name: str) -> bool:
-        """Return whether a reported name may be signed.
-
-        A confirmed name and an IP address may always be signed. A dedicated CA also signs any other name except for a
-        wildcard.
-        """
+        """Return whether a reported name may be signed."""
         return name in confirmed or parse_ip(name) is not None or (is_dedicated and not name.startswith("*"))
 
     ips = [ip for ip in system.addresses if parse_ip(ip) is not None]
@@ -171,7 +148,7 @@ def _member_names(
 def _claimed_names(text: str) -> frozenset[str]:
     """Return the subject alternative names of the first certificate in a PEM string, without verifying it.
 
-    The names pass through ``_normalize_names``. The set is empty if the string cannot be parsed.
+    The set is empty if the string cannot be parsed.
     """
     try:
         return _normalize_names(certificates.subject_alt_names(certificates.read_certificates(text)[0]))
@@ -180,9 +157,5 @@ def _claimed_names(text: str) -> frozenset[str]:
 
 
 def _normalize_names(names: t.Iterable[str]) -> frozenset[str]:
-    """Convert host names and IP addresses with ``certificate_name``, and drop the invalid names.
-
-    IP addresses get their canonical form. Host names become ASCII without a trailing dot, and ASCII names keep their
-    case.
-    """
+    """Convert host names and IP addresses with ``certificate_name``, and drop the invalid names."""
     return frozenset(filter(None, map(certificate_name, names)))

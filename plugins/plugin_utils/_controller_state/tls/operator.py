@@ -26,14 +26,11 @@ _NAME = "operator"
 def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
     """Write a client certificate and ``etcdctl.env`` next to the CAs, and return whether ``etcdctl.env`` is new.
 
-    A new key and certificate are written if the certificate is missing, invalid, from another CA, past half of its
-    lifetime, or does not match the key. That step is skipped silently if this run cannot sign. The key is not
-    encrypted, because etcdctl must read it, so a ``.gitignore`` is written that keeps it out of the repository. Each
-    clone of the repository gets its own certificate in the first run that can sign.
+    The certificate is skipped silently if this run cannot sign. The key is not encrypted, because etcdctl must read it,
+    so a ``.gitignore`` is written that keeps it out of the repository. Each clone of the repository gets its own
+    certificate in the first run that can sign.
 
-    ``ca.crt`` is rewritten as plain PEM if etcdctl cannot read it. During a rotation without cross-signing, a
-    certificate from the previous CA is kept, and etcdctl gets the file ``operator.ca.crt`` with both CAs instead of
-    ``ca.crt``.
+    ``ca.crt`` is rewritten as plain PEM if etcdctl cannot read it.
 
     :param directory: a directory that already has both CAs.
     :param urls: the members' client URLs. Only the https URLs are written.
@@ -71,7 +68,7 @@ def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[De
 
     If a member bootstraps by DNS and the collection manages the DNS servers (``dns_hosts``), the host in its URLs is
     replaced by the first IP address of its DNS records, if there is one, because only these servers can resolve the
-    name. Other URLs are unchanged.
+    name.
     """
     served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
     for member in desired:
@@ -80,7 +77,7 @@ def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[De
 
 
 def _replace_host(url: str, address: str) -> str:
-    """Return an http or https URL with an IP address instead of its host. Any other URL is returned unchanged."""
+    """Return an http or https URL with an IP address instead of its host."""
     parts = http_parts(url)
     if parts is None:
         return url

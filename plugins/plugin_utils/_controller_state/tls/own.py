@@ -35,14 +35,7 @@ def check_user_certificates(
 ) -> tuple[list[ValidationError], list[str]]:
     """Validate the user-provided certificates in ``etcd_settings``, and return errors and notes.
 
-    On hosts with the collection's certificates, only ``cipher-suites`` is checked. On the other hosts, in addition:
-
-    * A TLS file that the service user cannot read is an error, if the server does not use it yet or is being adopted.
-    * An unusable CA file that the running server does not use yet is an error, and ends the checks of its certificate.
-    * The server and peer certificates are checked for their validity period, the hosts of their https URLs, key usage
-      and issuer. A problem is an error if the running server does not use the file yet, and otherwise a note. With
-      ``etcd_connect_*`` variables, the server certificate needs no client usage and may have another issuer.
-    * A certificate without a problem gets a note if it expires within 30 days.
+    A problem with a certificate that the running server already uses is only a note.
     """
     errors, notes = check_cipher_suites(specs, observed)
     for spec in specs:
@@ -87,8 +80,8 @@ def _unreadable_file_errors(
 ) -> t.Iterator[ValidationError]:
     """Yield an error for each TLS file in the desired ``environment`` that the service user cannot read.
 
-    Each file gets at most one error. A file that the server already uses for the same setting only counts during an
-    adoption, because the previous unit may run as another user.
+    A file that the server already uses for the same setting only counts during an adoption, because the previous unit
+    may run as another user.
     """
     is_adopted = observed.process is not None and observed.files.environment is None
     uses = server_environment(observed)
@@ -103,10 +96,7 @@ def _unreadable_file_errors(
 
 
 def first_expiry(observed: ObservedHost) -> dt.datetime | None:
-    """Return the earliest expiry of the server's client-facing and peer certificates, or ``None`` if it has none.
-
-    Certificates that cannot be parsed, and the CAs in a certificate's chain, are ignored.
-    """
+    """Return the earliest expiry of the server's client-facing and peer certificates, or ``None`` if it has none."""
     presented = [file.text for file in observed.certificates if set(file.settings) & set(_LEAVES)]
     leaves = [leaf for text in presented for leaf in certificates.readable_certificates(text)[:1]]
     return min(map(certificates.not_after, leaves), default=None)
@@ -121,10 +111,6 @@ def _certificate_problem(
     connects: bool,
 ) -> str:
     """Return why clients or peers would reject a certificate, such as ``is not valid for NAME``, or an empty string.
-
-    The first of these problems is returned: an unreadable file, a certificate outside its validity period, a missing
-    name, a ``member_problem``, a CA that etcd cannot parse, and no CA in ``authorities`` that issued the certificate or
-    its chain. An empty file without a reported problem passes.
 
     :param authorities: the CA file that must contain the certificate's issuer, or ``None`` to skip the checks of the
         CAs.
@@ -161,7 +147,7 @@ def _certificate_problem(
 def matches_certificate_name(name: str, valid: t.Collection[str]) -> bool:
     """Return whether a host name or IP address matches any of a certificate's ``valid`` names, including wildcards.
 
-    Case is ignored. A wildcard matches exactly one label, and never an IP address.
+    A wildcard matches exactly one label, and never an IP address.
     """
     ip = parse_ip(name)
     if ip is not None:

@@ -72,7 +72,7 @@ def secure(
     """Plan TLS for one cluster: set the specs' connections, and find the CAs and certificates that must change.
 
     Nothing is written. Certificates and CAs are renewed at half of their lifetime. If this run cannot sign, the renewal
-    is postponed with a note. If ``change`` needs no certificates, only the connections are set.
+    is postponed with a note.
 
     :param complete: whether every member was observed.
     :param new_authority: whether to rotate the CAs, unless a rotation is already in progress. If the user has named the
@@ -113,16 +113,9 @@ def _plan_tls(
 ) -> Secured:
     """Plan the CA update, the certificates and the connections of a cluster that has the collection's certificates.
 
-    The update creates, renews, rotates or adopts CAs, and drops the previous peer CA once no member needs it. The
-    update is only previewed, and nothing is written. Notes report a postponed rotation, a previous peer CA that lost
-    members still need, a CA that expires within 30 days, and CAs that are copied from the members.
+    The update is only previewed, and nothing is written.
 
-    :param complete: whether every member was observed. If not, the previous peer CA is kept.
-    :param new_authority: whether to rotate the CAs, or to switch to the CAs of a directory that the user has named.
-    :param has_lost_members: whether members from before a failover may return. If so, the previous peer CA is kept.
     :param renews: whether to renew CAs and certificates that are past half of their lifetime.
-    :raises PlanRefused: the hosts have CAs that the directory lacks, members or applications would reject certificates
-        during or after the change, or a host's clock is too far off.
     :raises InvalidInput: a CA cannot be used, or cannot sign the required names.
     """
     cluster, trusts = specs[0].cluster, directory.trusts()
@@ -206,9 +199,8 @@ def _plan_tls(
 def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
     """Return whether another run has started to create the cluster with CAs that are not in ``trusts``.
 
-    That is the case if some host has a parsable CA file of the collection without any CA of ``trusts``, and the first
-    host has no file with a CA of ``trusts``. Concurrent runs may each have written their CAs to some of the hosts, and
-    then no run starts a server. The run whose CAs are on the first host may be repeated.
+    Concurrent runs may each have written their CAs to some of the hosts, and then no run starts a server. The run whose
+    CAs are on the first host may be repeated.
     """
     known_authorities = {
         spec.host: [
@@ -234,11 +226,6 @@ def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[
 
     Nothing is removed while the host has files for a rollback or runs a proxy. A proxy switches to new files last, and
     restarts with the previous files until then.
-
-    The options also give the directory, the names of the keys, and the files' owner, group and access. They list the
-    existing CA files (``authorities``), and say whether the server has no configuration yet (``first``). Empty and
-    false options are omitted, except for ``authorities``. A member that has yet to restart with a new group keeps its
-    current user as the owner.
 
     :param environment: the server's desired environment.
     """
@@ -280,11 +267,7 @@ def make_signer(
     """
 
     def sign(public_keys: t.Mapping[str, str]) -> dict[str, str]:
-        """Sign the public key of each leaf, and return the certificates and the CA files by file name.
-
-        :param public_keys: the PEM public keys by leaf name, ``server`` or ``peer``.
-        :raises PlanRefused: the CAs have changed since the plan was made.
-        """
+        """Sign the public key of each leaf, and return the certificates and the CA files by file name."""
         trusts = directory.trusts() or {}
         if {kind: trust.digest for kind, trust in trusts.items()} != dict(digests):
             refusals.refuse("authority-changed", directory.path)
@@ -304,13 +287,7 @@ def with_connections(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[M
 
 
 def _refuse_clock_skew(observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime, refusals: Refusals) -> None:
-    """Refuse the run if a host's clock is too far from the controller's clock to use new certificates.
-
-    That is the case if the clock is before ``valid_from``, or more than a day ahead of ``now``. A host whose clock is
-    unknown is skipped.
-
-    :raises PlanRefused: a clock differs too much.
-    """
+    """Refuse the run if a host's clock is too far from the controller's clock to use new certificates."""
     for host, observed_host in observed.items():
         difference = observed_host.clock - now.timestamp()
         is_early = observed_host.clock < valid_from.timestamp()
@@ -338,13 +315,9 @@ def _refuse_required_names(
 ) -> None:
     """Refuse the run if new peer certificates would fail ``peer-cert-allowed-cn`` or ``peer-cert-allowed-hostname``.
 
-    Any ``peer-cert-allowed-cn`` fails, because member certificates have no common name. ``peer-cert-allowed-hostname``
-    fails unless the signed ``names`` of every member match at least one of its host names. Both the desired settings
-    and the current settings of members with other certificates are checked. A cluster with a single member is not
-    checked.
+    Any ``peer-cert-allowed-cn`` fails, because member certificates have no common name.
 
     :param names: the names for the new certificates, by inventory host.
-    :raises PlanRefused: a member would reject its peers.
     """
     for spec in specs if len(specs) > 1 else ():
         running = server_environment(observed[spec.host])
@@ -394,10 +367,7 @@ def _previous_cas(files: t.Sequence[TrustedFile]) -> str:
 
 
 def _copied_ca_names(update: Update, before: Trusts | None, after: Trusts) -> list[str]:
-    """Return the quoted subject names of the CAs that an update copies from the members into the directory.
-
-    These are the previous CAs in ``after`` that the members reported in ``update``, and that were not in ``before``.
-    """
+    """Return the quoted subject names of the CAs that an update copies from the members into the directory."""
     reported = "".join((*update.trusted.values(), update.replaced_peers))
     previous = dict.fromkeys(certificates.to_pem(authority) for trust in after.values() for authority in trust.previous)
     return [
@@ -421,7 +391,6 @@ def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Director
 
     :param location: the words of the message that say where the cluster's CA was seen.
     :param trusts: the CAs in the directory, or ``None`` if they are missing.
-    :raises PlanRefused: always.
     """
     state = "is missing from" if trusts is None else "is not the one in"
     aside = "" if trusts is None else f"move {directory.path} aside and "

@@ -72,18 +72,10 @@ def find_ca_directory(
 ) -> ClusterCADirectory:
     """Return the CA directory of a cluster, whether it must rotate a shared CA, and a note about its applications.
 
-    The first matching case applies. Nothing is written in check mode.
-
-    1. For CAs in memory, ``path`` is returned as it is.
-    2. If the user has named the directory for this run, and its recorded owner is not in another existing inventory,
-       the absolute path is returned. The cluster is recorded as the owner of a default directory.
-    3. Otherwise, ``own_directory`` selects ``path`` or a sibling by the owner records and by the CAs that the members
-       accept. If the cluster needs a new sibling but uses the CA in ``path``, which belongs to another cluster,
-       ``path`` is copied to the sibling. Check mode returns ``path`` instead of that copy.
+    Nothing is written in check mode.
 
     :param path: the directory that ``etcd_tls_dir`` names.
     :param accepted: the contents of the CA files with which the members verify clients.
-    :param open_directory: returns the ``Directory`` for a path.
     :param is_certified: returns whether any of the given CAs has signed a member's certificate for its inventory
         address.
     :param restored: the cluster whose snapshot is being restored, if any.
@@ -141,11 +133,6 @@ def _check_shared_ca(
 ) -> tuple[bool, str]:
     """Return whether the cluster still shares its client CA with another cluster, and a note on the remaining steps.
 
-    Only a CA in ``path`` that the collection generated counts as shared. The flag is true if that CA is also this
-    cluster's current CA. If it is the current or the previous CA, the note says to give this cluster's applications new
-    certificates and then to remove the previous CA. If it has only cross-signed this cluster's CA, the note says to
-    rotate the other cluster's CA too. Otherwise, the note is empty.
-
     :param own: the directory from which this cluster's CAs are read.
     :param path: the default directory, which belongs to the other cluster.
     :param owner: the other cluster, for the note, or ``None`` if ``path`` has no record.
@@ -174,10 +161,6 @@ def _new_machines_note(
     path: str, cluster: NamedCluster, restored: Identity | None, open_directory: t.Callable[[str], Directory]
 ) -> str:
     """Return a note on whether applications keep their certificates when a cluster has new machines, or ``""``.
-
-    A restored cluster whose directory has no CAs needs new certificates for its applications. A cluster that inherits
-    the CAs of an owner at other addresses keeps the certificates. There is no note for a cluster with data, or for a
-    ``path`` that is not a default CA directory.
 
     :param restored: the cluster whose snapshot is being restored, or ``None`` if the run restores nothing.
     """

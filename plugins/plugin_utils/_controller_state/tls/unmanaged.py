@@ -47,11 +47,7 @@ class UnmanagedCertificate:
 
 
 def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[UnmanagedCertificate]:
-    """Yield the client-facing and peer certificates of running members that do not use the collection's certificates.
-
-    There is an entry for each of the two ports that listens with https, with the paths of the certificate, key and CA
-    file, and the contents of the certificate and CA file. Servers that have never been used are skipped.
-    """
+    """Yield the certificates of running members that do not use the collection's certificates."""
     for spec in specs:
         host = observed[spec.host]
         if host.process is None or host.unused or is_managed(spec, host.process.environment):
@@ -97,17 +93,8 @@ def refuse_rejected_certificates(
 ) -> None:
     """Refuse the run if members or applications would be rejected while old and new certificates are mixed.
 
-    A host that uses TLS for peers without a CA file is refused for that reason alone. Each other certificate that has a
-    path is refused for the first of these problems:
-
-    1. The signing CA of its kind has not issued the certificate.
-    2. For a client-facing certificate, the member trusts client CAs that ``trusts`` lacks.
-    3. For a peer certificate, the member would not accept certificates from the signing CA.
-
     :param former: the members' current certificates, which come from another tool.
     :param trusts: the CAs that the members will trust, and that sign the new certificates.
-    :param directory: the path of the CA directory, for messages.
-    :raises PlanRefused: there is such a problem.
     """
     issued: dict[str, list[UnmanagedCertificate]] = {}
     accepted: dict[str, dict[str, None]] = {}
@@ -145,8 +132,7 @@ def refuse_rejected_certificates(
 def _is_accepted(trust: Trust, text: str) -> bool:
     """Return whether a member that trusts the CAs in a PEM string accepts certificates from the current CA.
 
-    That is the case if a CA in the string is the current CA or an intermediate CA in ``trust``, or is the issuer of
-    either. If the string has no parsable CA, the result is true.
+    If the string has no parsable CA, the result is true.
     """
     before = certificates.readable_certificates(text)
     if not before:
@@ -162,8 +148,7 @@ def _is_accepted(trust: Trust, text: str) -> bool:
 def _includes_all_cas(trust: Trust, text: str) -> bool:
     """Return whether ``trust`` contains all CAs in a PEM string, compared by subject and key.
 
-    An empty string counts as included: it stands for a file that was too long to be read. The result is false for any
-    other string that cannot be parsed.
+    An empty string counts as included: it stands for a file that was too long to be read.
     """
     before, after = map(certificates.readable_certificates, (text, trust.text))
     if not before:

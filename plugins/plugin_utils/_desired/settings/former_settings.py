@@ -16,10 +16,7 @@ _GATES = "feature-gates"
 def translate_settings(version: Version, settings: Settings) -> dict[str, object]:
     """Return the settings translated for an older ``version``.
 
-    A setting that the version does not know gets its previous name, unless that name is set too, and is otherwise
-    dropped. A feature gate that the version does not know becomes the boolean setting that it replaced, or is dropped.
-    A setting whose value is a choice that the version does not support is dropped. A name that no version of etcd knows
-    is kept, so that validation reports it.
+    A name that no version of etcd knows is kept, so that validation reports it.
     """
     named: dict[str, object] = {}
     for name, value in settings.items():
@@ -37,11 +34,7 @@ def translate_settings(version: Version, settings: Settings) -> dict[str, object
 
 
 def _translate_feature_gates(version: Version, text: str) -> dict[str, object]:
-    """Translate a ``feature-gates`` value into settings for ``version``.
-
-    The gates that the version knows stay in ``feature-gates``. Any other gate becomes the boolean setting that it has
-    replaced, or is dropped if the version has no such setting.
-    """
+    """Translate a ``feature-gates`` value into settings for ``version``."""
     items = ["".join(item.split()) for item in text.split(",")]
     kept = [item for item in items if item.partition("=")[0] in gates(version)]
     switches = [item.partition("=") for item in items if item not in kept]

@@ -65,8 +65,7 @@ _MIN_VERSION_FOR_NAME_LISTS = Version(3, 5, 15)
 def check_setting(name: object, value: object, version: Version) -> list[ValidationError]:
     """Return the errors in one of the user's settings, or an empty list if the setting is valid.
 
-    The list has at most one error: the name is unknown, is managed by the collection or is not in this version, or else
-    the value is invalid. The value ``None`` removes a setting, so only the name is checked in that case.
+    The value ``None`` removes a setting, so only the name is checked in that case.
     """
     if not isinstance(name, str):
         return [_unknown_name(str(name), version)]
@@ -77,12 +76,7 @@ def check_setting(name: object, value: object, version: Version) -> list[Validat
 
 
 def _check_name(name: str, value: object, version: Version) -> ValidationError | None:
-    """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``.
-
-    The checks apply in that order. Discovery settings count as managed by the collection, and so does ``proxy``, unless
-    it is ``off`` or this version lacks it. The version is not checked if ``value`` is ``None``. A version error names
-    the setting's replacement or previous name, if there is one.
-    """
+    """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``."""
     described = setting(name)
     if described is None:
         return _unknown_name(name, version)
@@ -124,11 +118,7 @@ def _unknown_name(name: str, version: Version) -> ValidationError:
 
 
 def _check_value(name: str, value: object, version: Version) -> list[ValidationError]:
-    """Return a list with the first error in the value of a known setting, or an empty list.
-
-    The value must have a suitable YAML type, must not be empty, and must be printable and fit into an environment
-    variable. It must then pass the check for the setting's kind, and any check for that particular setting.
-    """
+    """Return a list with the first error in the value of a known setting, or an empty list."""
     kind = table.SETTINGS[name][0]
     problem = _check_type(kind, value)
     if problem is None:
@@ -150,11 +140,7 @@ _Problem = t.Optional[t.Tuple[str, str]]
 
 
 def _check_type(kind: str, value: object) -> _Problem:
-    """Return a problem and its remedy if the value's YAML type does not fit the kind of setting, or else ``None``.
-
-    Strings and numbers fit every kind. A boolean only fits a boolean setting, a mapping to booleans only feature gates,
-    and a list of valid items only a setting that takes a list. Other types never fit.
-    """
+    """Return a problem and its remedy if the value's YAML type does not fit the kind of setting, or else ``None``."""
     if isinstance(value, t.Mapping):
         return _check_mapping(kind, value)
     if isinstance(value, (list, tuple)):
@@ -176,11 +162,7 @@ def _check_mapping(kind: str, value: t.Mapping[object, object]) -> _Problem:
 
 
 def _check_list(kind: str, value: t.Sequence[object]) -> _Problem:
-    """Return a problem and its remedy unless the setting takes a list and all items are valid.
-
-    Settings for strings, URLs and feature gates take a list. An item must be an integer, or a string that is not blank
-    and has no comma. Booleans are invalid.
-    """
+    """Return a problem and its remedy unless the setting takes a list and all items are valid."""
     if kind not in ("strings", "urls", "feature-gates"):
         return "is a list.", "Use a single value."
     for item in value:
@@ -203,11 +185,7 @@ def _pattern_check(pattern: str, problem: str, remedy: str) -> t.Callable[[str, 
 
 
 def _check_number(name: str, text: str, _version: Version) -> _Problem:
-    """Return a problem and its remedy unless the value is an integer in the range of the setting's type.
-
-    The type is a signed or unsigned 64-bit integer, but ``max-concurrent-streams`` has 32 bits. Leading zeros are
-    invalid.
-    """
+    """Return a problem and its remedy unless the value is an integer in the range of the setting's type."""
     is_unsigned = table.SETTINGS[name][0] == "uint"
     if not INTEGER.match(text) or (is_unsigned and text.startswith("+")):
         return f"{text!r} is not a whole number.", "Write digits only."
@@ -220,10 +198,7 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_duration(_name: str, text: str, _version: Version) -> _Problem:
-    """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``.
-
-    ``0`` needs no unit. A duration of more than 292 years, which is etcd's limit, is a problem too.
-    """
+    """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``."""
     if _DURATION.match(text):
         is_too_long = abs(duration_seconds(text)) >= _INT64_LIMIT / 10**9
         return (f"{text} is too long.", "etcd counts in nanoseconds, up to 292 years.") if is_too_long else None
@@ -258,10 +233,7 @@ def _check_strings(_name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_urls(name: str, text: str, _version: Version) -> _Problem:
-    """Return the problem and the remedy for the first invalid URL in a comma-separated list, or ``None``.
-
-    The setting ``cors`` may also be ``*``. The URLs of a ``listen-*`` setting need an IP address or ``localhost``.
-    """
+    """Return the problem and the remedy for the first invalid URL in a comma-separated list, or ``None``."""
     if name == "cors" and text == "*":
         return None
     for url in text.split(","):
@@ -333,7 +305,7 @@ def _check_retention(_name: str, text: str, _version: Version) -> _Problem:
 def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
     """Return a problem and its remedy if a cipher suite's name is malformed, or if no suite supports HTTP/2.
 
-    HTTP/2 needs an ECDHE suite with ``AES_128_GCM_SHA256``. The names are not compared with the suites that Go knows.
+    The names are not compared with the suites that Go knows.
     """
     suites = [item.strip() for item in text.split(",")]
     for suite in suites:

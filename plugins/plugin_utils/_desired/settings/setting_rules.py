@@ -40,9 +40,6 @@ _LISTENERS = (
 def validate(settings: Settings, version: Version, defaults: Settings | None = None) -> tuple[ValidationError, ...]:
     """Return all errors in a user's settings for an etcd version, checked individually and in combination.
 
-    The combinations concern timing, replaced settings, compaction, TLS, features and logging. Listeners must also have
-    the certificates and the ``host-whitelist`` that they need.
-
     :param defaults: the role's settings, into which the user's settings are merged for the rules that span several
         settings. With ``None``, the checks of the listeners' certificates and of ``host-whitelist`` are skipped.
     """
@@ -62,9 +59,6 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
 
 def warnings(settings: Settings, version: Version, defaults: Settings | None = None) -> t.Iterator[str]:
     """Yield warnings about deprecated, unsafe or surprising settings. ``settings`` must be valid.
-
-    Examples are a setting that has a replacement, ``unsafe-no-fsync``, automatic TLS, a quota above 8 GiB, and an http
-    listener although a certificate is set.
 
     :param defaults: the role's settings, into which the user's settings are merged.
     """
@@ -148,10 +142,7 @@ class _MergedSettings(t.NamedTuple):
 
 
 def _check_timing(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield an error if the election timeout is less than five heartbeat intervals, or else if it is too long.
-
-    The limit is etcd's maximum of 50,000 ms. etcd's defaults apply to unset settings.
-    """
+    """Yield an error if the election timeout is less than five heartbeat intervals, or else if it is too long."""
     heartbeat, election = (
         _integer_or_zero(merged.effective(name)) for name in ("heartbeat-interval", "election-timeout")
     )
@@ -179,11 +170,7 @@ def _check_compaction(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_tls(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors for TLS settings that contradict each other, and for incomplete pairs of certificate and key.
-
-    The contradictions are a minimum TLS version above the maximum, ``cipher-suites`` with TLS 1.3 only, and
-    ``peer-cert-allowed-cn`` together with ``peer-cert-allowed-hostname``.
-    """
+    """Yield errors for TLS settings that contradict each other, and for incomplete pairs of certificate and key."""
     lowest, highest = merged.effective("tls-min-version"), merged.effective("tls-max-version")
     if highest and lowest > highest:
         yield invalid("tls-min-version", lowest=lowest, highest=highest)
@@ -199,11 +186,7 @@ def _check_tls(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors for invalid combinations of the settings for lease checkpoints, the v2 API and tracing.
-
-    These are persisted checkpoints without checkpoints, ``enable-v2`` with a ``v2-deprecation`` other than ``not-yet``,
-    and tracing with a sampling rate that is not between 0 and one million.
-    """
+    """Yield errors for invalid combinations of the settings for lease checkpoints, the v2 API and tracing."""
     checkpoint = "experimental-enable-lease-checkpoint"
     persist = f"{checkpoint}-persist"
     if merged.on(persist) and not merged.on(checkpoint):
@@ -219,10 +202,7 @@ def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors if ``log-outputs`` combines ``default`` with other outputs, or does not fit log rotation.
-
-    Log rotation needs exactly one output that is a file.
-    """
+    """Yield errors if ``log-outputs`` combines ``default`` with other outputs, or does not fit log rotation."""
     outputs = merged.values.get("log-outputs", "default").split(",")
     if len(outputs) > 1 and "default" in outputs:
         yield invalid("log-outputs")
@@ -232,10 +212,7 @@ def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors for https listeners without a certificate, and for an incomplete ``host-whitelist``.
-
-    A listener needs no certificate file if its ``auto-tls`` or ``peer-auto-tls`` is on.
-    """
+    """Yield errors for https listeners without a certificate, and for an incomplete ``host-whitelist``."""
     for listening, certificate, automatic in _LISTENERS:
         urls = merged.values.get(listening, "")
         if "https://" in urls and certificate not in merged.values and not _is_true(merged.values, automatic):
@@ -244,11 +221,7 @@ def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield an error if ``host-whitelist`` would reject plain HTTP clients, including the health checks.
-
-    If any advertised client URL is http, the list must have the hosts of all such URLs and ``127.0.0.1``. An unset
-    list, or a list with ``*``, allows all hosts.
-    """
+    """Yield an error if ``host-whitelist`` would reject plain HTTP clients, including the health checks."""
     allowed = {item.strip() for item in (merged.values.get("host-whitelist") or "*").split(",")}
     advertised = merged.values.get("advertise-client-urls", "").split(",")
     hosts = [parse_url(url.strip()).host for url in advertised if url.strip().startswith("http://")]

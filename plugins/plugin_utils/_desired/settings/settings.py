@@ -118,10 +118,7 @@ def in_range(since: str, until: str, version: Version) -> bool:
 
 
 def _first_supporting_version(since: str, version: Version) -> Version:
-    """Return the release in ``since`` that has the same minor version as ``version``, or else the earliest release.
-
-    :param since: versions separated by spaces, where ``3.6`` means ``3.6.0``.
-    """
+    """Return the release in ``since`` that has the same minor version as ``version``, or else the earliest release."""
     floors = [Version.parse(word if word.count(".") > 1 else word + ".0") for word in since.split()]
     of_line = [floor for floor in floors if floor.line == version.line]
     return max(of_line) if of_line else min(floors)
@@ -130,8 +127,6 @@ def _first_supporting_version(since: str, version: Version) -> Version:
 def first_release(since: str, version: Version) -> str:
     """Return the release that ``version`` must reach to have a setting, such as ``3.5.8`` or ``3.6``.
 
-    If ``since`` has a release of the same minor version, that release is returned, and otherwise the earliest release.
-
     :param since: the first releases with the setting, separated by spaces.
     """
     floor = _first_supporting_version(since, version)
@@ -139,11 +134,7 @@ def first_release(since: str, version: Version) -> str:
 
 
 def format_value(name: str, value: object) -> str:
-    """Format a setting's value as the string that etcd expects.
-
-    Booleans are written in lower case, and so are the strings "true" and "false" of a boolean setting. List items, or a
-    mapping's ``KEY=VALUE`` pairs, are joined by commas.
-    """
+    """Format a setting's value as the string that etcd expects."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, t.Mapping):
@@ -177,10 +168,6 @@ def effective_value(name: str, text: str | None, version: Version) -> str:
 
     For a setting that the version does not have, return an empty string, because etcd ignores its environment variable.
     Otherwise, etcd's default applies if ``text`` is empty or ``None``.
-
-    Booleans become ``true`` or ``false``, and lists are sorted without duplicates, with ``localhost`` in listen URLs
-    replaced by ``127.0.0.1``. Durations are given in seconds, such as ``90s``; a plain number counts as nanoseconds, or
-    as hours for ``auto-compaction-retention``. The default quota of 2 GiB becomes ``0``.
     """
     described = setting(name)
     if described is None or not described.known(version):
@@ -221,10 +208,7 @@ def duration_seconds(duration: str) -> float:
 
 
 def _normalize_duration(text: str) -> str:
-    """Rewrite a Go duration in seconds, such as ``90s`` for ``1m30s``.
-
-    Any other string is returned unchanged, and so is a duration with a sign or without a unit, such as ``0``.
-    """
+    """Rewrite a Go duration in seconds, such as ``90s`` for ``1m30s``."""
     if "".join(map("".join, _DURATION_PART.findall(text))) != text:
         return text
     return f"{duration_seconds(text):.15g}s" if text else ""

@@ -46,9 +46,7 @@ _CLUSTER_WIDE_FIELDS = (
 def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
     """Return all errors in the specs of one cluster, including conflicts between its hosts.
 
-    This checks each host, the agreement between the hosts, and the users. The conflicts are duplicate hosts, member
-    names or peer URLs, and ports, services or directories that servers share on a machine. An error that several hosts
-    share is reported once, with the names of those hosts.
+    An error that several hosts share is reported once, with the names of those hosts.
     """
     alike: dict[ValidationError, list[str]] = {}
     alone = len({spec.machine for spec in specs}) <= 1
@@ -72,9 +70,7 @@ def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
 def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationError, ...]]:
     """Return the conflicts between different clusters. Conflicts within a cluster are not included.
 
-    The conflicts are ports, service names or directories that servers share on a machine, hosts that are the same
-    machine with the same resources, and shared SRV records. The result maps cluster names to errors. Each error is
-    listed under every cluster that it involves.
+    The result maps cluster names to errors. Each error is listed under every cluster that it involves.
     """
     errors_by_cluster: dict[str, dict[ValidationError, None]] = {}
     resources_by_machine: dict[str, list[_Resources]] = {}
@@ -96,9 +92,6 @@ def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationE
 def check_steps(steps: t.Sequence[t.Sequence[MemberSpec]]) -> tuple[ValidationError, ...]:
     """Return the errors in all steps of a multi-step upgrade.
 
-    Each step is validated by ``check``, and repeated errors are reported once. It is also an error if two steps need
-    different versions from the same release path or image.
-
     :param steps: the cluster's specs for each version. The last step is the desired state.
     """
     errors = [error for specs in steps for error in check(specs)]
@@ -117,8 +110,6 @@ def check_proxies(
 ) -> tuple[ValidationError, ...]:
     """Return an error for each reason why a host in ``proxies`` cannot run a proxy.
 
-    The reasons are another tool's proxy unit, a Procfile deployment, and ``etcd_install: package`` outside a container.
-
     :param proxies: the inventory names of the hosts that are to run a proxy.
     """
     errors = []
@@ -134,9 +125,6 @@ def check_proxies(
 
 def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
     """Yield warnings about a valid cluster.
-
-    They cover an even number of members, user names that are too long for a certificate, client ports without TLS
-    outside loopback, and for each host its deprecated or risky settings and its ``host_warnings``.
 
     :param members: the number of the cluster's hosts in the inventory.
     """
@@ -159,12 +147,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
 
 
 def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Yield errors for members that do not fit together in their variables, versions, data centers or listeners.
-
-    Cluster-wide variables must be equal, versions at most one minor version apart, and the data centers valid. On
-    several machines, each member must listen on its peer port, and not only on loopback unless its address is a
-    loopback address. ``listen-client-http-urls`` is only allowed with a single member.
-    """
+    """Yield errors for members that do not fit together in their variables, versions, data centers or listeners."""
     yield from _check_common_variables(specs)
     yield from _check_versions(specs)
     yield from check_datacenters(specs)
@@ -203,8 +186,7 @@ def _check_versions(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError
 def _check_peer_urls(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
     """Yield an error for each member that does not listen on its peer port, or listens there only on loopback.
 
-    Loopback is accepted if the member's address is a loopback address. Such members each look fine alone, but together
-    they have no quorum.
+    Such members each look fine alone, but together they have no quorum.
     """
     for spec in specs:
         listens = peer_listeners(spec)
@@ -235,9 +217,6 @@ def _check_unique(
 ) -> t.Iterator[ValidationError]:
     """Yield an error for each value in ``keys`` that several hosts share.
 
-    Unless ``variable`` is ``etcd_name``, there is a special case: if these hosts are all different machines and each
-    has other addresses, the error is about ``etcd_address`` instead, and lists the other addresses.
-
     :param what: a description of the value for the message, such as "the peer URL".
     :param variable: the variables that the error is about.
     :param keys: one value for each spec, in the same order.
@@ -256,8 +235,7 @@ def _check_unique(
 def _other_addresses(specs: t.Sequence[MemberSpec]) -> str:
     """Describe the other addresses of machines that share one address, for use in a remedy.
 
-    The text has the form "a has 10.0.0.1; b has 10.0.0.2", with the addresses from each spec's ``machine``. Return an
-    empty string if two of the hosts are the same machine, or if a host has no other address.
+    Return an empty string if two of the hosts are the same machine, or if a host has no other address.
     """
     addresses = {spec.host: [one for one in spec.machine.split()[1:] if one != spec.address] for spec in specs}
     if len({spec.machine for spec in specs}) < len(specs) or not all(addresses.values()):
@@ -327,11 +305,7 @@ def _machine_resources(spec: MemberSpec) -> _Resources:
 
 
 def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[ValidationError]:
-    """Yield errors if two servers are on the same machine and conflict in their ports, service names or directories.
-
-    Ports conflict if they are equal and their listen addresses overlap. The two configuration directories, or any two
-    data or WAL directories, conflict if they are equal or one contains the other.
-    """
+    """Yield errors if two servers are on the same machine and conflict in their ports, service names or directories."""
     if first.machine != second.machine:
         return
     pair = f"{first.host} and {second.host} are on the same machine"
@@ -355,8 +329,7 @@ def _service_key(spec: MemberSpec) -> tuple[str, str, str]:
     """Return a key that is equal for two services on one machine if their names conflict.
 
     Unit names must be unique on the machine, and Procfile entries only within the parent of the configuration
-    directory. The key consists of ``unit`` or ``procfile``, the service name, and that parent, which is empty for a
-    unit.
+    directory.
     """
     own = posixpath.dirname(spec.config_dir) if spec.deployment == "procfile" else ""
     return "procfile" if own else "unit", spec.service, own

@@ -57,9 +57,7 @@ _REQUIRED_SETTINGS = {
 def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     """Yield all errors in one host's variables.
 
-    This covers names, addresses, ports, paths, timeouts, the version, settings, TLS, backups, the container and the
-    bootstrap. The subjects of the errors do not include the host's name, so that hosts with the same error can be
-    grouped.
+    The subjects of the errors do not include the host's name, so that hosts with the same error can be grouped.
 
     :param alone: whether the whole cluster runs on one machine, which allows loopback addresses.
     """
@@ -83,9 +81,6 @@ def check_dns_variables(
 ) -> t.Iterator[ValidationError]:
     """Yield the errors in the variables from which a host's DNS records are built.
 
-    ``domain`` and ``address`` must be host names and not IP addresses, ``service_name`` must be empty or one DNS label,
-    and ``addresses`` must be IP addresses.
-
     :param address: the host's name in the records, from ``etcd_address``.
     :param addresses: the addresses that this name resolves to, from ``etcd_dns_addresses``.
     """
@@ -103,12 +98,7 @@ def check_dns_variables(
 
 
 def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in the variables for a bootstrap by DNS or by a discovery service. Ignore other bootstraps.
-
-    With DNS, the variables for the records must be valid, and etcd 3.4 needs https peer URLs. With discovery, the
-    protocol must be known: ``v3`` needs etcd 3.6 or newer, and the other protocols need a version before 3.7. The size
-    must not be negative, and the service's URLs and token must be valid.
-    """
+    """Yield the errors in the variables for a bootstrap by DNS or by a discovery service."""
     version = Version.parse_or_none(spec.version)
     if spec.bootstrap == "dns":
         yield from check_dns_variables(
@@ -133,11 +123,7 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in the discovery service's URLs and in the discovery token. An unset token is not an error.
-
-    The URLs are not checked for the protocol ``v3``. For the other protocols, a URL defaults to http, and the token may
-    be a URL too. The protocol ``public`` allows at most one URL.
-    """
+    """Yield the errors in the discovery service's URLs and in the discovery token."""
     by_url = spec.protocol != "v3"
     if spec.protocol == "public" and len(spec.discovery_endpoints) > 1:
         yield invalid("etcd_discovery_endpoints", number=len(spec.discovery_endpoints))
@@ -156,11 +142,7 @@ def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield errors for invalid choices, unavailable packages, and invalid names or bootstrap tokens.
-
-    The choices are the bootstrap, the deployment and the installation method. The names are the member's, cluster's,
-    service's, user's and group's. The token is not checked with a bootstrap by discovery.
-    """
+    """Yield errors for invalid choices, unavailable packages, and invalid names or bootstrap tokens."""
     for variable, value, choices in (
         ("etcd_bootstrap", spec.bootstrap, BOOTSTRAPS),
         ("etcd_deployment", spec.deployment, DEPLOYMENTS),
@@ -186,10 +168,7 @@ def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def check_line(variable: str, text: str) -> t.Iterator[ValidationError]:
-    """Yield an error if a string has control characters, which would break the unit line that it becomes part of.
-
-    :param variable: the name of the variable that holds ``text``, as the subject of the error.
-    """
+    """Yield an error if a string has control characters, which would break the unit line that it becomes part of."""
     if re.search(r"[\x00-\x1f\x7f]", text):
         yield invalid("control-characters", variable)
 
@@ -201,13 +180,7 @@ def check_service(variable: str, name: str) -> t.Iterator[ValidationError]:
 
 
 def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
-    """Yield an error if a path is not safe to use in units and shell commands.
-
-    The path must be absolute and normalized, must not be ``/``, and must have no spaces or characters that are special
-    in units or shells. A trailing slash is allowed.
-
-    :param variable: the name of the variable that holds ``path``, as the subject of the error.
-    """
+    """Yield an error if a path is not safe to use in units and shell commands."""
     if path.strip("/") == "":
         yield invalid("directory/root", variable, path=path)
     elif not path.startswith("/") or posixpath.normpath(path) != path.rstrip("/"):
@@ -219,9 +192,6 @@ def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
 
 def _check_advertised(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     """Yield an error for each configured address that other hosts must connect to but cannot, such as ``0.0.0.0``.
-
-    This covers ``etcd_address``, ``advertise-client-urls``, the discovery endpoints and ``etcd_dns_addresses``. The
-    syntax of names for DNS records is left to ``check_dns_variables``.
 
     :param alone: whether the whole cluster runs on one machine, which allows loopback addresses.
     """
@@ -268,12 +238,7 @@ def _check_ports(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield errors for directories that are malformed, hidden from the unit, or wrongly inside the data directory.
-
-    The data and configuration directories must pass ``check_directory``, and so must the release directory outside a
-    container. Only under systemd, an absolute WAL directory and log files must pass too, and the data and the WAL must
-    not be in a home or temporary directory. The configuration directory must not be inside the data directory.
-    """
+    """Yield errors for directories that are malformed, hidden from the unit, or wrongly inside the data directory."""
     for variable, path in (
         ("etcd_data_dir", spec.data_dir),
         ("etcd_config_dir", spec.config_dir),
@@ -305,9 +270,7 @@ def _writable_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
 def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield errors for timeouts below their minimum, and for ``etcd_shutdown_wait`` without the login it needs.
 
-    ``etcd_start_timeout`` must be at least 1, and ``etcd_gate_timeout`` and ``etcd_shutdown_wait`` at least 0. The
-    login is missing if ``etcd_auth_user`` is set but no backups are scheduled, because only scheduled backups store a
-    login on the host. That rule does not apply to a Procfile.
+    Only scheduled backups store a login on the host.
     """
     for variable, seconds, least in (
         ("etcd_gate_timeout", spec.gate_timeout, 0),
@@ -321,13 +284,7 @@ def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in a container's image, network, directories, nameservers, mounts and options.
-
-    The image name must parse, and a version in its tag must equal ``etcd_version``. The network must be a known choice,
-    and nameservers must be IP addresses. The data, configuration and WAL directories, and both paths of each mount
-    (``SOURCE[:TARGET[:OPTIONS]]``), must be paths that can be mounted. Options must be well-formed and not reserved for
-    the unit.
-    """
+    """Yield the errors in a container's image, network, directories, nameservers, mounts and options."""
     try:
         image = ImageName.parse(spec.release)
     except ValueError as error:
@@ -364,12 +321,7 @@ def _check_engine_options(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in ``etcd_version``, ``etcd_upgrade_through`` and ``etcd_settings``.
-
-    The version must be written in its canonical form. If it cannot be parsed or is unsupported, nothing else is
-    checked. Each entry of ``etcd_upgrade_through`` must be a release of a supported minor version. The settings must be
-    valid for the version, and must not unset a setting that every member needs, such as ``data-dir``.
-    """
+    """Yield the errors in ``etcd_version``, ``etcd_upgrade_through`` and ``etcd_settings``."""
     try:
         version = Version.parse(spec.version)
     except ValueError as error:

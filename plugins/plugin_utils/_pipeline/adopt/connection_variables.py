@@ -37,9 +37,7 @@ def connection_variables(
 ) -> tuple[dict[str, object], tuple[str, ...]]:
     """Return a host's connection variables, and the names of the secret variables that were left out.
 
-    The variables are the host's ``ansible_*`` inventory variables, and the equivalents of command-line options such as
-    ``--become`` that differ from Ansible's configuration. An inventory variable overrides an option. The returned
-    values are templated.
+    The returned values are templated.
     """
     raw = raw_variables(hostvars, host)
     connection: dict[str, object] = {}

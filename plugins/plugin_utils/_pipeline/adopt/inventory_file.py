@@ -32,10 +32,7 @@ def is_host_list(inventory_dir: str) -> bool:
 def write_inventory(path: str, text: str, refusals: Refusals, *, check_mode: bool, diff: bool) -> bool:
     """Write the inventory unless an equivalent file exists, and return whether that is a change.
 
-    A file is equivalent if it differs only in comments and layout. An empty file counts as missing. Nothing is
-    written in check mode. With ``--diff``, the differences from an existing file are printed.
-
-    :raises PlanRefused: the file exists with different content, or cannot be written.
+    A file is equivalent if it differs only in comments and layout.
     """
     present = read_text(path)
     if not present:  # the file is missing, or a killed run left it empty

@@ -26,8 +26,6 @@ def collect_servers(
 ) -> tuple[list[ObservedServer], dict[str, str]]:
     """Return the observed servers of the play, and for each unobserved host the reason why it is absent.
 
-    Each server includes its host's connection variables and ``etcd_connect_*`` variables.
-
     :param directory: the directory of the new inventory. Each server also includes the variables that
         ``group_vars`` in this directory sets, because they override the group variables in the inventory file.
     """
@@ -51,10 +49,7 @@ def collect_servers(
 
 
 def _variables_of_files(loader: DataLoader, directory: str) -> dict[str, t.Any]:
-    """Return the variables that ``group_vars`` in ``directory`` sets for ``all`` and the etcd group.
-
-    Files that cannot be loaded, such as encrypted files without a vault password, are skipped.
-    """
+    """Return the variables that ``group_vars`` in ``directory`` sets for ``all`` and the etcd group."""
     variables: dict[str, t.Any] = {}
     for group in ("all", GROUP):
         for file in loader.find_vars_files(os.path.join(directory, "group_vars"), group):

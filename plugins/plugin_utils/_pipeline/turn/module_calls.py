@@ -155,11 +155,7 @@ def _change_server(
 
 
 def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
-    """Yield a call of the module ``server``, and further calls until it has finished. Return the last result.
-
-    A background job that copies the data to another disk is polled until it ends. Then, while the result says
-    ``waiting``, calls in the phase ``wait`` follow, unless ``timing.return_after`` asks for an early return.
-    """
+    """Yield a call of the module ``server``, and further calls until it has finished. Return the last result."""
     started = yield Call("server", options)
     while started.get("job"):  # its data is being copied to another disk
         started = yield Call("server", {**options, "return_after": _PROGRESS_INTERVAL_SECONDS, "job": started["job"]})
@@ -256,10 +252,7 @@ def _connection_options(plan: HostPlan) -> dict[str, t.Any]:
 
 
 def _make_lost_backup_call(plan: HostPlan) -> Call:
-    """Return the call that searches restic for backups of a lost cluster that a bootstrap would replace.
-
-    The cluster is identified by its name, and by the names and addresses of the expected members.
-    """
+    """Return the call that searches restic for backups of a lost cluster that a bootstrap would replace."""
     identity = {
         "addresses": [f"{bracketed(member['host']).lower()}:{member['port']}" for member in plan.expected],
         "members": [member["name"] for member in plan.expected],
@@ -276,19 +269,9 @@ def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Cal
 
 
 def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
-    """Yield the calls that precede the start of a server, in this order, as far as the step needs them.
+    """Yield the calls that precede the start of a server, such as membership changes.
 
-    1. Search restic for backups of a lost cluster, if restic is configured and the first member bootstraps.
-    2. Remove the member ``step.remove``.
-    3. Decommission the host's server, provided that its data still fits the step's ``last_index``, ``data_id`` and
-       ``unused``.
-    4. Add the host's member. The wait is limited to ``_UNKNOWN_MEMBER_WAIT_SECONDS`` if the cluster has members outside
-       the inventory.
-    5. Change the member's peer URLs.
-    6. Remove the host's proxy, for a bootstrap, a join or ``destroy``.
-
-    Check mode skips the membership changes (2, 4 and 5). Return the result of the call that adds the member, or an
-    empty dictionary if no member is added.
+    Return the result of the call that adds the member, or an empty dictionary if no member is added.
     """
     if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
         yield _make_lost_backup_call(plan)

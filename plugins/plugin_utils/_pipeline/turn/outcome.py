@@ -13,14 +13,7 @@ from .module_calls import Result
 
 
 def describe_outcome(cluster: str, step: Step, result: Result) -> str:
-    """Return the lines to show the user after a step, or an empty string if there is nothing to show.
-
-    * A backup shows the snapshot's revision, member, size, verification result and path, and its first downloaded file.
-    * ``provide`` and a restore of keys show the revision, time and verification result of the snapshot, if the result
-      has a snapshot.
-    * A usage report and a restore of keys show the module's message, unless the module failed.
-    * ``prepare`` shows the revision with which etcd starts.
-    """
+    """Return the lines to show the user after a step, or an empty string if there is nothing to show."""
     snapshot = result.get("snapshot") or {}
     if step.action == BACKUP and snapshot:
         proof = snapshot["problem"] or "the same content as the members"
@@ -41,7 +34,6 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
 def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:
     """Return a message that says where an upgrade over several minor versions has failed, and how to continue.
 
-    If the backup failed or the server was rolled back, the message adds that the cluster stays at its previous version.
     The result is an empty string if the step succeeded or is not part of such an upgrade.
     """
     if not plan.upgrade or not result.get("failed"):

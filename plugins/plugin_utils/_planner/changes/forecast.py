@@ -33,10 +33,7 @@ class Forecast:
 
     @classmethod
     def begin(cls, members: t.Sequence[Member], down: t.Collection[str] = ()) -> Forecast:
-        """Return the forecast before the first turn.
-
-        Members are up unless their member IDs are in ``down`` or they have never started.
-        """
+        """Return the forecast before the first turn."""
         up = frozenset(member.id for member in members if member.started and member.id not in down)
         return cls({member.id: member for member in members}, up)
 
@@ -67,8 +64,6 @@ class Forecast:
 
     def after_removal(self, member_id: str, *, verb: str = "leave") -> Forecast:
         """Return the forecast without a member, and with a refusal if no voter or no healthy quorum would remain.
-
-        The removal of a learner or of a member that is not listed is never refused.
 
         :param verb: completes "cannot ..." in the refusal.
         """
@@ -109,11 +104,7 @@ class Forecast:
         return (free or list(moves))[0]
 
     def _check_join(self, new: Member) -> t.Iterator[Refusal]:
-        """Refuse a join if too many voters are down, or if another member has one of the new member's peer URLs.
-
-        The voters are only counted if the new member is a voter and the cluster has more than one voter. The healthy
-        voters must then be a quorum of the enlarged cluster.
-        """
+        """Refuse a join if too many voters are down, or if another member has one of the new member's peer URLs."""
         voters = self.voters
         down = [member.label for member in voters if member.id not in self.up]
         if not new.is_learner and len(voters) > 1 and len(voters) - len(down) < quorum(len(voters) + 1):

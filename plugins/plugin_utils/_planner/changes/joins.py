@@ -29,22 +29,6 @@ from .lost_data import LostMembers, explain_why_not_replaced
 def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
     """Return the step of a host that joins, or ``None`` if the host keeps its member or may not join.
 
-    The first rule that applies decides. In the first three, the host's listed member, if any, is removed first.
-
-    1. A host joins if it has lost its data and ``lost`` has no reason against a replacement. Unless this host's own
-       server answers as that member, the member is only removed while it is unhealthy (``unless_healthy``).
-    2. A host joins if its data is from before a switchover or a failover.
-    3. A host with a listed member joins if etcd_replace_members names the member. In general, the member stays if it
-       has usable data or a previous run has replaced it (see ``_still_needs_replacement``). The host also joins if the
-       member is a learner that lost its data before its promotion, or never started and is listed at other peer URLs.
-       Otherwise, the host keeps its member.
-    4. An unlisted host that has been a member only joins if etcd_replace_members names it. A host has been a member if
-       it has data or, except for a standby, the configuration of a member that has lost its data.
-    5. Any other host joins.
-
-    The step first decommissions the host, except under rule 5 if the host has neither a running server nor the
-    configuration of a former member.
-
     :param member: the member that is listed for the host, or ``None``.
     :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
     """
@@ -84,9 +68,6 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
 def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Refusal:
     """Return the refusal for a host whose data or configuration does not belong to a listed member on that host.
 
-    The first case that applies chooses the refusal: the data is from a newer cluster; the host has no data, so its
-    member was removed; or the data is another member's, with different codes for a listed and an unlisted host.
-
     :param member: the member that is listed for the host, or ``None``.
     :param lost: the reasons, by host, against an automatic replacement, which the refusal quotes.
     """
@@ -113,11 +94,6 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
 def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "", decommission: bool = True) -> Step:
     """Return a step that adds a host as a learner, or as a voter if the cluster would forget the promotion.
 
-    The step also promotes the learner, unless the learner is a standby. If the host has no data now, the step does not
-    move aside data that appears in the meantime (``last_index`` is 0).
-
-    A cluster forgets promotions if a healthy member is older than ``MIN_VERSION_FOR_PROMOTION``.
-
     :param remove: the ID of the member to remove first, or an empty string to remove no member.
     :param decommission: whether the host's server is first stopped and its data moved aside.
     """
@@ -137,12 +113,7 @@ def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "",
 
 
 def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member) -> str:
-    """Return why a listed member is replaced, or an empty string if it stays.
-
-    A member is replaced if etcd_replace_members names it. In general, it stays if it has usable data or a previous run
-    has replaced it (see ``_still_needs_replacement``). A learner without data is also replaced if it lost its data
-    before its promotion, or has never started and is listed at other peer URLs.
-    """
+    """Return why a listed member is replaced, or an empty string if it stays."""
     observed = view.observed[desired.host]
     if desired.name in view.options.replace and _still_needs_replacement(view, desired, member):
         return "is replaced by a new member"
@@ -158,15 +129,7 @@ def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member)
 
 
 def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member) -> bool:
-    """Return whether a member in etcd_replace_members has to be replaced. A previous run may have replaced it.
-
-    The first rule that applies decides:
-
-    1. A member of a cluster that has split off, and a learner whose promotion the cluster would forget, are replaced.
-    2. A member with usable data stays.
-    3. A member that has never started stays if its host is blank.
-    4. Any other member is replaced.
-    """
+    """Return whether a member in etcd_replace_members has to be replaced. A previous run may have replaced it."""
     observed = view.observed[desired.host]
     if desired.host in view.split_off or (member.is_learner and forgets_promotions(view)):
         return True
@@ -186,13 +149,6 @@ def _has_usable_data(data: ObservedData, member: Member) -> bool:
 
 def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) -> bool:
     """Return whether a host has data from before a switchover or a failover.
-
-    If the data has the current cluster ID, that is the case for a desired standby that is not listed.
-
-    Data with another ID is left behind if both of the following are true:
-
-    * The cluster has two data centers.
-    * The current cluster has replaced the data's cluster, or the data is from a restore that never served.
 
     :param member: the member that is listed for the host, or ``None``.
     """
@@ -229,9 +185,7 @@ def _read_history(view: ClusterView) -> History:
 def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:
     """Return a clause, starting with a semicolon, that counts the raft entries which only this host's old data has.
 
-    Such entries arise if the cluster was restored from another member's data. The count is the host's last index minus
-    the index at which the restored data ended. It is a lower bound if the host has a later term, and is called unknown
-    if either index is unknown. The clause is empty if the data belongs to the current cluster.
+    Such entries arise if the cluster was restored from another member's data.
     """
     if own.cluster_id == view.cluster_id:
         return ""

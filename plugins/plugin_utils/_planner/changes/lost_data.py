@@ -22,10 +22,9 @@ LostMembers = t.Mapping[str, t.Tuple[str, ...]]
 def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMembers:
     """Return the hosts that have lost their member's data, each with the reasons against replacing it automatically.
 
-    The reasons are other hosts that have also lost their data, other voters that are not known to be healthy, and signs
-    that the data still exists. A host without reasons may be replaced.
+    A host without reasons may be replaced.
 
-    Members in etcd_replace_members are left out. Without etcd_replace_lost, the result is empty.
+    Without etcd_replace_lost, the result is empty.
 
     :param listed: the listed members, by host.
     """
@@ -60,8 +59,7 @@ def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: 
 def explain_why_not_replaced(desired: Desired, lost: LostMembers) -> str:
     """Return a sentence for a refusal that says why etcd_replace_lost does not apply, or an empty string.
 
-    The sentence quotes the host's reasons in ``lost``, and starts with a period that ends the preceding sentence. The
-    result is empty if ``lost`` has no reasons for the host.
+    The sentence starts with a period that ends the preceding sentence.
     """
     obstacles = lost.get(desired.host)
     return f". It is not replaced by etcd_replace_lost, since {', and '.join(obstacles)}" if obstacles else ""
@@ -70,9 +68,7 @@ def explain_why_not_replaced(desired: Desired, lost: LostMembers) -> str:
 def _is_lost(view: ClusterView, desired: Desired, member: Member | None) -> bool:
     """Return whether a host had a member's data and has lost it.
 
-    The result is false if the host has data or is named in etcd_replace_members. Otherwise, its listed ``member`` must
-    have started before. Without a listed member, which a previous run may have removed, the host must still have a
-    member's configuration.
+    :param member: the listed member, or ``None``, for example because a previous run has removed the member.
     """
     observed = view.observed[desired.host]
     if observed.data.initialised or desired.name in view.options.replace:
@@ -83,13 +79,7 @@ def _is_lost(view: ClusterView, desired: Desired, member: Member | None) -> bool
 def _describe_unhealthy(
     view: ClusterView, voters: t.Sequence[Member], listed: t.Mapping[str, Member]
 ) -> t.Iterator[str]:
-    """Yield a phrase for each voter that is not known to be healthy.
-
-    The phrase says that the voter is not healthy or, if no observed host has the voter, why its host is absent or that
-    its health is unknown.
-
-    :param listed: the listed members, by host.
-    """
+    """Yield a phrase for each voter that is not known to be healthy."""
     hosts = {member.id: host for host, member in listed.items()}
     absent = {missing.name: f"{missing.host} {missing.why}" for missing in view.absent}
     for voter in voters:
@@ -100,11 +90,7 @@ def _describe_unhealthy(
 
 
 def _describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
-    """Yield the reasons to believe that missing data still exists.
-
-    The reasons are a pending move of the data, a server that still has a WAL open, a file system that should be mounted
-    but is not, and a mount configuration that cannot be read.
-    """
+    """Yield the reasons to believe that missing data still exists."""
     if data.moves:
         yield describe_doubtful_data(data)
     if data.held:

@@ -30,15 +30,7 @@ def find_member_changes(
 ) -> tuple[PendingChanges, list[Message]]:
     """Return the joins, starts, restarts and file updates that the desired members need, and the messages.
 
-    For each host, the first rule that applies decides:
-
-    1. A host that is new or whose member must be replaced joins.
-    2. Any other host without a listed member is refused.
-    3. A listed member that has never started and has no data gets its first start.
-    4. Any other member is checked, and may be refused, for example for lost data or another member's data. It gets the
-       start, promotion, file update, rolling restart or wait that it needs.
-
-    The messages are notes, warnings and refusals. Refusals are returned, not raised.
+    Refusals are returned, not raised.
 
     :param listed: the listed members, by host.
     :param skip: the hosts that are refused already, which are left out.
@@ -71,9 +63,7 @@ def find_member_changes(
 def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Mapping[str, Member]) -> tuple[Step, ...]:
     """Return a ``start`` step for each of the ``hosts``, whose members are unhealthy although they run as desired.
 
-    Such a step only waits for the running server. Its reason includes the problem that the server reports.
-
-    :param listed: the listed members, by host.
+    Such a step only waits for the running server.
     """
     steps = []
     for desired in hosts:
@@ -85,12 +75,7 @@ def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Map
 
 
 def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | None) -> PendingChanges:
-    """Return the pending change for a listed member: its step, or else a rolling restart, a wait, or no change.
-
-    A step that only updates the peer URLs goes into ``url_updates``, and any other step into ``starts``. Without a
-    step, a member that needs a restart goes into ``restarts``, and otherwise a member that runs but is unhealthy goes
-    into ``unhealthy``.
-    """
+    """Return the pending change for a listed member: its step, or else a rolling restart, a wait, or no change."""
     if step is not None and step.move and step.action == "sync_files":
         return PendingChanges(url_updates=(step,))
     if step is not None:
@@ -103,12 +88,7 @@ def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | 
 
 
 def _check_member(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> list[Refusal]:
-    """Return the refusals for a listed member. Only the first of these checks that fails is reported.
-
-    1. The host has no data.
-    2. The host has another member's data.
-    3. The data cannot be moved as desired, or containers would lose their connection to the server, or both.
-    4. The server is unmanaged and cannot be adopted as it is. There is a refusal for each obstacle.
+    """Return the refusals for a listed member.
 
     :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
     """
@@ -132,13 +112,7 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
 
 
 def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
-    """Yield up to two warnings about a listed member.
-
-    The first says that a learner, other than a standby, stays a learner because the cluster would forget its promotion.
-
-    The second says that a stopped server is drained and is not started. If it is not drained, it says that an unmanaged
-    member without a supervisor, which is down or is to be promoted, starts without its previous configuration.
-    """
+    """Yield up to two warnings about a listed member."""
     observed = view.observed[desired.host]
     if member.is_learner and not desired.stands_by and forgets_promotions(view):
         yield PlanWarning(
@@ -159,12 +133,7 @@ def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.It
 def _make_member_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
     """Return the step that starts a listed member, promotes it, or syncs its files, or else ``None``.
 
-    The first rule that applies decides:
-
-    1. A stopped server that is drained for a reboot has no step.
-    2. A member that is down or is to be promoted gets a start step.
-    3. A member that needs a restart has no step here, because the rolling restart handles it.
-    4. Any other member gets a step if its peer URLs or its files differ, or if its join is unfinished.
+    A member that only needs a restart has no step here, because the rolling restart handles it.
     """
     observed = view.observed[desired.host]
     if observed.process is None and observed.service.away:
@@ -175,12 +144,7 @@ def _make_member_step(view: ClusterView, desired: Desired, member: Member) -> St
 
 
 def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Step:
-    """Return the step of a member that is down, or of a learner that is to be promoted.
-
-    The step is a restart behind the quorum gate if the server runs with other settings, and otherwise a start. It also
-    promotes the learner if needed, and updates the listed peer URLs if they differ. If the host has data, the step
-    drops bootstrap settings that use DNS discovery.
-    """
+    """Return the step of a member that is down, or of a learner that is to be promoted."""
     observed = view.observed[desired.host]
     action = "restart" if view.needs_restart(desired) else "start"
     reason = "is down" if observed.process is None else "is still a learner"
@@ -202,11 +166,7 @@ def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Ste
 
 
 def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
-    """Return the step of a member that needs no restart, or ``None`` if there is nothing to do.
-
-    The step updates the listed peer URLs if they differ, or else waits for an unfinished join, or else syncs the files
-    of a healthy member that has outdated files, or files left from a join or an update.
-    """
+    """Return the step of a member that needs no restart, or ``None`` if there is nothing to do."""
     observed = view.observed[desired.host]
     if set(member.peer_urls) != set(desired.peer_urls):
         reason = "is listed with different peer URLs"

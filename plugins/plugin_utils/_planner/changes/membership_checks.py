@@ -20,11 +20,7 @@ from .pending_changes import PendingChanges
 
 
 def max_learners(environment: t.Mapping[str, str]) -> int:
-    """Return how many learners a server with this environment accepts.
-
-    That is ``ETCD_MAX_LEARNERS``, or else ``ETCD_EXPERIMENTAL_MAX_LEARNERS``. The limit is 1 if neither is set or the
-    value is not a number.
-    """
+    """Return how many learners a server with this environment accepts."""
     value = environment.get("ETCD_MAX_LEARNERS") or environment.get("ETCD_EXPERIMENTAL_MAX_LEARNERS") or "1"
     return int(value) if value.isdigit() else 1
 
@@ -33,14 +29,6 @@ def check_learner_limit(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> t.Iterator[Refusal]:
     """Refuse the joins of learners that etcd's limit of learners may not allow.
-
-    Only learners that this run neither promotes nor removes count as existing. The limit is the lowest limit of the
-    hosts, or 1 if no host's limit is known. A host's desired settings apply if its server starts, or restarts before
-    new standbys join; otherwise its running settings apply. There are two refusals:
-
-    * New standbys would raise the number of learners from below two to two or more, and the limit of a remaining voter
-      is unknown.
-    * A learner joins, and at least one learner exists and the existing learners have reached the limit.
 
     :param listed: the listed members, by host.
     """
@@ -79,12 +67,9 @@ def check_foreign_cluster(
 ) -> t.Iterator[Refusal]:
     """Refuse unconfirmed joins to a cluster in which more than half of the voters are missing from the inventory.
 
-    A machine may be in this inventory without having left the cluster of another inventory. Voters in
-    etcd_remove_members do not count as missing, and each absent host is assumed to have one of the missing voters.
+    A machine may be in this inventory without having left the cluster of another inventory.
 
-    A join needs no confirmation if it replaces a listed member, if etcd_replace_members names the new member, or if the
-    collection manages the new member's peer CA. Nothing is refused if all listed hosts are unmanaged, since adopting a
-    part of a cluster is an explicit decision.
+    Nothing is refused if all listed hosts are unmanaged, since adopting a part of a cluster is an explicit decision.
 
     :param listed: the listed members, by host.
     """
@@ -131,13 +116,7 @@ def allow_for_unknown_members(
 
 
 def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> list[Member]:
-    """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members.
-
-    A member belongs to a host if it is in ``listed``, or has the member name of an absent host. etcd_remove_members may
-    give a name or an ID.
-
-    :param listed: the listed members, by host.
-    """
+    """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members."""
     known = {member.id for member in listed.values()}
     named = {*view.options.remove, *(missing.name for missing in view.absent)}
     return [member for member in view.members or () if member.id not in known and not named & {member.id, member.name}]

@@ -26,10 +26,8 @@ def order_changes(
 ) -> tuple[list[Turn], list[Message]]:
     """Put the pending changes into turns, and return the turns with their warnings and refusals, without duplicates.
 
-    The order is: starts, restarts of unhealthy members, early removals, joins, peer URL updates, the rolling restart,
-    and late removals (see ``_forecast_turns`` for the exceptions). A last turn waits for the unhealthy members. If that
-    order is refused, for example because it would lose the quorum, the waits move to the turn of the starts, and the
-    result of that second order is returned.
+    The waits for unhealthy members come last, unless that order is refused, for example because it would lose the
+    quorum.
 
     :param listed: the listed members, by host.
     """
@@ -44,9 +42,7 @@ def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], 
     """Return the forecast of all turns, with the removals of members without an available host placed early or late.
 
     Such members are removed early, as if they were down. They are removed late, with a warning, if only that order
-    avoids a refusal. If both orders are refused, the early order is returned with its refusals.
-
-    :param listed: the listed members, by host.
+    avoids a refusal.
     """
     hostless = changes.hostless_removals
     early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless))
@@ -65,13 +61,7 @@ def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], 
 
 
 def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
-    """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals.
-
-    The order is: the end of a split brain, starts, restarts of unhealthy members, early removals, the restarts and peer
-    URL updates that joins depend on, joins, the other peer URL updates, the other restarts, and late removals.
-
-    :param listed: the listed members, by host.
-    """
+    """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals."""
     leaving_ids = [step.member_id for step in changes.late_removals]
     urgent_restarts = [pair for pair in changes.restarts if _must_restart_before_joins(view, *pair, changes.joins)]
     other_restarts = [pair for pair in changes.restarts if pair not in urgent_restarts]
@@ -102,8 +92,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
 def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
     """Add the turn that decommissions the servers of other clusters with this cluster's ID.
 
-    These are the hosts in ``view.split_off`` that have a step in ``joins``. Without such hosts, no turn is added. The
-    turn comes first, because a membership change only verifies the cluster ID, and could reach these servers.
+    The turn comes first, because a membership change only verifies the cluster ID, and could reach these servers.
     """
     hosts = [step.host for step in joins if step.host in view.split_off]
     steps = [Step(host, "remove", "leaves the other cluster", decommission=True) for host in hosts]
@@ -113,12 +102,7 @@ def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence
 def _start_members(
     view: ClusterView, forecast: Forecast, steps: t.Sequence[Step], listed: t.Mapping[str, Member]
 ) -> Forecast:
-    """Add one turn with all ``steps``, which stop no healthy server, and record the promotions and new peer URLs.
-
-    The member of each step counts as healthy afterwards. A move to another member's peer URL adds a refusal.
-
-    :param listed: the listed members, by host.
-    """
+    """Add one turn with all ``steps``, which stop no healthy server, and record the promotions and new peer URLs."""
     forecast = forecast.with_turn(steps, "no healthy server is stopped")
     for step in steps:
         if step.move:
@@ -128,13 +112,7 @@ def _start_members(
 
 
 def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
-    """Add a turn for each join, and refusals for what etcd would reject.
-
-    With several joins, all members that are replaced are first removed in separate turns. The step of a host in a split
-    cluster does not decommission the server, because an earlier turn has done so.
-
-    The forecast lists each new member as healthy, with the ID ``new:HOST``, and as a voter unless it is a standby.
-    """
+    """Add a turn for each join, and refusals for what etcd would reject."""
     steps = []
     for join in joins:
         # The hosts of split clusters are decommissioned in the first turn.
@@ -155,10 +133,7 @@ def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]
 
 
 def _update_peer_urls(view: ClusterView, forecast: Forecast, steps: t.Sequence[Step]) -> Forecast:
-    """Add a turn for each step that only changes the peer URLs of a member.
-
-    Members whose new URLs are free go first. A move to another member's URL adds a refusal.
-    """
+    """Add a turn for each step that only changes the peer URLs of a member."""
     updates = {step.member_id: step for step in steps}
     moves = {step.member_id: view.get_desired(step.host).peer_urls for step in steps}
     while moves:
@@ -169,14 +144,10 @@ def _update_peer_urls(view: ClusterView, forecast: Forecast, steps: t.Sequence[S
 
 
 def _must_restart_before_joins(view: ClusterView, desired: Desired, member: Member, joins: t.Sequence[Step]) -> bool:
-    """Return whether a member must restart before the ``joins``. Without joins, the result is false.
+    """Return whether a member must restart before the ``joins``.
 
-    There are two cases:
-
-    * The member gets new peer URLs, and is only listed with addresses that new members could not connect to, such as
-      loopback.
-    * A standby joins, and the running server has a lower limit of learners than desired. It would silently list fewer
-      learners than its peers.
+    New members could not connect to a member that is only listed with addresses such as loopback. A server with too low
+    a limit of learners would silently list fewer learners than its peers.
     """
     if not joins:
         return False

@@ -34,10 +34,6 @@ def find_removals(
 ) -> tuple[PendingChanges, list[Message]]:
     """Return the removals of the members that etcd_remove_members names, and the messages.
 
-    A member is named by its host's etcd_name, its own name or its ID. Leaving hosts that are no longer members, but
-    still have a server or its files, are decommissioned. The messages refuse ambiguous names and members whose hosts
-    stay, note names that match no member, and warn that the leaving hosts are still in the inventory.
-
     :param leaving: the desired members that etcd_remove_members names, which are not in ``view.desired``.
     :param listed: the listed members, by host.
     """
@@ -79,10 +75,7 @@ def find_removals(
 
 
 def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> PendingChanges:
-    """Return the step that removes a member and decommissions its host.
-
-    The step is a late removal for a healthy voter, and otherwise an early removal.
-    """
+    """Return the step that removes a member and decommissions its host."""
     step = Step(host, "remove", "leaves the cluster", member_id=member.id, remove=member.id, decommission=True)
     if view.is_healthy(host) and not member.is_learner:
         return PendingChanges(late_removals=(step,))
@@ -90,13 +83,7 @@ def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> Pending
 
 
 def _remove_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
-    """Return the removal of a member whose host is not available.
-
-    The step runs on the first healthy host among the ``candidates``, or else on the first candidate.
-
-    The step goes into ``early_removals`` if the member has never started or does not answer its peers, and otherwise
-    into ``hostless_removals``.
-    """
+    """Return the removal of a member whose host is not available."""
     helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
     step = Step(helper.host, "remove", f"removes {member.label}, whose host is not available", remove=member.id)
     answers = [observed.local for observed in view.observed.values() if observed.local is not None]
@@ -106,12 +93,7 @@ def _remove_from_other_host(view: ClusterView, member: Member, candidates: t.Seq
 
 
 def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Refusal]:
-    """Refuse each name in etcd_remove_members that several members have.
-
-    Members that etcd_remove_members also names by their IDs do not count.
-
-    :param listed: the listed members, by host.
-    """
+    """Refuse each name in etcd_remove_members that several members have."""
     hosts = {member.id: host for host, member in listed.items()}
     named = view.options.remove
     for name in filter(None, named):
@@ -130,10 +112,7 @@ def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) ->
 def _check_kept_members(
     view: ClusterView, removed: t.Sequence[Member], leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> t.Iterator[Refusal]:
-    """Yield a refusal for each ``removed`` member that is listed for a host in ``view.desired``, which is to stay.
-
-    :param listed: the listed members, by host.
-    """
+    """Yield a refusal for each ``removed`` member that is listed for a host in ``view.desired``, which is to stay."""
     names = {desired.host: desired.name for desired in (*view.desired, *leaving)}
     names.update(view.future_names)
     for desired in view.desired:

@@ -23,10 +23,7 @@ from .forecast import Forecast
 def restart_unhealthy_members(
     view: ClusterView, forecast: Forecast, restarts: t.Sequence[tuple[Desired, Member]]
 ) -> Forecast:
-    """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members.
-
-    Each restarted member counts as healthy afterwards. A move to another member's peer URL adds a refusal.
-    """
+    """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members."""
     for desired, member in restarts:
         if not view.is_healthy(desired.host):
             reason = f"{restart_reason(desired, view.observed[desired.host])} and is unhealthy"
@@ -44,9 +41,7 @@ def restart_healthy_members(
     """Add a turn for each healthy member among the restarts: learners first, and the leader last.
 
     That order gives way if a member moves to a peer URL that another member still has: members whose desired URLs are
-    free go first. A restart that would lose the quorum adds a refusal instead of a turn, unless downtime is allowed or
-    the member is the only voter. In these cases, a warning says that writes stop. Leadership is only transferred to
-    voters that are up, and neither restart nor leave afterwards.
+    free go first.
 
     :param leaving_ids: the IDs of the members that a later turn removes.
     """
@@ -70,11 +65,7 @@ def restart_healthy_members(
 
 
 def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, step: Step) -> Forecast:
-    """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum.
-
-    If downtime is allowed or the member is the only voter, such a restart is added with a warning that writes stop.
-    Another warning is added if the quorum depends on members whose hosts are unreachable.
-    """
+    """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum."""
     members = tuple(forecast.members.values())
     verdict = gate(members, forecast.up, step.member_id, self_healthy=True, allow_downtime=view.options.allow_downtime)
     if not verdict.passes:
@@ -90,10 +81,7 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
 
 
 def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_id: str) -> t.Iterator[Message]:
-    """Warn if the quorum during the restart of the member ``member_id`` depends on members whose hosts are unreachable.
-
-    There is no warning if downtime is allowed.
-    """
+    """Warn if the quorum during the restart of a member depends on members whose hosts are unreachable."""
     members = tuple(forecast.members.values())
     unreachable = [missing.name for missing in view.absent if missing.why == "is unreachable"]
     surely_up = {member.id for member in members if member.id in forecast.up and member.name not in unreachable}
@@ -105,20 +93,13 @@ def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_i
 
 
 def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: str) -> Forecast:
-    """Add the turn of a restart, and the change of peer URLs that may come with it.
-
-    If another member has one of the new URLs, a refusal is added as well.
-    """
+    """Add the turn of a restart, and the change of peer URLs that may come with it."""
     forecast = forecast.with_turn([step], turn_reason)
     return forecast.after_move(step.member_id, desired.peer_urls) if step.move else forecast
 
 
 def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
-    """Return why a healthy member restarts: "is adopted", or else the phrase from ``restart_reason``.
-
-    A member is adopted if it is unmanaged, or if a supervisor such as Docker runs its server. The phrase names that
-    supervisor.
-    """
+    """Return why a healthy member restarts: "is adopted", or else the phrase from ``restart_reason``."""
     is_adopted = condition(observed) == "unmanaged"
     if observed.process is not None and observed.process.keeper is not None:
         return f"is {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
@@ -128,10 +109,7 @@ def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
 def _make_restart_step(
     view: ClusterView, desired: Desired, member: Member, reason: str, *, transfer_to: tuple[str, ...] = ()
 ) -> Step:
-    """Return the step of a restart that waits for the quorum gate, and updates the listed peer URLs if they differ.
-
-    For a server that another tool runs, the step lists only changes that have an effect.
-    """
+    """Return the step of a restart that waits for the quorum gate, and updates the listed peer URLs if they differ."""
     observed = view.observed[desired.host]
     has_keeper = observed.process is not None and observed.process.keeper is not None
     is_unmanaged = condition(observed) == "unmanaged" or has_keeper

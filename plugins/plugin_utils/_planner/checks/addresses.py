@@ -19,12 +19,6 @@ def address_warnings(
 ) -> t.Iterator[str]:
     """Yield warnings about temporary IPv6 addresses, and about new members that listen on public addresses.
 
-    A host gets a warning if its peer address is temporary. It also gets a warning if it has any temporary address while
-    another member with an HTTPS peer URL at an IPv6 address checks the addresses of its peers.
-
-    One last warning names all new members that listen on a public address. A wildcard address stands for all addresses
-    of the host.
-
     :param new: the hosts whose members start for the first time.
     """
     exposed = []
@@ -49,9 +43,6 @@ def address_warnings(
 
 def _warn_of_temporary_addresses(desired: Desired, system: ObservedSystem, *, refused: bool) -> t.Iterator[str]:
     """Yield at most one warning about a member's temporary IPv6 addresses.
-
-    The warning says that the address of the first peer URL is temporary. If it is not, but the host has temporary
-    addresses and ``refused`` is set, the warning says that peers may reject the member's connections.
 
     :param refused: whether peers only accept connections from the addresses in the member's certificate.
     """

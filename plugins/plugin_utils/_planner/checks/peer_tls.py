@@ -18,11 +18,6 @@ def check_tls_transition(
 ) -> t.Iterator[Refusal]:
     """Refuse a change to or from TLS during which some members could not reach their peers.
 
-    Only the ``staying`` members count. There are two refusals:
-
-    * A member moves to a TLS peer URL while another running member does not trust peer certificates yet.
-    * A running member stops trusting peer certificates while another member is still listed with a TLS peer URL.
-
     :param listed: the listed members, by host.
     """
     with_tls = {desired.host for desired in staying if _has_tls(listed[desired.host].peer_urls)}

@@ -19,16 +19,7 @@ _EXECUTABLE_TYPES = ("bin_t", "usr_t")
 
 
 def check_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
-    """Yield the refusals and notes about SELinux and fapolicyd for the start of a server.
-
-    Nothing is yielded if the host uses neither. A Docker or Podman deployment is refused if its WAL directory is next
-    to other files.
-
-    The binary is only checked for a systemd deployment whose desired release is not running yet. The binary is refused
-    if systemd cannot run its SELinux type as a service; the type of the nearest parent directory counts if the binary
-    has none. If the host uses fapolicyd and the collection installs the release, a note says how to make fapolicyd
-    trust the release.
-    """
+    """Yield the refusals and notes about SELinux and fapolicyd for the start of a server."""
     policy = observed.policy
     if policy is None:
         return

@@ -22,11 +22,7 @@ from ..view import ClusterView
 
 
 def check_named_members(view: ClusterView) -> t.Iterator[Message]:
-    """Refuse names in etcd_replace_members that are also in etcd_remove_members, or else are unknown.
-
-    A name is known if it belongs to a desired or absent host, or to a member of another cluster. Also warn if the host
-    of a member that is to be replaced is absent.
-    """
+    """Refuse names in etcd_replace_members that are also in etcd_remove_members, or else are unknown."""
     names = {desired.name for desired in view.desired} | {missing.name for missing in view.absent}
     for missing in view.absent:
         if missing.name in view.options.replace:
@@ -56,11 +52,7 @@ def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def check_paths(view: ClusterView) -> t.Iterator[Message]:
-    """Refuse paths that root relies on and the run cannot secure, and warn about a WAL next to other users' files.
-
-    An unsafe path is refused if it has no correction, or if it needs a new installation of a release that the
-    collection does not install. The warning needs an explicit ``wal-dir``. Hosts in etcd_remove_members are skipped.
-    """
+    """Refuse paths that root relies on and the run cannot secure, and warn about a WAL next to other users' files."""
     for desired in view.desired:
         if desired.name in view.options.remove:
             continue
@@ -79,8 +71,7 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
 def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Refusal]:
     """Refuse each host whose data is damaged or cannot be read, or else whose member is unmanaged and not healthy.
 
-    Without a quorum, damaged data is left to the cold start, which may not need that member. An unmanaged member is
-    accepted if it is stopped, and this cluster lists it.
+    Without a quorum, damaged data is left to the cold start, which may not need that member.
 
     :param exempt: the names of members that are to be replaced or removed, which are not checked. Such a member is
         still refused for unreadable data if it is healthy or was not observed as root, because its data may be intact.
@@ -113,9 +104,8 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
 def check_quorum_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse servers that may be healthy although they gave no member list, for example because they deny access.
 
-    Such a server must not be restarted as if the quorum were lost. A healthy server is always refused, with a code for
-    the cause. A server whose health is unknown is only refused if all servers run or if it needs a restart, so that
-    servers that are down can be started. It gets a second refusal if files that it has loaded have changed since.
+    Such a server must not be restarted as if the quorum were lost. A server whose health is unknown is only refused if
+    all servers run or if it needs a restart, so that servers that are down can be started.
     """
     all_run = all(view.observed[desired.host].process is not None for desired in view.desired)
     for desired in view.desired:

@@ -28,9 +28,6 @@ from .policy import check_policy
 def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:
     """Yield the refusals, warnings and notes for a step that starts a server.
 
-    The checks cover mounts, files of other tools, SELinux and fapolicyd, drop-ins, the installed version, the quota,
-    unsafe paths that the step corrects, and listen addresses.
-
     :param is_essential: whether the plan fails without this server. If not, a port or address that is unavailable is
         only a warning.
     """
@@ -83,10 +80,7 @@ def _check_drop_ins(desired: Desired, observed: ObservedHost) -> t.Iterator[Refu
 
 
 def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse a binary that the role does not install if its version is known and is not the desired version.
-
-    The version is that of the installed binary, or else of the distribution's package.
-    """
+    """Refuse a binary that the role does not install if its version is known and is not the desired version."""
     installed = next((release.version for release in observed.releases if release.path == desired.release), "")
     if not desired.managed_release and (installed or observed.package) not in ("", desired.version):
         program = f"{desired.release}/etcd on" if installed else "the etcd package for"
@@ -102,11 +96,8 @@ def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iter
 def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
     """Refuse a desired quota that is too small for the host's database, because one full member stops all writes.
 
-    The quota must leave room for a maximum-size request. A host without a database is checked against the largest
-    database of the cluster or of the restore's source.
-
     Nothing is refused if the current quota is too small as well, so that a member that is full already may keep its
-    quota. For a host without a database, the current quota of any host with a database counts.
+    quota.
     """
     sizes = {host: observed.db_size for host, observed in view.observed.items() if observed.db_size}
     largest = max([view.options.source.size, *sizes.values()])
@@ -127,20 +118,14 @@ def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
 
 
 def _warn_of_corrected_paths(step: Step, observed: ObservedHost) -> t.Iterator[Message]:
-    """Warn of each unsafe path that the step corrects, unless the text of the step shows the correction.
-
-    The text shows the step's changes, except for a new member's first start. A restore step gets no warnings.
-    """
+    """Warn of each unsafe path that the step corrects, unless the text of the step shows the correction."""
     for change in map(make_correction, observed.unsafe_paths):
         if step.action != RESTORE and change.after and (step.starts_new_member or change not in step.changes):
             yield PlanWarning(f"{step.host}: {change}")
 
 
 def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse ports that are in use, and addresses that no network interface has.
-
-    The addresses and ports on which the running server already listens are not checked.
-    """
+    """Refuse ports that are in use, and addresses that no network interface has."""
     wanted = listen_addresses(desired.unit, desired.environment)
     if observed.process is not None:
         current = listen_addresses(observed.files.unit or "", observed.process.environment)

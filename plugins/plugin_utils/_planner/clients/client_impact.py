@@ -49,14 +49,7 @@ def warn_of_affected_clients(
     circumstances: Circumstances,
     name_addresses: NameAddresses = name_no_addresses,
 ) -> list[str]:
-    """Return a warning for each effect that the plan has on connected clients and on units that depend on etcd.
-
-    Effects on the whole cluster, such as a restore or a new CA, apply to every client. In addition, a client is
-    affected if its member stops for good, or else if its member restarts with settings that break the connection or the
-    login. Each warning names the cause, the clients, and what they need. A plan without steps has no warnings.
-
-    :param name_addresses: finds the names of the clients' addresses.
-    """
+    """Return a warning for each effect that the plan has on connected clients and on units that depend on etcd."""
     steps = [step for turn in plan.turns for step in turn.steps]
     if not steps:
         return []
@@ -89,10 +82,7 @@ def warn_of_affected_clients(
 
 
 def _leaves(step: Step) -> bool:
-    """Return whether a step stops its host's server, and does not start the server again.
-
-    These are ``destroy``, ``stop``, and a ``remove`` that decommissions the host.
-    """
+    """Return whether a step stops its host's server, and does not start the server again."""
     return step.action in (DESTROY, "stop") or (step.action == "remove" and step.decommission)
 
 
@@ -127,12 +117,6 @@ def _find_restart_effects(
 ) -> t.Iterator[_Effect]:
     """Yield at most two effects that the restart of a member with its desired settings has on a client of that member.
 
-    The effect on the connection is the first of these that applies: the client's address or port closes, HTTP or HTTPS
-    is no longer accepted, or a client certificate becomes mandatory for HTTPS.
-
-    If the cluster has users, the client must also log in again if ``auth-token`` changes, or else if the member uses
-    simple tokens, which it forgets in a restart.
-
     :param urls: the client URLs that remain, which an effect offers.
     """
     before, after = observed.running, desired.environment
@@ -155,9 +139,6 @@ def _find_restart_effects(
 def is_served(address: str, port: int, desired: Desired) -> bool:
     """Return whether the desired server may accept clients at an IP address and port.
 
-    The server must listen on that port at a matching address or a wildcard address. Without listen settings, etcd's
-    default URL applies. If the unit publishes container ports, all published addresses count instead of the settings.
-
     The result is true in case of doubt: if the address is empty, or if the server listens on that port at a host name.
     """
     settings = {name: urls for name, urls in desired.environment.items() if name.startswith("ETCD_LISTEN_CLIENT")}
@@ -173,10 +154,7 @@ def _is_name(host: str) -> bool:
 
 
 def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
-    """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port.
-
-    Only ``ETCD_LISTEN_CLIENT_URLS`` is read. Without that setting, ``http://localhost:2379`` applies.
-    """
+    """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port."""
     urls = [http_parts(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
     return {url.scheme for url in urls if url is not None and url.port == port}
 
@@ -199,11 +177,7 @@ def _need_urls(urls: t.Sequence[str]) -> str:
 def _warn_of_dependents(
     observed: t.Mapping[str, ObservedHost], restarting: t.Container[str], leaving: t.Container[str]
 ) -> t.Iterator[str]:
-    """Yield up to two warnings that name the systemd units that stop together with etcd.
-
-    One warning covers the ``restarting`` hosts, where the units start again. The other covers the ``leaving`` hosts,
-    where the units stay stopped.
-    """
+    """Yield up to two warnings that name the systemd units that stop together with etcd."""
     for hosts, outcome in ((restarting, "They are started again with etcd"), (leaving, "They stay stopped")):
         units = [
             Client(unit, host, host, "", 0, 0)
@@ -219,8 +193,7 @@ def _warn_of_dependents(
 def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, ObservedHost]) -> t.Iterator[str]:
     """Yield a warning for each advertised client URL at a member's own or loopback address where it does not listen.
 
-    An address that the host does not have may be forwarded to the member, and is not reported. Standby members and URLs
-    without a port are skipped.
+    An address that the host does not have may be forwarded to the member, and is not reported.
     """
     for member in desired:
         addresses = observed[member.host].system.addresses
@@ -241,9 +214,7 @@ def warn_of_changed_users(
 ) -> list[str]:
     """Return a list with the one warning for a change of users, roles or permissions, or an empty list.
 
-    There is no warning without connected clients. If the run enables authentication, the warning says that clients need
-    a user. Otherwise, if a member issues JWTs, it says that clients must log in again: every such change invalidates
-    all JWTs, including the tokens of other users. Simple tokens stay valid.
+    Every such change invalidates all JWTs, including the tokens of other users. Simple tokens stay valid.
     """
     names = describe_clients(list_clients(observed), name_addresses, unlisted=count_unlisted(observed.values()))
     if names and enables_authentication:

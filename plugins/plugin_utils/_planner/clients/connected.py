@@ -45,8 +45,7 @@ def list_clients(observed: t.Mapping[str, ObservedHost]) -> list[Client]:
     """List the clients of all observed members, from the members' incoming connections.
 
     A connection from another observed host is replaced by that host's matching outgoing connections, so that the client
-    is named by its process. Each outgoing connection counts once for each member. If none matches, the incoming
-    connection is kept, unless the other host's own server or units connect to that address.
+    is named by its process.
     """
     hosts = {address: host for host, each in observed.items() for address in each.system.addresses}
     clients = []
@@ -65,8 +64,8 @@ def list_clients(observed: t.Mapping[str, ObservedHost]) -> list[Client]:
 def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]:
     """Return the outgoing connections on another member's host that go to the address and port that a client uses.
 
-    Without such connections, the result is the incoming connection itself. The result is empty instead if that host's
-    own server or units connect to the address, because they are not clients.
+    Without such connections, the result is the incoming connection itself, or empty if that host's own server or units
+    connect to the address, because they are not clients.
     """
     seen = origin.clients or _NO_CLIENTS
     destination = (client.server_address, client.server_port)
@@ -76,9 +75,6 @@ def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]
 
 def _name(client: ObservedClient, origin: str, member_host: str) -> Client:
     """Return a ``Client`` that is named after the connection's container, or else its unit, or else its command.
-
-    A container that is only known by its ID is named ``COMMAND (container ID)``. The client's machine is ``origin``, or
-    the client's address if ``origin`` is empty. Both names are made printable.
 
     :param origin: the inventory host on which the client runs, or an empty string if it is unknown.
     """
@@ -114,10 +110,8 @@ def count_unlisted(observed: t.Iterable[ObservedHost]) -> int:
 def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses, *, unlisted: int = 0) -> str:
     """Name up to ``_MAX_NAMED`` clients and count the rest, such as "patroni on db1, db2; web1; 10.0.0.9; 3 more".
 
-    Applications come first. Other clients follow as host names and then as IP addresses, each ordered by their number
-    of connections. The result is empty if there are no clients and ``unlisted`` is 0.
+    The result is empty if there are no clients and ``unlisted`` is 0.
 
-    :param name_addresses: looks up the inventory hosts of IP addresses.
     :param unlisted: the minimum number of further clients, which is added to the count.
     """
     machines: dict[str, dict[str, None]] = {}

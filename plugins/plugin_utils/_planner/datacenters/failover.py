@@ -55,11 +55,8 @@ def has_stragglers(survivors: ClusterView) -> bool:
 def draft_failover(view: ClusterView) -> Draft:
     """Draft a stop of the reachable servers in the lost data center, then a restore in the surviving data center.
 
-    If no surviving member has a standby's configuration on its host, the surviving servers are stopped first, too,
-    because voters may regain a quorum while their data is read. Otherwise, the restore is planned as a first failover,
-    which gives the cluster a lower ID than any other restore would.
-
-    The stops are the draft's ``cleanup``. The restore ignores the absent hosts of the lost data center.
+    If the survivors were standbys, the restore is planned as a first failover, which gives the cluster a lower ID than
+    any other restore would.
 
     :raises PlanRefused: the other data center is not lost, or the restore is refused.
     """
@@ -90,9 +87,7 @@ def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
 def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
     """Return the view with the same merged fence record on all desired members, and that record.
 
-    The record is the union of the records on the hosts with this cluster's data, without the addresses that
-    ``prune_record`` drops. A cluster without data centers has no fencing: the view is unchanged, and the record is
-    ``None``.
+    A cluster without data centers has no fencing: the view is unchanged, and the record is ``None``.
     """
     if not view.options.datacenter:
         return view, None
@@ -113,12 +108,8 @@ def _find_staying(view: ClusterView) -> list[Member | Desired]:
 def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
     """Yield warnings and refusals about the members in the fence record that have not rejoined.
 
-    Nothing is yielded without a record, or if a listed or desired member has each recorded address. Otherwise:
-
-    * Warn that these members are lost.
-    * Refuse the plan if a current member has an address that the lost members know, but no member will have such an
-      address after the moves and removals. Lost members learn at these addresses that they are fenced.
-    * Warn if the TLS settings for peers change on any member.
+    Some member must keep an address that the lost members know, because they learn at these addresses that they are
+    fenced.
     """
     members, staying = view.members or (), _find_staying(view)
     lost = find_lost(record, [*members, *staying]) if record is not None else []
@@ -139,10 +130,7 @@ def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None
 
 
 def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
-    """Refuse a failover while the cluster still serves, and for each absent host that is not simply unreachable.
-
-    The cluster still serves if any observed member is healthy, or if a host's fence check has found a peer that serves.
-    """
+    """Refuse a failover while the cluster still serves, and for each absent host that is not simply unreachable."""
     datacenter = view.options.failover_to
     # Members that this run cannot log in to may still answer on their peer ports.
     serving_peers = [name for host in view.observed.values() if host.fence for name in host.fence.serving_peers]

@@ -88,9 +88,6 @@ def find_lost_members(
 ) -> list[LostMember]:
     """Return the members that were lost in a failover or a restore, and have not rejoined, sorted by name.
 
-    If any server has a quorum, only the records of clusters with a quorum count. The result is empty if no member is
-    listed or joining.
-
     :param joining: desired members that count as having rejoined.
     :param forgotten: the values of etcd_remove_members, which name members to leave out.
     """
@@ -165,13 +162,7 @@ def describe_problems(observed: t.Mapping[str, ObservedHost], *, repairs: bool =
 
 
 def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
-    """Yield the fencing problems of one host, each with its remedy. A host without fencing has none.
-
-    If the member is fenced, one message says why. Otherwise, a message is yielded for each reason why fencing is
-    incomplete. In both cases, a further message follows if the fence service fails, is missing or is outdated.
-
-    :param repairs: whether to leave out a missing or outdated fence service, because the run installs the service.
-    """
+    """Yield the fencing problems of one host, each with its remedy."""
     fence, service = observed.fence, observed.service.name
     if fence is None:
         return
@@ -201,11 +192,7 @@ def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
 
 
 def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
-    """Yield the changes that a member's fence record and fence service need. These changes need no restart.
-
-    The record changes if it differs from the desired record and the host has data. The service changes if it is missing
-    or outdated. Nothing is yielded if no fencing was observed or no record is desired.
-    """
+    """Yield the changes that a member's fence record and fence service need. These changes need no restart."""
     fence, record = observed.fence, desired.fence_record
     if fence is None or record is None:
         return
@@ -220,15 +207,8 @@ def find_latest_id(observed: t.Collection[ObservedHost], restored_ids: t.Sequenc
     """Return the latest known ID of a cluster, from which a restore derives the next cluster ID.
 
     The IDs that restores give to a cluster form a sequence, by which members that miss a restore recognize the restored
-    cluster. The starting point is the greatest ID in the first of these groups that is not empty:
-
-    1. The hosts whose data has one of the ``restored_ids`` as a current or previous ID. The data of an unrelated
-       cluster is thus ignored, even if its ID is greater.
-    2. All hosts with data.
-    3. The ``restored_ids``, or else the ID 0.
-
-    The result is the ID that is furthest along the same sequence, among the IDs in the hosts' data, the IDs that their
-    fence checks have seen, and the ``restored_ids``.
+    cluster. If any host has data of this cluster, the data of an unrelated cluster is ignored, even if its ID is
+    greater.
 
     :param restored_ids: the IDs that the cluster in the snapshot is known to have had.
     """

@@ -29,8 +29,7 @@ from ..view import ClusterView
 def draft_switchover(view: ClusterView) -> Draft:
     """Draft a rolling restart of the standbys that need new settings, and then one step that moves all votes.
 
-    That step runs on the leader's host if it is known. If the checks pass and the data center's members are already the
-    only voters, the draft has no turns. The draft's messages have the restarts' refusals, but not their warnings.
+    The draft's messages have the restarts' refusals, but not their warnings.
 
     :raises PlanRefused: the cluster has no quorum, the standby data center is not ready, or a member runs a release
         that may not start again after a member removal.
@@ -70,9 +69,6 @@ def _check_readiness(
     view: ClusterView, coming: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> t.Iterator[Refusal]:
     """Yield one refusal with all reasons why the data center is not ready for a switchover, if there are any.
-
-    The reasons are: a host of that data center is absent, a ``coming`` host is not a member, or the members are not
-    healthy and up to date according to ``switchover_obstacles``.
 
     :param coming: the desired members that become the voters.
     :param listed: the listed members, by host.

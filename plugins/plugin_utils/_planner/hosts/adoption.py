@@ -40,8 +40,6 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
     """Return the changes that an adoption makes to a server's version, effective settings, and unit or container.
 
     A different spelling, an explicitly set default value, or a flag instead of an environment variable is not a change.
-    Bootstrap settings, unknown variables and ``_UNCOMPARED_SETTINGS`` are not compared. The new value of a listen
-    setting has a remark if the server is no longer limited to loopback addresses.
     """
     after = Version.parse(desired.version)
     before = observed.version or after
@@ -61,8 +59,6 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
 def _becomes_reachable(variable: str, before: str | None, after: str | None) -> bool:
     """Return whether a listen URL setting changes from loopback addresses only to an externally reachable address.
 
-    The result is false for a ``variable`` that is not a listen setting.
-
     :param before: the current URLs, separated by commas. ``None`` or an empty string counts as localhost.
     :param after: the desired URLs, in the same form.
     """
@@ -74,10 +70,7 @@ def _becomes_reachable(variable: str, before: str | None, after: str | None) -> 
 
 
 def listens_on_loopback_only(settings: t.Mapping[str, str]) -> bool:
-    """Return whether these settings have only loopback addresses for clients, or no listen URL for clients.
-
-    Both ``ETCD_LISTEN_CLIENT_URLS`` and ``ETCD_LISTEN_CLIENT_HTTP_URLS`` count.
-    """
+    """Return whether these settings have only loopback addresses for clients, or no listen URL for clients."""
     urls = {name: value for name, value in settings.items() if name.startswith("ETCD_LISTEN_CLIENT") and value}
     return all(is_loopback(host) for host, _port in listen_addresses("", urls))
 
@@ -85,9 +78,7 @@ def listens_on_loopback_only(settings: t.Mapping[str, str]) -> bool:
 def list_stranded_containers(observed: ObservedHost) -> list[str]:
     """Return the sorted names of the containers that are connected to a server through its container's own network.
 
-    These are the clients in containers that connect to an address that the host does not have. That address and its DNS
-    name disappear when the server's container is removed. The result is empty unless the server runs in a container
-    with its own network.
+    The address that they connect to and its DNS name disappear when the server's container is removed.
     """
     supervisor = observed.process.keeper if observed.process is not None else None
     if supervisor is None or supervisor.ports is None or observed.clients is None:
@@ -102,11 +93,7 @@ def list_stranded_containers(observed: ObservedHost) -> list[str]:
 
 
 def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
-    """Yield a change for each feature of the current unit or container that the new unit does not keep.
-
-    The features are unit directives and their container equivalents, an HTTP proxy, and the engine's log of a container
-    that no systemd unit runs. Nothing is yielded if the server is not running.
-    """
+    """Yield a change for each feature of the current unit or container that the new unit does not keep."""
     process = observed.process
     if process is None:
         return
@@ -156,17 +143,7 @@ def start_hint(keeper: Supervisor) -> str:
 def find_adoption_obstacles(
     desired: Desired, member: Member, observed: ObservedHost, cluster_version: Version | None
 ) -> t.Iterator[tuple[str, str]]:
-    """Yield a (problem, remedy) pair for each obstacle to the adoption of a member.
-
-    The obstacles are:
-
-    * a problem with the server's supervisor
-    * a server that is down, if the cluster's version is known and differs from the desired minor version
-    * an etcd_deployment other than systemd, if the server runs or has a supervisor
-    * a learner that is not meant to be a standby
-    * a name that differs from the variables, or a listed peer or client URL that is not desired (see ``_compare_urls``)
-    * a running server whose data does not belong to etcd_user
-    """
+    """Yield a (problem, remedy) pair for each obstacle to the adoption of a member."""
     keeper = observed.process.keeper if observed.process is not None else observed.service.keeper
     if keeper is not None and keeper.problem:
         yield keeper.problem, keeper.remedy
@@ -199,11 +176,7 @@ def find_adoption_obstacles(
 
 
 def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
-    """Yield one (problem, remedy) pair if a listed peer URL is not desired, and one if a listed client URL is not.
-
-    A desired URL that is not listed is no problem. URLs that other machines cannot use are ignored. So are the URLs of
-    a stopped server at addresses that its host no longer has.
-    """
+    """Yield one (problem, remedy) pair if a listed peer URL is not desired, and one if a listed client URL is not."""
     for word, urls, expected, port in (
         ("peer", member.peer_urls, desired.peer_urls, "etcd_peer_port"),
         ("client", member.client_urls, desired.client_urls, "etcd_client_port"),
@@ -224,11 +197,7 @@ def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t
 
 
 def _tls_remedy(observed: ObservedHost) -> str:
-    """Return the remedy for a member whose URLs only differ from the desired URLs in their scheme.
-
-    If the TLS settings of the running server include an HTTPS URL, the remedy is to copy these settings to
-    etcd_settings. Otherwise, the remedy is to remove the TLS settings from etcd_settings until the member is adopted.
-    """
+    """Return the remedy for a member whose URLs only differ from the desired URLs in their scheme."""
     environment = observed.running
     present = [
         f"{name}: {environment[variable_for_flag(name)]}"

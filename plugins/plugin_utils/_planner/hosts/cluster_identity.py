@@ -59,9 +59,7 @@ def choose_cluster(view: ClusterView, hosts: t.Iterable[Desired]) -> ClusterView
 def choose_cluster_by_data(view: ClusterView, *, only_healthy: bool = False) -> ClusterView:
     """Return the view with the ID of the cluster whose data the hosts have, or with an empty ID if no host counts.
 
-    Two inventories may have a cluster of the same name, so the name is not enough. A host does not count if it has no
-    data, has the data of an unused server, or has a cluster ID that any host records as its ID before a restore. With
-    ``only_healthy``, unhealthy hosts do not count either.
+    Two inventories may have a cluster of the same name, so the name is not enough.
 
     :raises PlanRefused: the hosts have data of several clusters, and etcd_replace_members does not choose one in a
         convergence.
@@ -93,9 +91,8 @@ def leave_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple
 def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     """Resolve a split into clusters with the same ID, if etcd_replace_members names the members of all but one cluster.
 
-    Returns a view that lists the hosts of the named members in ``split_off`` and ignores what their servers report, and
-    a warning. Without such a split, the view is unchanged. This function must run before anything reads a member list,
-    because the lists of these clusters have the same member IDs.
+    This function must run before anything reads a member list, because the lists of these clusters have the same member
+    IDs.
     """
     clusters = find_split_clusters(view)
     kept = [cluster for cluster in clusters if any(desired.name not in view.options.replace for desired in cluster)]
@@ -107,11 +104,7 @@ def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]
 
 
 def find_split_clusters(view: ClusterView) -> list[list[Desired]]:
-    """Return the hosts of each cluster with a quorum if some of these clusters share an ID, or else an empty list.
-
-    ``group_by_cluster`` tells the clusters apart by their member lists and leaders. Unused servers that only a package
-    has started are ignored.
-    """
+    """Return the hosts of each cluster with a quorum if some of these clusters share an ID, or else an empty list."""
     hosts = {desired.host: desired for desired in view.desired if not view.observed[desired.host].unused}
     observed = {host: view.observed[host] for host in hosts}
     groups = group_by_cluster(observed, [desired.peer_urls for desired in view.desired])
@@ -131,10 +124,6 @@ def refuse_several_clusters(
     subject: str, clusters: t.Mapping[str, t.Mapping[str, str]], observed: t.Iterable[ObservedHost]
 ) -> Refusal:
     """Return the refusal for hosts that are in several clusters.
-
-    The refusal says which host is in which cluster. If a member name occurs twice, it offers no option. Otherwise, it
-    gives the value of etcd_replace_members that keeps each cluster. It does not offer to keep a cluster that a restore
-    has replaced, unless that is true of all clusters.
 
     :param clusters: the member names by host, for each cluster ID. Clusters of two inventories may share names.
     """
@@ -170,10 +159,7 @@ def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[De
 
 
 def _collect_member_lists(view: ClusterView) -> dict[str, tuple[Member, ...]]:
-    """Return the linearizable member list of each cluster that has a quorum, by cluster ID.
-
-    Each list comes from the first desired host of that cluster whose server has returned a list.
-    """
+    """Return the linearizable member list of each cluster that has a quorum, by cluster ID."""
     member_lists: dict[str, tuple[Member, ...]] = {}
     for desired in view.desired:
         local = view.observed[desired.host].local

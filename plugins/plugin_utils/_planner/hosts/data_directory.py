@@ -26,12 +26,7 @@ def make_space(size: int, environment: t.Mapping[str, str]) -> Space:
 
 
 def describe_loss(desired: Desired, observed: ObservedHost) -> str:
-    """Return a sentence that says that a member has no data, and in which state its data directory is.
-
-    If a mount is missing, the member "cannot access" its data. Otherwise, it "has lost" its data if it has the
-    collection's configuration and no bootstrap settings. In any other case, the sentence also names an unfinished first
-    start as a possible cause.
-    """
+    """Return a sentence that says that a member has no data, and in which state its data directory is."""
     state = describe_missing_data(observed.data)
     if observed.data.missing_mounts:
         return f"{desired.host} ({desired.name}) cannot access its data: {state}"
@@ -44,10 +39,7 @@ def describe_loss(desired: Desired, observed: ObservedHost) -> str:
 
 
 def describe_missing_data(data: ObservedData) -> str:
-    """Return a phrase such as "/var/lib/etcd is empty" for a data directory that is missing, empty or has no WAL.
-
-    The phrase also names any missing mounts, and any other directories with data that may be older.
-    """
+    """Return a phrase such as "/var/lib/etcd is empty" for a data directory that is missing, empty or has no WAL."""
     state = f"{data.path} is {_STATE_DESCRIPTIONS.get(data.state, data.state)}"
     if data.missing_mounts:
         state += f", and {describe_missing_mounts(data)}"
@@ -60,10 +52,7 @@ def describe_missing_mounts(data: ObservedData) -> str:
 
 
 def describe_doubtful_data(data: ObservedData) -> str:
-    """Return a phrase that names other directories which may hold the missing data, and why that is not certain.
-
-    The directories are the targets of ``data.moves``. Without moves, the phrase is empty.
-    """
+    """Return a phrase that names other directories which may hold the missing data, and why that is not certain."""
     return " and ".join(f"{move.target} has data that may be older: {move.problem}" for move in data.moves)
 
 
@@ -73,12 +62,7 @@ def move_aside_hint(observed: ObservedHost) -> str:
 
 
 def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
-    """Return a refusal if the data or WAL is outside the desired directory and cannot move there, or else ``[]``.
-
-    A move is impossible if an observed move has a problem, or if the server is unmanaged. The exception is a running
-    unmanaged server whose data the adoption must move anyway, such as data in a container volume. The refusal is
-    ``data-dir-changed`` if the data directory differs, and otherwise ``wal-dir-changed``.
-    """
+    """Return a refusal if the data or WAL is outside the desired directory and cannot move there, or else ``[]``."""
     wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
     problem = next((move.problem for move in observed.data.moves if move.problem), "")
     if condition(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):

@@ -19,15 +19,8 @@ from ..view import ClusterView
 def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, Member]:
     """Return the member of each host that matches one, by host.
 
-    Each rule is applied to all unmatched hosts before the next rule:
-
-    1. The host's data has the member's ID, unless another host is known to have the original of that data.
-    2. The desired peer URLs are the member's peer URLs.
-    3. The desired name is the member's name.
-    4. The member has never started, so it may have no name, and the host was last configured with its peer URLs.
-
-    The later rules skip members that an earlier rule has matched. The first rule can match one member to two hosts:
-    with a copied disk, if the original is unknown.
+    A member that has never started may have no name, so it is also matched by the host's last peer URLs. One member can
+    match two hosts: with a copied disk, if the original is unknown.
     """
     matched: dict[str, Member] = {}
     rules: tuple[t.Callable[[Desired, Member], bool], ...] = (
@@ -52,9 +45,7 @@ def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, M
 def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Refusal]]:
     """Find the hosts that have a copy of another host's member data.
 
-    Returns the hosts with copies that etcd_replace_members names, and a refusal for each other host with a copy. If it
-    is unknown which host has the original, all hosts with that data except the first are refused, even if they are
-    named.
+    Returns the hosts with copies that etcd_replace_members names, and a refusal for each other host with a copy.
     """
     named, refusals = [], []
     for member in members:
@@ -78,11 +69,7 @@ def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[s
 
 
 def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[str, str]:
-    """Return the current name of each desired host's member: from the member list, its configuration, or as desired.
-
-    A host gets its desired name if it shares its matched member with another host, or if it matches no member and has a
-    copy of a member's data.
-    """
+    """Return the current name of each desired host's member: from the member list, its configuration, or as desired."""
     matched = match_members(view, members)
     ids = [member.id for member in matched.values()]
     copies = {host for host, member in matched.items() if ids.count(member.id) > 1}
@@ -99,9 +86,8 @@ def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[s
 def replace_option(view: ClusterView, desired: Desired) -> str:
     """Return the ``-e etcd_replace_members=...`` option that replaces this host's member.
 
-    The option uses the desired name, unless that name is in the member list or is another host's current name. It then
-    uses this host's current name. It also keeps the names that the user has already given, because otherwise the
-    remedies of two refusals would lead to each other.
+    The option keeps the names that the user has already given, because otherwise the remedies of two refusals would
+    lead to each other.
     """
     members = listed_members(view.observed.values())
     current = find_current_names(view, members)
@@ -117,12 +103,7 @@ def _find_holders(view: ClusterView, member: Member) -> list[Desired]:
 
 
 def _find_home(view: ClusterView, member: Member) -> str:
-    """Return the host that has the original of a member's data, or an empty string if that is unknown.
-
-    Only hosts whose data has the member's ID count. The original is on the host that is desired at the member's peer
-    URLs. Failing that, and only if several hosts have the data, it is on the first host whose server is healthy, or
-    else on the only host that etcd_replace_members does not name.
-    """
+    """Return the host that has the original of a member's data, or an empty string if that is unknown."""
     holders = _find_holders(view, member)
     names = {holder.host: view.future_names.get(holder.host, holder.name) for holder in holders}
     unnamed = [host for host, name in names.items() if name not in view.options.replace]

@@ -26,10 +26,8 @@ def postpone_renames(
 ) -> tuple[ClusterView, list[Message]]:
     """Postpone all renames if a current or desired name in one of them is also to be removed or replaced.
 
-    Such a name in etcd_remove_members or etcd_replace_members could refer to two members. A name in
-    etcd_replace_members only counts if a member has that name now. Returns a view in which the members keep their
-    current names, and a warning. If no rename involves such a name, or the cluster is split, the view is unchanged and
-    there is no warning.
+    Such a name in etcd_remove_members or etcd_replace_members could refer to two members. Returns a view in which the
+    members keep their current names, and a warning.
 
     :param rename: returns a member's desired state with another name.
     """
@@ -53,8 +51,7 @@ def postpone_renames(
 def ignore_unused_servers(view: ClusterView) -> ClusterView:
     """Return a view in which a host counts as blank if a package has started an etcd there that was never written to.
 
-    These hosts are listed in ``unused``. A host with a desired peer URL at localhost is skipped, because its server is
-    adopted instead.
+    A host with a desired peer URL at localhost is skipped, because its server is adopted instead.
 
     :raises PlanRefused: another host has an unmanaged server that has been written to, whose members are all at
         localhost, and whose data is not in the desired data directory. The user has to decide what happens to that
@@ -86,12 +83,7 @@ def ignore_unused_servers(view: ClusterView) -> ClusterView:
 
 
 def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
-    """Return a view in which the blank hosts beyond the cluster's size are proxies, and a note that lists them.
-
-    The listed members take their places first. So do unlisted hosts that are not blank, unless a cluster with a quorum
-    removes them. Blank hosts fill the remaining places in the order of the inventory. The other blank hosts move from
-    ``desired`` to ``proxies``. Without a configured size, the view is unchanged.
-    """
+    """Return a view in which the blank hosts beyond the cluster's size are proxies, and a note that lists them."""
     if not view.options.size:
         return view, []
     members = view.members or ()

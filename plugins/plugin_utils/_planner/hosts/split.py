@@ -34,8 +34,7 @@ def group_by_cluster(
 ) -> list[list[str]]:
     """Group the hosts whose servers have a quorum by the cluster that they are in. Other hosts are in no group.
 
-    Two servers are in one cluster if they have the same cluster ID, and list each other or report the same leader.
-    Groups that share a server are merged. Groups and their hosts keep the order of ``observed``.
+    Groups and their hosts keep the order of ``observed``.
 
     :param peer_urls: the desired peer URLs of each host. If a single member is listed with the URLs of one host, other
         hosts with the same member have a copy of its data. They stay in the group, and are refused as copies.
@@ -52,13 +51,7 @@ def group_by_cluster(
 
 
 def label_clusters(observed: t.Mapping[str, ObservedHost]) -> dict[str, str]:
-    """Return a label for each host. Hosts are in one cluster if they have the same cluster ID and the same label.
-
-    The label of a host whose server has a quorum is the first host of its cluster. Any other host is its own label if
-    its cluster ID is missing or is the ID that all unconfigured servers share, and another host has the same cluster ID
-    and member ID. Otherwise, it gets the label of the first cluster with its cluster ID, or an empty string if there is
-    none.
-    """
+    """Return a label for each host. Hosts are in one cluster if they have the same cluster ID and the same label."""
     groups = group_by_cluster(observed)
     labels = {host: group[0] for group in groups for host in group}
     ids = {host: (each.data.cluster_id, each.data.member_id) for host, each in observed.items()}
@@ -84,15 +77,7 @@ def _read_server_view(observed: ObservedHost) -> _View | None:
 def _is_one_cluster(first: _View, second: _View, homes: t.Container[frozenset[str]]) -> bool:
     """Return whether two servers may be in one cluster.
 
-    The first rule that applies decides:
-
-    1. If the cluster IDs differ, the result is false.
-    2. If a server is not in its own member list, as just after its removal, the result is true unless the cluster ID is
-       the ID that all unconfigured servers share.
-    3. Servers with the same member ID must have equal member lists. A single member must also be listed with peer URLs
-       that are in ``homes``.
-    4. Other servers must list each other or report the same leader. Hosts are not observed at the same instant, so the
-       members or the leader may have changed in between.
+    Hosts are not observed at the same instant, so the members or the leader may have changed in between.
 
     :param homes: the desired peer URLs of each host.
     """

@@ -29,10 +29,6 @@ def handle_alarms(
 ) -> tuple[list[Turn], list[Message]]:
     """Add the disarming of NOSPACE to the turns if that is safe, and return the turns and the warnings.
 
-    NOSPACE is disarmed if it is the only alarm, a voter is healthy, and each database has room for a maximum-size
-    request within its desired quota. There are no warnings in that case. Otherwise, the turns are unchanged, and the
-    warnings describe the alarms and the full databases.
-
     etcd keeps the alarm even when there is space again. Before 3.6, disarming also lets corrupt members accept writes,
     so NOSPACE has to be the only alarm.
 
@@ -77,10 +73,7 @@ def _warn_of_alarms(view: ClusterView, full: t.Sequence[str]) -> t.Iterator[Mess
 
 
 def _describe_full_hosts(view: ClusterView) -> t.Iterator[str]:
-    """Yield a phrase for each host whose desired quota has no room for a maximum-size request.
-
-    An example is "etcd1 (2.0 GiB of 2.0 GiB)". Hosts whose servers report no status are skipped.
-    """
+    """Yield a phrase for each host whose desired quota has no room for a maximum-size request."""
     for desired in view.desired:
         local = view.observed[desired.host].local
         if local is not None and local.status is not None:

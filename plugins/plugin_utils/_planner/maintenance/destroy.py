@@ -25,10 +25,6 @@ from ..view import ClusterView
 def draft_destruction(view: ClusterView) -> Draft:
     """Draft the removal of all servers at the same time. Their data is moved aside, or deleted with ``delete_data``.
 
-    If etcd_destroy only names other clusters, or if the hosts have nothing to remove, the draft has no turns and
-    nothing is refused. Otherwise, the draft warns of members outside the inventory and of other tools' proxies, which
-    keep running, and of ports that stay open.
-
     :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
     """
     if view.options.destroy and view.options.cluster not in view.options.destroy:
@@ -48,10 +44,7 @@ def draft_destruction(view: ClusterView) -> Draft:
 
 
 def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
-    """Return "its data in PATH is deleted" (or "moved aside"), or an empty string if the host has nothing to remove.
-
-    The result is "has no data" for a host that only has the collection's configuration, a running server or a proxy.
-    """
+    """Return "its data in PATH is deleted" (or "moved aside"), or an empty string if the host has nothing to remove."""
     if observed.data.initialised:
         return f"its data in {observed.data.path} is {'deleted' if delete_data else 'moved aside'}"
     if condition(observed) != "blank" or observed.process is not None or observed.files.proxy:

@@ -62,8 +62,7 @@ class Place:
         """Whether the host has a member that is not healthy.
 
         A host has a member if it has data, or the configuration of a member that has finished its bootstrap, because
-        the data may be missing after an earlier reboot. A server does not count as down if a certificate problem has
-        prevented its health check.
+        the data may be missing after an earlier reboot.
         """
         local, files = self.observed.local, self.observed.files
         has_formed = self.observed.data.initialised or (files.environment is not None and files.bootstrap is None)
@@ -142,8 +141,7 @@ class _Machine:
     def rank(self) -> int:
         """The sort key for the reboot order, from 0 to 3.
 
-        The controller always has rank 3. Any other machine has rank 0 if one of its members is down, because the other
-        machines would wait for it, or else rank 2 if it has a leader, or else rank 1.
+        A machine with a member that is down comes first, because the other machines would wait for it.
         """
         is_down = any(place.is_down for place in self.places)
         return 3 if self.by_hand else 0 if is_down else 1 + any(place.leads for place in self.places)
@@ -160,9 +158,7 @@ class _Machine:
 def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *, with_tasks: bool = False) -> Reboots:
     """Return the plan for a rolling reboot of the hosts' machines.
 
-    Machines that share a cluster reboot in different turns: first machines whose members are down, then followers, then
-    leaders. The controller is not rebooted; the plan's text has the command for the user. Refusals are part of the
-    result and are not raised. A machine does not reboot if any of its clusters is refused.
+    Refusals are part of the result and are not raised.
 
     :param selected: names of hosts or members, or ``all``. Without names, the machines that need a reboot are selected.
         A machine whose member is already drained is always selected.
@@ -207,14 +203,7 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
 
 
 def _find_reboot_reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
-    """Return why the machine with these hosts reboots, or an empty string if it does not reboot.
-
-    A machine whose member another run has drained always reboots. For other machines, ``selected`` decides. If it is
-    empty, the machine reboots if its system needs a reboot. Otherwise, the machine reboots if ``selected`` has ``all``,
-    or the name of one of its hosts or members.
-
-    The text lists the system's own reasons for a reboot, and only says "is selected" if there are none.
-    """
+    """Return why the machine with these hosts reboots, or an empty string if it does not reboot."""
     reasons = list(on_it[0].observed.system.reboot)
     if any(place.observed.service.away and place.observed.process is None for place in on_it):
         return "; ".join([*reasons, "its member is already drained"])
@@ -229,16 +218,8 @@ def _check_group(
 ) -> PlanRefused | None:
     """Return the exception that says why a group's machines cannot reboot in this order, or ``None`` if they can.
 
-    The reasons are:
-
-    * A machine other than the controller runs an etcd server outside this run, and downtime is not allowed.
-    * The group is a cluster, and its hosts are in several clusters or its quorum would be in danger. The controller's
-      reboot only counts with ``with_tasks``, or if the controller is the only machine of its groups to reboot.
-    * The controller is to reboot and is drained, or is the only machine of its groups to reboot without ``with_tasks``.
-
     :param order: the machines of all groups that are to reboot.
     :param places: the hosts of all groups.
-    :param with_tasks: whether the user has tasks for each machine.
     """
     refusals = Refusals(headline=f"{group.title}: nothing was changed")
     machines = [machine for machine in order if group in machine.groups]
@@ -292,14 +273,6 @@ def _refuse_shared_machine(machine: _Machine, group: Group, refusals: Refusals) 
 def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequence[Place], refusals: Refusals) -> None:
     """Add refusals for the reboots of ``machines``, in this order, that would endanger the cluster's quorum.
 
-    Without machines, nothing is refused. Otherwise, the first rule that applies decides:
-
-    1. If the hosts are in several clusters, add only that refusal.
-    2. If no member list is known, refuse only if several hosts have data, all of them are down, and downtime is not
-       allowed.
-    3. Refuse each member that does not pass the quorum gate while all members on its machine are down. Unless downtime
-       is allowed, the gate requires all other voters to be healthy. A member counts as healthy after its reboot.
-
     Members on hosts that were not observed count as healthy here. The module checks them just before each reboot.
 
     :param own: all hosts of the group.
@@ -350,10 +323,6 @@ def _make_reboot_step(
 ) -> Reboot:
     """Return a host's part of a reboot: its turn, the hosts to wait for, and the possible new leaders.
 
-    The host waits for the machines in earlier turns that share a group with its machine. Leadership may go to any other
-    member of its cluster that does not reboot in a later turn. The controller's part is marked with ``stays``.
-
-    :param turns: the turn number of each machine that has a turn.
     :param places: the hosts of all groups.
     """
     turn = turns[machine]
@@ -383,11 +352,7 @@ def _format_group_plan(
 ) -> str:
     """Format the reboot plan of one group for the terminal.
 
-    A title says how many of the group's machines reboot, including the controller. Each machine with a turn has a line
-    with its hosts and its reason. A note names the machines that should reboot, but are refused by another cluster.
-
     :param machines: all machines, including the machines that do not reboot.
-    :param turns: the turn number of each machine that has a turn.
     :param selected: the names that the user has selected. Without names, the title says that the machines need a
         reboot.
     :param controller: the controller's machine if it is to reboot, or else ``None``.

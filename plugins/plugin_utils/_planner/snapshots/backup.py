@@ -39,15 +39,8 @@ def draft_backup(view: ClusterView) -> Draft:
 def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     """Return the plan with final backup turns if scheduled backups are from another minor version than the desired one.
 
-    Only hosts with a backup timer and a backup of a known version count. The first rule that applies decides:
-
-    1. The plan is unchanged if there is no such host, if the hosts desire different minor versions, or if no healthy
-       voter can write a snapshot.
-    2. Every host whose backup is from a later minor version takes a new backup, in its own turn, because a release
-       cannot read the databases of a later release.
-    3. If the newest backup is from an earlier minor version, one voter takes a new backup, preferably a follower.
-
-    The snapshots go to the directory of the newest backup. A plan with such a backup has the kind ``converge``.
+    Every host whose backup is from a later minor version takes a new backup, because a release cannot read the
+    databases of a later release.
     """
     backups = {}
     for host, observed in view.observed.items():

@@ -39,10 +39,6 @@ def draft_usage(view: ClusterView) -> Draft:
 def draft_key_restore(view: ClusterView) -> Draft:
     """Draft a restore in which one healthy voter writes the selected keys from a snapshot or a WAL archive.
 
-    The voter on the source's host is preferred, or else a follower. If the source is on another host, an earlier turn
-    reads the source there; otherwise the voter's step reads the source itself. The draft warns if the source is from
-    another cluster.
-
     :raises PlanRefused: there is no suitable source, no voter is healthy, or the source is a member's data.
     """
     source, voters = view.options.source, view.healthy_voters()

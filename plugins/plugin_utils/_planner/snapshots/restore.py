@@ -88,11 +88,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
 
 
 def check_source(view: ClusterView) -> t.Iterator[Refusal]:
-    """Refuse a restore for which no source was found.
-
-    The refusal lists the clusters with backups if the source's text names any. Otherwise, its code depends on whether
-    any host still has data.
-    """
+    """Refuse a restore for which no source was found."""
     source = view.options.source
     if source.kind:
         return
@@ -140,11 +136,7 @@ def make_provide_step(view: ClusterView, options: ProvideOptions) -> Step:
 def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump: int) -> t.Iterator[Turn]:
     """Yield an optional turn that reads the snapshot, and a turn in which each member makes its new data from it.
 
-    The first turn is left out if the snapshot is on the controller, or is a file on the only host that needs it. The
-    snapshot stays on its host, and only passes through the controller for other hosts.
-
-    One host also tests the snapshot: the host that has read it, if that host is a member, or else the first host. In
-    check mode, only that host needs the snapshot.
+    The snapshot stays on its host, and only passes through the controller for other hosts.
 
     :param token: the cluster token, which determines the new IDs.
     :param revision_bump: by how much the revision is raised.
@@ -193,8 +185,7 @@ def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump
 def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
     """Return the turn that replaces the data on the hosts in ``new_ids``.
 
-    All servers restart at the same time, and a quorum of them must start. The leader stops last, so that it spends no
-    time on a leadership transfer.
+    The leader stops last, so that it spends no time on a leadership transfer.
 
     :param new_ids: the member IDs in the restored cluster, by host.
     """
@@ -217,12 +208,7 @@ def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> T
 
 
 def _compute_revision_bump(view: ClusterView) -> int:
-    """Return by how much the restore raises the revision, so that clients never see it decrease.
-
-    The result is ``_MIN_REVISION_BUMP`` plus the greater of two numbers: the revisions that could have been written
-    since the snapshot at ``_REVISIONS_PER_SECOND``, and the revisions by which the running cluster is ahead of the
-    snapshot.
-    """
+    """Return by how much the restore raises the revision, so that clients never see it decrease."""
     source = view.options.source
     age_seconds = max(max(observed.clock for observed in view.observed.values()) - source.time, 0)
     # After several restores, the cluster may be further ahead than the age of the snapshot suggests.
@@ -269,15 +255,7 @@ def _is_copy_onto_original(view: ClusterView) -> bool:
 
 
 def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
-    """Yield the refusals and warnings about data that a restore would lose.
-
-    A restore from a member's data is always refused while a voter is healthy. Replacing a running cluster or possibly
-    newer data, and a restore without a majority of the hosts, are refused too, but are only warnings in check mode or
-    with etcd_allow_data_loss.
-
-    Absent hosts cause a warning that they are left out. If the source is a snapshot or a WAL archive on a host, another
-    warning says that they may have a later backup.
-    """
+    """Yield the refusals and warnings about data that a restore would lose."""
     if view.options.source.kind == "data" and view.healthy_voters():
         yield Refusal.of("quorum-present", view.options.cluster)
     for risk in _find_risks(view):
@@ -299,12 +277,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
-    """Yield the refusals that etcd_allow_data_loss overrides.
-
-    For a member's data, the first says that damage may have destroyed writes. For a backup, it says that the restore
-    would replace the data of a running cluster if a voter is healthy, or else names the hosts whose data may be newer.
-    The second is about keys of the v2 API, and the third says that a majority of the hosts is absent.
-    """
+    """Yield the refusals that etcd_allow_data_loss overrides."""
     if view.options.source.loss:
         yield refuse_possible_loss(view)
     if view.options.source.kind != "data":
@@ -320,11 +293,7 @@ def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def _refuse_lost_revisions(view: ClusterView) -> Refusal:
-    """Return the refusal to replace the data of a running cluster, with the number of revisions that would be lost.
-
-    The number is only given if the source's revision is known and not above the cluster's revision. The refusal has a
-    different code if the source is from another cluster, or else if the cluster was restored after the source's time.
-    """
+    """Return the refusal to replace the data of a running cluster, with the number of revisions that would be lost."""
     source, voters = view.options.source, view.healthy_voters()
     revision = max(status.revision for _desired, status in voters)
     is_known = 0 < source.revision <= revision
@@ -339,11 +308,7 @@ def _refuse_lost_revisions(view: ClusterView) -> Refusal:
 
 
 def _may_have_newer_data(observed: ObservedHost) -> bool:
-    """Return whether a host has data that may contain writes.
-
-    The data of an unused server that a package has started does not count. Nor does restored data that has never
-    served: its host has no configuration yet, or the data is still in term 1.
-    """
+    """Return whether a host has data that may contain writes."""
     if observed.data.salvage is not None:
         return True
     # The first leader begins the second term.
@@ -355,7 +320,7 @@ def _may_have_newer_data(observed: ObservedHost) -> bool:
 def _check_snapshot_version(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse each host whose desired minor version is 3.6 or later, but older than the snapshot's minor version.
 
-    Such a release cannot read the snapshot. Nothing is refused if the snapshot's version is unknown.
+    Such a release cannot read the snapshot.
     """
     version = Version.parse_or_none(view.options.source.version)
     for desired in view.desired:

@@ -29,15 +29,6 @@ _TOKEN_SETTINGS = ("ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_DISCOVERY_TOKEN", "ETCD_D
 def draft_bootstrap(view: ClusterView) -> Draft | None:
     """Draft a new, resumed or repeated bootstrap. Return ``None`` if the cluster may have formed already.
 
-    The data matches a known token if that token and the desired peer URLs yield the cluster ID and the member IDs in
-    the data of all hosts. The first rule that applies decides:
-
-    1. If any host is neither blank nor still waiting in its bootstrap, return ``None``.
-    2. If no host has data, draft a first start.
-    3. If the data matches a token, and no WAL has more entries than there are desired members, resume the bootstrap.
-    4. If the data matches no token, and all WALs have only their initial entries, move the data aside and start again.
-    5. Otherwise, return ``None``.
-
     :raises PlanRefused: hosts are absent although nothing was written yet, or the chosen draft is refused.
     """
     if any(condition(view.observed[desired.host]) not in ("blank", "waiting") for desired in view.desired):
@@ -57,10 +48,10 @@ def draft_bootstrap(view: ClusterView) -> Draft | None:
 
 
 def fresh_token(cluster: str, observed: t.Mapping[str, ObservedHost]) -> str:
-    """Return a token that no bootstrap has used. It is a valid discovery token, whatever the cluster's name is.
+    """Return a token that no bootstrap has used.
 
-    The token is the name ``cluster``, shortened and with unsafe characters replaced, followed by a hash. The hash is
-    derived from the random nonces in the observations, so that the same input gives the same token.
+    The token is a valid discovery token, whatever the cluster's name is. It is derived from the random nonces in the
+    observations, so that the same input gives the same token.
     """
     seed = "\n".join([cluster, *(observed[host].nonce for host in sorted(observed))])
     name = re.sub(r"[^A-Za-z0-9._-]+", "-", cluster)[:64]
@@ -70,8 +61,7 @@ def fresh_token(cluster: str, observed: t.Mapping[str, ObservedHost]) -> str:
 def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
     """Return whether a host is still bootstrapping and its WAL has only the initial entries, one for each member.
 
-    Nothing has been written to such a member. The members are counted in the host's ``ETCD_INITIAL_CLUSTER``, or else
-    in the desired state.
+    Nothing has been written to such a member.
     """
     size = len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
     is_waiting = condition(view.observed[desired.host]) == "waiting"
@@ -80,12 +70,6 @@ def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
 
 def _draft_first_start(view: ClusterView) -> Draft:
     """Draft the first start of all members at the same time, except the hosts in etcd_remove_members.
-
-    If no host remains, the draft does nothing. The turn succeeds once a quorum has started; with a discovery service,
-    all members must start.
-
-    The cluster token is etcd_bootstrap_token, or else the token of a server that is already starting, or else a new
-    token. The messages name the token, and warn of a reused token and of incomplete data.
 
     :raises PlanRefused: hosts are absent, or a bootstrap by discovery has no discovery service.
     """
@@ -117,8 +101,6 @@ def _draft_first_start(view: ClusterView) -> Draft:
 
 def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: str) -> Draft:
     """Draft the rest of an interrupted bootstrap that never reached a quorum, so all WALs have only initial entries.
-
-    In one turn, the hosts with data start, and the other hosts bootstrap statically with the same ``token``.
 
     :raises PlanRefused: a version change or a move of the data is refused.
     """
@@ -212,9 +194,7 @@ def _warn_of_reused_token(view: ClusterView) -> t.Iterator[Message]:
 def _make_first_settings(view: ClusterView, desired: Desired, token: str) -> dict[str, str]:
     """Return the environment variables with which a member bootstraps a new cluster.
 
-    A static bootstrap lists all desired members in ``ETCD_INITIAL_CLUSTER``. The other methods leave that variable
-    empty, which etcd treats as unset, and add the settings in ``desired.first_start``. The cluster state is ``new``.
-    ``ETCD_INITIAL_CLUSTER_TOKEN`` is set to ``token``, except with a discovery service.
+    etcd treats an empty ``ETCD_INITIAL_CLUSTER`` as unset.
     """
     if desired.bootstrap == "static":
         return _make_static_settings(view, token)
@@ -234,8 +214,7 @@ def _make_static_settings(view: ClusterView, token: str) -> dict[str, str]:
 def _find_token_in_progress(view: ClusterView) -> str:
     """Return the cluster token of the first server that is running or starting with a token, or an empty string.
 
-    The token must be reused, because a server that has just started may write its data at any time. Hosts that
-    bootstrap through a discovery service are skipped, because that service needs a new token.
+    The token must be reused, because a server that has just started may write its data at any time.
     """
     for desired in view.desired:
         if desired.bootstrap == "discovery":
@@ -250,10 +229,7 @@ def _find_token_in_progress(view: ClusterView) -> str:
 
 
 def _find_common_token(view: ClusterView, with_data: t.Sequence[Desired]) -> str | None:
-    """Return the token that, with the desired peer URLs, yields the IDs in the data of all hosts, or ``None``.
-
-    Only the tokens from ``_list_tokens`` are tried.
-    """
+    """Return the token that, with the desired peer URLs, yields the IDs in the data of all hosts, or ``None``."""
     data = {desired.host: view.observed[desired.host].data for desired in with_data}
     for token in _list_tokens(view):
         ids = {desired.host: member_id(desired.peer_urls, token) for desired in view.desired}
@@ -266,8 +242,7 @@ def _find_common_token(view: ClusterView, with_data: t.Sequence[Desired]) -> str
 def _list_tokens(view: ClusterView) -> list[str]:
     """Return the tokens that a bootstrap of these hosts may have used, without duplicates.
 
-    These are etcd_bootstrap_token, and then the tokens in each host's bootstrap settings and running server. An
-    interrupted run may have left several tokens.
+    An interrupted run may have left several tokens.
     """
     tokens = [view.options.token]
     for desired in view.desired:

@@ -30,11 +30,6 @@ from .last_membership import count_voters, find_last_member_list, find_moved_mem
 def draft_cold_start(view: ClusterView) -> Draft:
     """Draft the start of the members that have their data, in a cluster without a quorum.
 
-    If the hosts have data of several clusters, one cluster is chosen. Hosts with damaged data or a copy of another
-    member's data do not start. Members with new addresses wait if the other members form a quorum; otherwise the plan
-    also updates the member list. Voters that were added but have never started are bootstrapped if the quorum needs
-    them. Fewer members than a quorum only start if absent hosts may complete the quorum.
-
     :raises PlanRefused: too few members have their data, these members cannot start as desired, or hosts have copied
         data or data of several clusters, and etcd_replace_members does not resolve that.
     """
@@ -105,10 +100,7 @@ def _describe_unusable_data(desired: Desired, observed: ObservedHost) -> str:
 
 
 def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
-    """Warn that the quorum was lost again if this is not the run's first plan for the cluster.
-
-    If etcd_remove_members or etcd_replace_members is set, also warn that these changes wait for a quorum.
-    """
+    """Warn that the quorum was lost again if this is not the run's first plan for the cluster."""
     if view.options.again:
         yield PlanWarning(
             "the quorum that this run restored was lost again: check the servers' logs before you run again"
@@ -132,9 +124,6 @@ def _start_together(
     view: ClusterView, with_data: t.Sequence[Desired], first_starts: t.Sequence[Step], needed: int
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns in which the members start at the same time, and warnings about postponed restarts.
-
-    The first turn has the ``first_starts`` and the members ``with_data``. Members with a nearly empty WAL start in a
-    second turn, unless the quorum needs them. Empty turns are left out.
 
     A running member with changed settings gets a warning instead of a restart if any member is down or starts for the
     first time, because starting that member may be enough for a quorum.
@@ -165,8 +154,8 @@ def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
 
     The caller must have found that too few voters are still at their listed addresses to form a quorum.
 
-    The first turn starts all voters but one, without waiting for a quorum. The member with the newest WAL starts in the
-    second turn and updates the member list: it can become the leader, and it reaches all other members.
+    The member with the newest WAL starts in the second turn and updates the member list: it can become the leader, and
+    it reaches all other members.
     """
     newest = max(voters, key=lambda desired: log_end(view.observed[desired.host].data))
     others = tuple(
@@ -188,10 +177,7 @@ def _draft_minority_start(
 ) -> Draft:
     """Draft one turn that starts the members that are down, although they are fewer than a quorum.
 
-    Members whose WAL has only the initial entries are not started.
-
     :param size: the number of voters in the cluster.
-    :param messages: the messages so far, which the draft keeps.
     :raises PlanRefused: there is no member to start, a desired host is not in ``with_data``, these hosts and the absent
         hosts together are not a quorum, or a version change is refused.
     """
@@ -213,9 +199,6 @@ def _draft_minority_start(
 def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
     """Yield one refusal for each host, and then one refusal for the cluster's lost quorum.
 
-    A host's refusal says whether the host has damaged data, has lost its data, is down, runs without a quorum, or
-    is absent.
-
     :param size: the number of voters in the cluster.
     """
     for desired in view.desired:
@@ -236,9 +219,6 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:
     """Return the members that start first, in the order of the inventory.
 
-    These are all members whose WAL has more than the initial entries. If they are fewer than ``needed``, the size of a
-    quorum, members with a nearly empty WAL fill the gap, and running members are preferred.
-
     A nearly empty WAL may belong to a disk that was lost and replaced. Its member must not vote before the members that
     know what was written. If exactly a quorum starts, every vote is needed, and the longest raft log wins the election.
     """
@@ -251,10 +231,6 @@ def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], need
 
 def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Step]:
     """Return the first starts of voters that were added but have never started.
-
-    Only hosts that are not in ``with_data`` count. If a running server still has a member list, the host must match a
-    voter in that list that has not started. Without a list, the host's bootstrap settings must have the cluster state
-    ``existing``.
 
     Usually this is the second member of a cluster: once it is added, the first member has no majority alone. Founding
     members (cluster state ``new``) are always excluded, because they may have lost acknowledged writes that the other
@@ -281,7 +257,7 @@ def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -
 
 
 def _make_start_step(view: ClusterView, desired: Desired) -> Step:
-    """Return the ``start`` step of a member with data. Its reason says if it is down, must restart, or only waits."""
+    """Return the ``start`` step of a member with data."""
     observed = view.observed[desired.host]
     if observed.process is None:
         reason = "is down, and the cluster has no quorum"

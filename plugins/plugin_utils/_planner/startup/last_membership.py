@@ -24,10 +24,7 @@ def log_end(data: ObservedData) -> tuple[int, int]:
 
 
 def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
-    """Return the last known member list of the running server with the highest applied index, or ``None``.
-
-    Only servers on desired hosts that report both a status and such a list count.
-    """
+    """Return the last known member list of the running server with the highest applied index, or ``None``."""
     lists = [
         (local.status.raft_applied_index, local.last_known)
         for local in (view.observed[desired.host].local for desired in view.desired)
@@ -39,7 +36,7 @@ def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
 def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
     """Return one ``Member`` for each distinct member ID in the data of these hosts.
 
-    The members have no names. They have peer URLs if the newest WAL of any observed host contains the URLs.
+    The members have no names.
     """
     urls = _read_peer_urls_from_wal(view)
     ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
@@ -47,12 +44,7 @@ def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> l
 
 
 def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dict[str, tuple[str, ...]]:
-    """Return the listed peer URLs, by host, of the members that are desired at other URLs.
-
-    The listed URLs come from the newest WAL or, if that WAL has none, from the last known member list of a running
-    server. For a member that this source lacks, the URLs in its last configuration are used. A member without known
-    URLs is left out.
-    """
+    """Return the listed peer URLs, by host, of the members that are desired at other URLs."""
     listed = _read_peer_urls_from_wal(view)
     listed = listed or {member.id: member.peer_urls for member in find_last_member_list(view) or ()}
     moved = {}
@@ -65,17 +57,6 @@ def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dic
 
 def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
     """Return the estimated number of voters, and a warning about hosts that are assumed to be new.
-
-    The first rule that applies decides:
-
-    1. If a running server has a last known member list, count its voters.
-    2. If a host waits in a bootstrap whose settings list no members, as with discovery, count all desired and absent
-       hosts.
-    3. Count the hosts that may be members, and the absent hosts as far as the cluster's configured size allows. The
-       result is at least the size of any unfinished bootstrap.
-
-    Only the last rule warns. It names the hosts without a sign of membership, such as blank hosts, unless they are in
-    etcd_remove_members.
 
     An underestimate is safe, because the servers themselves use the real number from their WALs.
     """
@@ -108,12 +89,7 @@ def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
 
 
 def _may_be_member(view: ClusterView, desired: Desired) -> bool:
-    """Return whether a host may be a member.
-
-    A host with data may be a member. A host without data may also be a member, unless it is blank, is named in
-    etcd_remove_members, or has bootstrap settings whose members and token yield a cluster ID that no desired host has
-    in its data.
-    """
+    """Return whether a host may be a member."""
     observed = view.observed[desired.host]
     if observed.data.initialised:
         return True

@@ -23,13 +23,6 @@ def cancel_downgrade(
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns with a step that cancels a downgrade in progress, and a note about the cancellation.
 
-    The turns are unchanged, and there is no note, if no downgrade is in progress, or if any ``staying`` member desires
-    the downgrade's minor version or an older version.
-
-    Otherwise, the first step that starts or restarts a server or syncs its files also cancels the downgrade. Without
-    such a step, a turn on the first healthy staying member is appended. If no such member is healthy, only the note is
-    added.
-
     :param listed: the listed members, by host.
     """
     target = find_agreed_versions(view).target

@@ -41,9 +41,6 @@ def list_intermediate_versions(
 ) -> tuple[Version, ...]:
     """Return the intermediate releases of an upgrade from ``oldest`` to ``desired``, without these two versions.
 
-    The result has the newest known release of each minor version in between. It also has a newer release of the current
-    minor version if ``oldest`` is too old for the next minor version.
-
     :param through: releases to use instead of the newest known release of their minor version.
     """
     newest = {release[:2]: release for release in (*map(Version.parse, RELEASES), *sorted(through))}
@@ -67,13 +64,8 @@ def plan_steps(
 ) -> Plan:
     """Return the plan for the first step of an upgrade, with forecasts of the later steps in ``Plan.later``.
 
-    With a single step, the result is an ordinary plan. If the run has already changed the cluster (``options.again``)
-    and that plan upgrades members, it is the last step of an upgrade, and gets a backup and a title.
-
-    With several steps, each step that upgrades members begins with a backup, and the plan's title lists the versions.
-    Later steps are planned as if the earlier steps had succeeded, without removals, replacements or absent hosts. All
-    steps but the last keep only the turns that change servers. With ``options.again``, the later steps are checked but
-    not returned.
+    With a single step, the result is an ordinary plan. With ``options.again``, the later steps are checked but not
+    returned.
 
     :param steps: the desired members at each step.
     :param rename: returns a desired member under another name.
@@ -129,8 +121,6 @@ def _check_missing_members(
 
     This run cannot upgrade such a member. It would keep the cluster version from advancing, and the second step would
     fail.
-
-    A member passes if a desired host that is not drained has the member's data or is desired at one of its peer URLs.
     """
     why = {missing.name: f"its host {missing.host} {missing.why}" for missing in absent}
     away = {host for host, seen in observed.items() if seen.process is None and seen.service.away}
@@ -159,8 +149,6 @@ def _prepend_backup(
 ) -> Plan:
     """Return the plan with a backup as its new first turn, if a server gets a newer version and there is a quorum.
 
-    The snapshot goes to ``options.backup_dir``. Without an upgrade or a quorum, the plan is unchanged.
-
     :raises PlanRefused: the backup is refused, for example because no voter can write a snapshot.
     """
     versions = [(observed[desired.host].version, Version.parse(desired.version)) for desired in desired_hosts]
@@ -177,11 +165,7 @@ def _prepend_backup(
 def _forecast_observations(
     desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]
 ) -> dict[str, ObservedHost]:
-    """Return the observations, by host, that are expected once all these members are healthy and run as desired.
-
-    The member list has exactly these members, all as voters. A host without data gets its inventory name as its member
-    ID. The observations of other hosts are unchanged.
-    """
+    """Return the observations, by host, that are expected once all these members are healthy and run as desired."""
     ids = {desired.host: observed[desired.host].data.member_id or desired.host for desired in desired_hosts}
     members = tuple(
         Member(ids[desired.host], desired.name, desired.peer_urls, desired.client_urls) for desired in desired_hosts

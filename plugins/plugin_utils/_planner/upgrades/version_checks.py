@@ -63,8 +63,6 @@ def check_version_changes(
 ) -> tuple[dict[str, VersionPath], list[Message]]:
     """Return what each allowed version change requires, by host, and the notes and refusals for these hosts.
 
-    Hosts without data, or without a known change of version, are skipped.
-
     :param has_quorum: whether the cluster has a quorum. Without a quorum, a change that needs a raft snapshot is
         refused.
     """
@@ -92,12 +90,7 @@ def check_version_changes(
 
 
 def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Iterator[Refusal]:
-    """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log.
-
-    A ``joining`` host is refused unless its minor version is the cluster's version or the next one. Otherwise, it is
-    refused if it desires 3.7 (``MINOR_WITHOUT_V2_REQUESTS``) or later while a host that is not joining has an older
-    version. Nothing is refused if the cluster version is unknown.
-    """
+    """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log."""
     cluster = find_cluster_version(view)
     if cluster is None:
         return
@@ -118,9 +111,7 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
 def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
     """Warn if a member runs a release that may fail to restart after a member removal, and a removal is expected.
 
-    A removal is expected if etcd_remove_members, etcd_replace_members or etcd_replace_lost is set, or if the cluster
-    has data centers for a switchover. With etcd_replace_lost, the warning appears before any member has lost its data,
-    so that there is time to upgrade.
+    With etcd_replace_lost, the warning appears before any member has lost its data, so that there is time to upgrade.
     """
     hosts = hosts_that_fail_after_removal(view.observed)
     options = view.options
@@ -135,14 +126,6 @@ def _find_obstacle(
     view: ClusterView, desired: Desired, before: Version, path: VersionPath, *, has_quorum: bool
 ) -> VersionPath | None:
     """Return a refused path for the first obstacle to a version change that etcd itself allows, or ``None``.
-
-    The obstacles are, in this order:
-
-    * authentication is enabled, and the change is between 3.4 and a later version
-    * the v2 API is enabled, and the new version no longer has it
-    * a raft snapshot is needed, but the server is unmanaged, the cluster has no quorum, or the host has lost an address
-      of the previous configuration
-    * a downgrade must be enabled, but the server is down
 
     :param before: the server's current version.
     :param path: what the change requires according to ``version_path``.

@@ -66,17 +66,7 @@ def restart_reason(desired: Desired, observed: ObservedHost) -> str:
 def version_path(
     before: Version, after: Version, agreed: AgreedVersions, data: ObservedData, *, allow_downgrade: bool = False
 ) -> VersionPath:
-    """Return what a server with this data needs to go directly from ``before`` to ``after``, or a refusal code.
-
-    The first rule that applies decides:
-
-    1. A change within a minor version needs nothing.
-    2. A change of the major version, and an upgrade that skips a minor version, are refused.
-    3. A downgrade needs nothing if it reverts an unfinished upgrade. Otherwise, it must be allowed or have begun, and
-       may be refused (see ``_find_downgrade_path``).
-    4. An upgrade is refused if ``before`` is older than the oldest release from which the new version can be reached.
-    5. Any other upgrade may need a raft snapshot, or is refused because of v2 data (see ``_find_upgrade_path``).
-    """
+    """Return what a server with this data needs to go directly from ``before`` to ``after``, or a refusal code."""
     if before[:2] == after[:2]:
         return VersionPath()
     if after[0] != before[0] or after[1] > before[1] + 1:
@@ -92,15 +82,7 @@ def version_path(
 def _find_downgrade_path(
     before: Version, after: Version, agreed: AgreedVersions, *, allow_downgrade: bool
 ) -> VersionPath:
-    """Return what a downgrade to an older minor version requires, or the code of its refusal.
-
-    If no downgrade to that version has begun and the cluster version is not newer than ``after``, an unfinished upgrade
-    is reverted, which needs nothing.
-
-    Any other downgrade is refused for the first of these reasons: it skips a minor version, its target is older than
-    ``MIN_DOWNGRADE_TARGET``, the cluster version is unknown, or it is neither allowed nor has begun. If it is accepted
-    and ``before`` is 3.6 or later, the cluster's downgrade must be enabled first.
-    """
+    """Return what a downgrade to an older minor version requires, or the code of its refusal."""
     begun = agreed.target is not None and agreed.target[:2] == after[:2]
     if not begun and agreed.cluster is not None and agreed.cluster[:2] <= after[:2]:
         return VersionPath()  # an unfinished upgrade may be reverted
@@ -116,14 +98,7 @@ def _find_downgrade_path(
 
 
 def _find_upgrade_path(after: Version, data: ObservedData) -> VersionPath:
-    """Return a path with the raft index that a snapshot must cover before an upgrade, or with a refusal code.
-
-    An upgrade to a version before 3.6 needs nothing. Other upgrades are refused if the WAL was not checked, and an
-    upgrade to 3.6 also if the data has v2 keys or v2 writes.
-
-    The snapshot must cover the WAL entry at ``data.promotion_index``. It must also cover the last v2 request if the new
-    version is later than 3.6, or if the WAL has v2 reads. The index 0 means that no snapshot is needed.
-    """
+    """Return a path with the raft index that a snapshot must cover before an upgrade, or with a refusal code."""
     if after[:2] < MINOR_WITHOUT_V2_KEYS:
         return VersionPath()
     if data.v2_index is None:

@@ -167,10 +167,7 @@ class Server(t.NamedTuple):
         return self.performance.after.series.get(series, 0.0)
 
     def setting(self, name: str) -> str:
-        """Return a setting's effective value, normalized so that ``1h`` and ``60m`` are equal.
-
-        etcd's default applies to an unset setting. If the server's version is unknown, 3.4 is assumed.
-        """
+        """Return a setting's effective value, normalized so that ``1h`` and ``60m`` are equal."""
         return effective_value(name, self.configured(name), self.host.version or _OLDEST_VERSION)
 
     def configured(self, name: str) -> str:
@@ -185,10 +182,6 @@ class Server(t.NamedTuple):
 
 def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
     """Run all checks on a cluster's measured servers, and return the findings in the order of the checks.
-
-    Each server is checked for data in a container volume, open files, memory, CPU waits, package scripts and disk
-    latency. The cluster is checked for rejected peers, network latency, leader changes, lag, clocks, compaction,
-    versions and settings.
 
     :param cluster: the cluster's name, which is the subject of the findings that concern no single member.
     """
@@ -248,10 +241,6 @@ def _check_disk(server: Server) -> str:
 def _check_write_latency(server: Server, writes: str, series: str, limit: float) -> str:
     """Describe the latency in the histogram ``series`` if it exceeds the limit, or else return an empty string.
 
-    The writes during the measurement are checked first. If they are within the limit but fewer than 100, all writes
-    since the server's start are checked, provided that there are at least 1,000 and the server started within the last
-    day.
-
     :param writes: what the message calls these writes.
     :param limit: the acceptable 99th percentile in seconds. It is raised for a server that waits for a CPU.
     """
@@ -283,10 +272,7 @@ def _check_source_addresses(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_network(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``network-slow`` if the longest round trip between two members exceeds the heartbeat interval.
-
-    The interval is the setting of the member that measured this round trip.
-    """
+    """Yield ``network-slow`` if the longest round trip between two members exceeds the heartbeat interval."""
     names = {server.id: server.name for server in servers}
     peers = [(peer.round_trip, server, peer) for server in servers for peer in server.performance.peers]
     if not peers:
@@ -313,8 +299,7 @@ def _check_lag(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``member-lags`` for each voter that lacks more than ``MAX_LAG_ENTRIES`` of the leader's earlier commits.
 
     The voter's applied index is compared with the leader's first sample, which must be at least a second older after a
-    correction for the clocks. That avoids false findings in a busy cluster. Voters that have applied nothing since
-    their start, or whose clock the leader has not measured, are skipped. Nothing is yielded without a leader.
+    correction for the clocks. That avoids false findings in a busy cluster.
     """
     leader = next((server for server in servers if server.value("etcd_server_is_leader")), None)
     if leader is None:
@@ -338,8 +323,8 @@ def _check_lag(servers: t.Sequence[Server]) -> _Evidence:
 def _check_clocks(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``clock-differs`` for each member whose clock is too far from the median clock.
 
-    The offsets are taken from the member that has measured the most peers. The difference must exceed
-    ``MAX_CLOCK_DIFFERENCE_SECONDS`` plus the uncertainty of the measurement, which is half of the round trips.
+    The difference must exceed ``MAX_CLOCK_DIFFERENCE_SECONDS`` plus the uncertainty of the measurement, which is half
+    of the round trips.
     """
     viewer = max(servers, key=lambda server: len(server.performance.peers))
     names = {server.id: server.name for server in servers}
@@ -357,11 +342,7 @@ def _check_clocks(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_compaction(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately.
-
-    Auto-compaction must be off on all servers. The server that has run longest must have more than
-    ``MAX_HISTORY_REVISIONS`` revisions since its last compaction, and have compacted more than a day ago or never.
-    """
+    """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately."""
     if any(server.setting("auto-compaction-retention") != "0s" for server in servers):
         return
     server = max(servers, key=lambda candidate: candidate.age)
@@ -389,11 +370,7 @@ def _check_versions(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_settings(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``settings-differ`` if members other than standby members differ in any of the ``_COMMON_SETTINGS``.
-
-    These are the settings for the Raft timing, the quota, the request limits and auto-compaction. Their effective
-    values are compared.
-    """
+    """Yield ``settings-differ`` if members other than standby members differ in any of the ``_COMMON_SETTINGS``."""
     differences = []
     servers = [server for server in servers if not server.stands_by]  # standby members have no quota
     for name in _COMMON_SETTINGS:

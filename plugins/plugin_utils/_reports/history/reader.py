@@ -18,10 +18,6 @@ Log = t.Mapping[str, t.Any]
 def choose_readers(logs: t.Mapping[str, Log]) -> dict[str, str]:
     """Map each host to the host whose WAL is read for its cluster.
 
-    That is the host whose WAL covers most of the requested period, among the members that were not lagging. Hosts are
-    in one cluster if they have the same cluster name and share a cluster ID. A host without IDs belongs to the first
-    cluster with its cluster name.
-
     :param logs: the return value ``log`` of ``history_info``, which describes the WAL archive, by inventory host.
     """
     clusters: list[list[str]] = []

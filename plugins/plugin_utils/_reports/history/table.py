@@ -27,9 +27,8 @@ def with_median_times(
 ) -> t.Iterator[dict[str, t.Any]]:
     """Yield each change with its ``time`` set to the median of the times at which the members recorded it.
 
-    With an even number of times, the lower of the middle two is taken. The median is used because a member that was
-    down receives the changes late. The change's own time only counts if it is exact. ``first`` is set to the earliest
-    time, and ``exact`` to true. A change without any usable time is yielded unchanged.
+    The median is used because a member that was down receives the changes late. ``first`` is set to the earliest time,
+    and ``exact`` to true.
 
     :param others: a list for each member, in the order of ``changes``: the time in seconds since the epoch at which the
         member's WAL had each change, or ``None`` if that is unknown.
@@ -44,14 +43,10 @@ def with_median_times(
 def format_history(result: Data, keys: t.Sequence[str], restore: str, *, values: bool = False, source: str = "") -> str:
     """Format the history as a title and a table for a terminal, followed by notes.
 
-    The notes cover omitted changes, inexact times, gaps in the WAL, and how to restore deleted keys. Times are in the
-    controller's time zone, or in UTC if the zone's offset changes within the period.
-
     :param result: the result of the module ``history_info``, with ``changes``, ``since``, ``until``, ``gaps`` and
         ``more``.
     :param keys: the key prefixes that the user asked for. They only appear in the title.
     :param restore: the command that restores the cluster.
-    :param values: whether to add a column with the values.
     :param source: words for the title that say where the changes were read.
     """
     changes = result["changes"]
@@ -90,12 +85,7 @@ def _local_time(moment: float) -> dt.datetime:
 
 
 def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bool) -> list[str]:
-    """Return the table cells for one change: the time, revision, description, users and members.
-
-    The time is in ``zone``, to a tenth of a second. It includes the date if the table covers ``several_days``, and is
-    marked if it is inexact. The description says if it is uncertain that the change was applied. ``values`` adds a cell
-    with the value. Newlines are escaped.
-    """
+    """Return the table cells for one change: the time, revision, description, users and members."""
     moment = dt.datetime.fromtimestamp(change["time"], zone)
     clock = f"{moment:%H:%M:%S}.{moment.microsecond // 100_000}"
     users, members = (" or ".join(each or "-" for each in change[name]) for name in ("users", "members"))
@@ -111,11 +101,7 @@ def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bo
 
 
 def _keys_text(change: Data) -> str:
-    """Describe a change of keys, such as "/app/a deleted" or "15 keys written, below /app/".
-
-    A single key that was written also has its size. Keys that were deleted because their lease ended are described as
-    such. Long names are shortened.
-    """
+    """Describe a change of keys, such as "/app/a deleted" or "15 keys written, below /app/"."""
     first, count = change["key_changes"][0], change["count"]
     if count > 1:
         actions = {key["action"] for key in change["key_changes"]}
@@ -144,8 +130,8 @@ def _value_text(change: Data) -> str:
 def _restore_hint(changes: t.Sequence[Data], restore: str) -> list[str]:
     """Return a line with the command that restores the keys of the largest deletion, or an empty list without one.
 
-    Only deletions with an exact time and a prefix without escapes count, and not the end of a lease. The command
-    restores the state just before the deletion, and does not overwrite existing keys that have the same prefix.
+    The command restores the state just before the deletion, and does not overwrite existing keys that have the same
+    prefix.
 
     :param restore: the command that restores the cluster, to which the options are appended.
     """

@@ -22,10 +22,7 @@ NOTICE_LIFETIME = dt.timedelta(hours=1)
 
 
 def parse_alerts(alerts: str) -> list[dict[str, t.Any]]:
-    """Parse a percent-encoded JSON list of alerts.
-
-    :raises InvalidInput: the string is not such a list, or an alert has no labels.
-    """
+    """Parse a percent-encoded JSON list of alerts."""
     try:
         return [{**alert, "labels": dict(alert["labels"])} for alert in json.loads(urllib.parse.unquote(alerts))]
     except (KeyError, TypeError, ValueError):
@@ -33,10 +30,7 @@ def parse_alerts(alerts: str) -> list[dict[str, t.Any]]:
 
 
 def parse_timestamp(text: str) -> float:
-    """Convert a timestamp from ansible-rulebook to seconds since the epoch. Without a time zone, it is local time.
-
-    :raises InvalidInput: the string is not a timestamp.
-    """
+    """Convert a timestamp from ansible-rulebook to seconds since the epoch. Without a time zone, it is local time."""
     try:
         return parse_time(text)
     except ValueError:
@@ -46,7 +40,7 @@ def parse_timestamp(text: str) -> float:
 def send(alertmanager: str, notices: t.Mapping[str, str]) -> None:
     """Send each cluster's notice to Alertmanager as the critical alert ``etcdNeedsPerson``.
 
-    The alert expires after ``NOTICE_LIFETIME``, which is one hour. An empty notice resolves the cluster's alert.
+    An empty notice resolves the cluster's alert.
 
     :param alertmanager: the base URL of Alertmanager.
     :param notices: the text of the notice by cluster name. Nothing is sent if the mapping is empty.

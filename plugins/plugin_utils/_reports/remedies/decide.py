@@ -63,9 +63,7 @@ class Attempt:
 def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
     """Return the remedies for the firing alerts of an Alertmanager notification. Unknown alerts are ignored.
 
-    Each alert must have ``labels``. An alert is identified by its labels ``alertname`` and ``alarm_type``, and belongs
-    to the cluster in its label ``cluster``. There is one remedy for each cluster and playbook. If an alert of a cluster
-    needs an operator, that cluster only gets manual remedies.
+    If an alert of a cluster needs an operator, that cluster only gets manual remedies.
     """
     names_by_cluster: dict[str, set[str]] = {}
     for alert in alerts:
@@ -77,10 +75,7 @@ def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
 
 
 def _cluster_remedies(cluster: str, names: t.AbstractSet[str]) -> t.Iterator[Remedy]:
-    """Yield a remedy for each playbook that the alerts ``names`` of one cluster call for.
-
-    If any alert needs an operator, only the manual remedies are yielded.
-    """
+    """Yield a remedy for each playbook that the alerts ``names`` of one cluster call for."""
     table = MANUAL if names & MANUAL.keys() else AUTOMATIC
     for playbook in dict.fromkeys(table.values()):
         causes = tuple(name for name in table if name in names and table[name] == playbook)
@@ -102,8 +97,7 @@ def has_run_since(remedy: Remedy, attempts: t.Iterable[Attempt], time: float, no
 def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
     """Return why a remedy must not run automatically, or an empty string if it may run.
 
-    Either its alerts need an operator, or its playbook has already run ``MAX_RUNS_PER_DAY`` times for the cluster, with
-    any outcome, in the 24 hours before ``now`` (seconds since the epoch).
+    ``now`` is in seconds since the epoch.
     """
     if not remedy.automatic:
         return MIXED if "etcdClustersMixed" in remedy.alerts else AT_STAKE
@@ -118,10 +112,9 @@ def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
 def needs_operator(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
     """Return why a cluster's status needs an operator and which playbook to start with, or two empty strings.
 
-    An operator is needed if the hosts are or may be in several clusters, or else if the status does not confirm a
-    quorum, which includes an empty status. The status is checked because alerts may arrive late.
+    The status is checked because alerts may arrive late.
 
-    :param shown: the ``ClusterStatus`` as a dictionary, as ``Inventory.status`` returns it.
+    :param shown: the ``ClusterStatus`` as a dictionary, which may be empty.
     """
     if shown.get("parts") or shown.get("unidentified"):
         return MIXED, MANUAL["etcdClustersMixed"]
@@ -138,8 +131,7 @@ def _matching_attempts(remedy: Remedy, attempts: t.Iterable[Attempt]) -> t.Itera
 def failure(outcome: t.Mapping[str, t.Any]) -> str:
     """Describe why a run failed, given the content of its outcome file, or return an empty string if it succeeded.
 
-    The text has a headline, and a line for each refusal, host error and unreachable host. A run without an outcome
-    counts as killed.
+    A run without an outcome counts as killed.
     """
     if outcome.get("outcome") in SUCCESS:
         return ""

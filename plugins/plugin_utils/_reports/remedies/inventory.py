@@ -51,20 +51,15 @@ class Inventory:
         self.clusters = _hosts_by_cluster(self.path, loader)
 
     def command(self, cluster: str, playbook: str) -> list[str]:
-        """Build the ``ansible-playbook`` arguments that run ``playbook``, which may have options, for one cluster.
-
-        The command has ``--limit`` with the cluster's hosts if the inventory has several clusters.
-        """
+        """Build the ``ansible-playbook`` arguments that run ``playbook``, which may have options, for one cluster."""
         limit = [] if len(self.clusters) == 1 else [f"--limit={','.join(self.clusters[cluster])}"]
         return ["ansible-playbook", f"--inventory={self.path}", *limit, *playbook.split()]
 
     def run(self, command: t.Sequence[str]) -> dict[str, t.Any]:
         """Run an ``ansible-playbook`` command while showing its output, and return the content of its outcome file.
 
-        The command runs in the inventory's directory, without standard input, without ansible-runner's environment
-        changes, and with ``ANSIBLE_CALLBACKS_ENABLED`` set to only the callback ``outcome``, which documents the
-        result's keys. The exit status is ignored. Return an empty dictionary if the run wrote no outcome, for example
-        because it was killed.
+        The callback ``outcome`` documents the result's keys. The exit status is ignored. Return an empty dictionary if
+        the run wrote no outcome, for example because it was killed.
         """
         with tempfile.TemporaryDirectory() as directory:
             outcome = os.path.join(directory, "outcome.json")
@@ -119,8 +114,7 @@ class Inventory:
     def record(self, attempt: Attempt) -> None:
         """Save an attempt in ``remedies.json``, replacing any attempt with the same time. The last 100 are kept.
 
-        The attempt gets this inventory's name. The directory is created if needed, and a lock guards against concurrent
-        runs.
+        The directory is created if needed, and a lock guards against concurrent runs.
 
         :raises OSError: the file cannot be written.
         """
@@ -146,12 +140,7 @@ def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:
 
 
 def users_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Return a copy of an environment without the changes that ansible-runner has made to it.
-
-    This removes ansible-runner's variables for the cache, retry files and the stdout callback, the last directory of
-    ``ANSIBLE_CALLBACK_PLUGINS``, and ``ANSIBLE_HOST_KEY_CHECKING=False``. ``ANSIBLE_CALLBACK_PLUGINS`` is an empty
-    string if no directory remains, even if the variable was unset.
-    """
+    """Return a copy of an environment without the changes that ansible-runner has made to it."""
     variables = {name: value for name, value in environment.items() if name not in _RUNNER_VARIABLES}
     # ansible-runner appends its own plugin directory, whose callback adds event data to each line of output.
     variables["ANSIBLE_CALLBACK_PLUGINS"] = variables.get("ANSIBLE_CALLBACK_PLUGINS", "").rpartition(os.pathsep)[0]

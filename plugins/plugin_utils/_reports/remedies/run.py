@@ -19,15 +19,6 @@ from .inventory import Inventory
 def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, check: bool) -> dict[str, str]:
     """Run the due remedies for the inventory's clusters, and return the notices for an operator by cluster.
 
-    For each remedy, the first of these rules applies:
-
-    1. The remedy is skipped if its cluster is not in the inventory or already has a notice, or if the remedy has
-       succeeded since the alerts were ``received``.
-    2. The cluster gets a notice if the alerts need an operator, or if the remedy has run too often.
-    3. The cluster's status is queried. If it shows a lost quorum or a split brain, the cluster gets a notice that names
-       the playbook for that case.
-    4. The remedy runs, and the cluster gets a notice if the remedy fails.
-
     :param received: the time at which the alerts arrived, in seconds since the epoch.
     :param check: whether to run the playbooks in check mode, without recording the attempts.
     :raises OSError: an attempt cannot be recorded.
@@ -50,12 +41,7 @@ def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float,
 
 
 def run_remedy(inventory: Inventory, remedy: Remedy, command: list[str], *, check: bool) -> str:
-    """Print and run the remedy's command, and return why it failed, or an empty string on success.
-
-    The attempt and its outcome are recorded. With ``check``, the playbook runs in check mode and nothing is recorded.
-
-    :raises OSError: the attempt cannot be recorded.
-    """
+    """Print and run the remedy's command, and return why it failed, or an empty string on success."""
     show(f"etcd cluster {remedy.cluster}: {', '.join(remedy.alerts)}: {shlex.join(command)}")
     if check:
         return failure(inventory.run([*command, "--check"]))

@@ -17,11 +17,7 @@ def summarize_clients(
 ) -> str:
     """Name the connected clients with their total number of connections, and the hosts whose clients are unknown.
 
-    The form is "CLIENTS (12 connections); unknown for HOSTS", or "none connected" in place of the first part. The
-    clients are unknown for the ``absent`` hosts, and for running servers whose connections were not observed. The
-    result is an empty string if the clients of no server are known.
-
-    :param name_addresses: finds the inventory hosts that have the clients' IP addresses.
+    The result is an empty string if the clients of no server are known.
     """
     known = [each.clients for each in observed.values() if each.clients is not None]
     if not known:

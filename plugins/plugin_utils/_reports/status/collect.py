@@ -21,12 +21,9 @@ def statuses(
 ) -> tuple[ClusterStatus, ...]:
     """Group ``hosts`` by cluster name, and return each cluster's status, in the order of the clusters' first hosts.
 
-    A cluster is left out if none of its hosts is in the play. A status is built from the hosts' earlier observations
-    and performance measurements, and includes the reason why each unobserved host is absent.
+    A cluster is left out if none of its hosts is in the play.
 
-    :param variables: the variables of the task.
     :param variables_of: returns the variables of a host. The default reads ``hostvars``.
-    :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
     """
     selected = set(map(str, variables["ansible_play_hosts_all"]))
     clusters: dict[str, list[PlayHost]] = {}

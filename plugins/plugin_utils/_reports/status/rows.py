@@ -64,10 +64,7 @@ class Row:
 def find_member(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
     """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``.
 
-    The ID in the host's data wins over the ID that its server reports.
-
     :param observed: the observed host, or ``None`` if the host is absent.
-    :param name: the host's member name. It is not tried if the host has an ID that is not listed.
     """
     identity = observed.data.member_id if observed is not None else ""
     if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
@@ -80,9 +77,6 @@ def find_member(observed: ObservedHost | None, name: str, members: t.Sequence[Me
 def unobserved_row(member: Member | None, name: str, host: str, problem: str) -> Row:
     """Build an unhealthy row for a host or a listed member that was not observed, with ``problem`` as the reason.
 
-    The role is ``unobserved``, or ``learner (unobserved)`` for a listed learner. A listed member supplies the row's ID
-    and replaces ``name``.
-
     :param host: the inventory host, or an empty string for a member that has no host.
     """
     if member is None:
@@ -92,15 +86,7 @@ def unobserved_row(member: Member | None, name: str, host: str, problem: str) ->
 
 
 def why_unobservable(observed: ObservedHost) -> str:
-    """Return why the state of a host's server cannot be observed, or an empty string.
-
-    The string is empty if the endpoint was observed, or if the server is known not to run. For an observed process, the
-    reason is missing root privileges if its data or binary is unreadable to a non-root user, and otherwise an unknown
-    client URL.
-
-    Without an observed process, only a non-root user can miss a server. The reason is missing root privileges if the
-    unit has a main process, or if the data is unreadable and systemd does not show that the server is stopped.
-    """
+    """Return why the state of a host's server cannot be observed, or an empty string."""
     service, process = observed.service, observed.process
     if observed.local is not None:
         return ""
@@ -123,12 +109,7 @@ def observed_row(
 ) -> Row:
     """Build the status row of an observed host, with its role, health, alarms, start time and certificate expiry.
 
-    A server that runs without its data is not healthy. A proxy's row has no ``problem``.
-
-    :param host: the host's inventory name.
-    :param name: the host's member name, which is used if ``member`` is ``None``.
     :param member: the host's entry in the member list, if it has one.
-    :param view: the leader and the alarms that the cluster's servers report.
     :param cluster: the ID of the cluster, to recognize a host that has another cluster's data, or an empty string if
         the ID is unknown.
     """
@@ -163,16 +144,9 @@ def _runs_without_data(observed: ObservedHost) -> bool:
 
 
 def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other: bool) -> str:
-    """Return what is wrong with a host's server, or an empty string. The first case that applies is described.
+    """Return what is wrong with a host's server, or an empty string.
 
-    1. The data of the running server is missing.
-    2. The endpoint has answered. The result is the endpoint's problem, if there is any.
-    3. The endpoint has not answered. The result names the error of the request, the error with which the server last
-       exited, and any damaged files and disk problems.
-    4. No endpoint was observed. The result says why the server cannot be observed or is down, and names any disk
-       problems. A member that has never started and has no queued start is not reported as down.
-
-    :param is_other: the host has the data of another cluster, which is mentioned in the last case.
+    :param is_other: whether the host has the data of another cluster.
     """
     local, data = observed.local, observed.data
     if _runs_without_data(observed):
@@ -205,11 +179,7 @@ def _describe_disk_problems(data: ObservedData) -> t.Iterator[str]:
 
 
 def _why_down(observed: ObservedHost) -> str:
-    """Explain why a server is not running, with the first reason that applies.
-
-    The server is drained for a reboot, its start waits for fencing or for other systemd jobs, or its data is damaged or
-    outdated. Otherwise, the text only says that the server is not running, with the error that etcd logged, if any.
-    """
+    """Explain why a server is not running, with the first reason that applies."""
     service = observed.service
     if service.away:
         return "stopped for a reboot of its machine"
@@ -223,12 +193,7 @@ def _why_down(observed: ObservedHost) -> str:
 
 
 def _role_of_host(observed: ObservedHost, member: Member | None) -> str:
-    """Return the role of a host whose server reports no status.
-
-    If the endpoint was observed or the server cannot be observed, the role is ``learner`` for a listed learner, and
-    otherwise ``unknown``. Any other host is ``down`` if it has a listed member or data, ``proxy`` if it has a proxy,
-    and otherwise ``none``.
-    """
+    """Return the role of a host whose server reports no status."""
     if observed.local is not None or why_unobservable(observed):
         return "learner" if member is not None and member.is_learner else "unknown"
     if member is not None or observed.data.initialised:

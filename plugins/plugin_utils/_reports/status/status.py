@@ -135,10 +135,7 @@ def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[
 def _newest_backup(own: OwnBackups, now: float) -> Backup | None:
     """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot.
 
-    "Newest" refers to the cluster's state, so the revision counts before the time. The summary also counts the
-    snapshots of all ``own`` backups.
-
-    :param now: the current time in seconds since the epoch. A snapshot's time in the future counts as the oldest time.
+    "Newest" refers to the cluster's state, so the revision counts before the time.
     """
     found = own.newest_snapshot(now)
     if found is None:
@@ -191,15 +188,12 @@ def cluster_status(
     """Build the status of the hosts that share one ``etcd_cluster_name``.
 
     If the hosts turn out to be in several clusters, the result has a status for each cluster in ``parts``, and a last
-    part for any hosts whose cluster is unknown. The result then has the rows and findings of all parts, but no ID,
-    quorum, newest backup, recovery periods or time of the last upload to restic. A part marks listed members whose
-    hosts are in another part.
+    part for any hosts whose cluster is unknown.
 
     :param absent: the reason for each host that was not observed, by inventory name.
     :param names: the member name of each observed or absent host, by inventory name.
     :param performance: the measurements by inventory name, for the hosts that were measured. Without measurements,
         there are no findings.
-    :param name_addresses: finds the inventory hosts that have the addresses of connected clients.
     """
     measured = performance or {}
     whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses)
@@ -240,8 +234,8 @@ def cluster_status(
 def _find_clusters(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[str]]]:
     """Return the ID and the hosts of each cluster that has a running server.
 
-    If no such cluster exists, return every cluster of which the hosts have data. Hosts without a known cluster ID are
-    left out. An ID occurs several times if ``label_clusters`` finds separate clusters that share the ID.
+    If no such cluster exists, return every cluster of which the hosts have data. An ID occurs several times if
+    ``label_clusters`` finds separate clusters that share the ID.
     """
     clusters: dict[tuple[str, str], set[str]] = {}
     labels = label_clusters(observed)
@@ -264,8 +258,7 @@ def _assign_remaining_hosts(
 ) -> list[tuple[str, set[str]]]:
     """Return the clusters in ``found`` with all remaining hosts assigned.
 
-    A remaining host joins a cluster if only that cluster lists its member name. Any other hosts form a last entry with
-    an empty cluster ID.
+    Hosts whose cluster is uncertain form a last entry with an empty cluster ID.
 
     :param found: the ID and the inventory hosts of each cluster.
     :param names: the member name of each observed or absent host, by inventory name.
@@ -291,15 +284,6 @@ def _single_cluster_status(
 ) -> ClusterStatus:
     """Build the status of a single cluster: its rows, quorum, alarms, backups, findings and all other fields.
 
-    The rows are the observed hosts, then the absent hosts, then the listed members that have no host. The member list
-    comes from the servers with a quorum, or else from the last lists that the servers know. Lag is measured against the
-    leader, or without a leader against the highest raft index, and a member's metrics are the fallback for its applied
-    index. A row's problem also says if the member's data makes it reject the leader.
-
-    The newest backup, the damaged snapshots and the recovery periods only cover backups that belong to this cluster.
-    Findings only cover the hosts in ``performance``.
-
-    :param name: the cluster's name.
     :param absent: the reason for each host that was not observed, by inventory name.
     :param names: the member name of each observed or absent host, by inventory name.
     """
@@ -376,11 +360,7 @@ def _single_cluster_status(
 
 
 def _may_serve(observed: ObservedHost) -> bool:
-    """Return whether the observation leaves it possible that the server is healthy.
-
-    That is the case if its endpoint is healthy, if the server runs but has answered no request, for example because of
-    a timeout or a certificate problem, or if the server may run but its endpoint could not be observed.
-    """
+    """Return whether the observation leaves it possible that the server is healthy."""
     local = observed.local
     if local is None:
         return bool(why_unobservable(observed))
@@ -388,11 +368,7 @@ def _may_serve(observed: ObservedHost) -> bool:
 
 
 def _quorum_without_member_list(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
-    """Return the quorum status for the case that no member returned a linearizable member list.
-
-    That is ``None`` (unknown) if a voter is healthy, or if the voters that may be healthy could form a quorum.
-    Otherwise it is ``False``. Each absent host counts as a voter that may be healthy.
-    """
+    """Return the quorum status if no member returned a linearizable member list: ``None`` (unknown) or ``False``."""
     voters = [host for host in observed.values() if _is_voter(host)]
     if any(host.local is not None and host.local.healthy for host in voters):
         return None
@@ -401,7 +377,7 @@ def _quorum_without_member_list(observed: t.Mapping[str, ObservedHost], absent: 
 
 
 def _is_voter(observed: ObservedHost) -> bool:
-    """Return whether a host's member is a voter. Without a status, any host with a process or data counts as such."""
+    """Return whether a host's member is a voter."""
     if observed.local is not None and observed.local.status is not None:
         return not observed.local.status.is_learner
     return observed.process is not None or observed.data.initialised

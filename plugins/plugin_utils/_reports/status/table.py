@@ -27,9 +27,6 @@ _QUOTA_WARNING_PERCENT = 80  # percent of the quota
 def table(status: ClusterStatus, now: float = 0.0) -> str:
     """Format a cluster's status as a title, a table of members, and notes.
 
-    If the hosts are in several clusters (``status.parts``), a warning comes first, and each cluster gets its own title,
-    table and notes. So do the hosts whose cluster is unknown. Times in the table are in UTC.
-
     :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates. The
         default of 0 is used as it is, and does not stand for the current time.
     """
@@ -41,13 +38,7 @@ def table(status: ClusterStatus, now: float = 0.0) -> str:
 
 
 def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
-    """Format one cluster: the title, the remedies for alarms, the findings, the table of members, and notes.
-
-    The table has a column for the expiry of certificates if any member has a certificate. The notes cover the members'
-    problems, fencing, expiring certificates, clients, pending reboots, backups, database space and the last changes.
-
-    :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates.
-    """
+    """Format one cluster: the title, the remedies for alarms, the findings, the table of members, and notes."""
     head = ("NAME", "ID", "ROLE", "HEALTH", "VERSION", "DB", "IN USE", "INDEX", "LAG", "ALARMS", "SINCE")
     lines = [head, *(_cells(row) for row in status.rows)]
     if any(row.valid_until for row in status.rows):
@@ -91,15 +82,7 @@ def _parts_text(status: ClusterStatus) -> str:
 
 
 def _title(status: ClusterStatus) -> str:
-    """Format the headline of a cluster: its name, ID, alarms, healthy members, quorum and standby members.
-
-    The count "N of M healthy" leaves out standbys and unobserved learners, which are summarized separately. With a
-    quorum, M counts the rows with a member ID, and otherwise all rows except proxies. The count says "known to be
-    healthy" if the state of a member is unknown. The quorum is only mentioned if it is lost or unknown.
-
-    The headline also names the hosts for which it is unknown whether they are in this cluster. If the cluster has an
-    ID, they do not count as healthy.
-    """
+    """Format the headline of a cluster: its name, ID, alarms, healthy members, quorum and standby members."""
     elsewhere = status.unidentified if status.id else ()  # these hosts may be in another cluster
     waiting = [row for row in status.rows if row.stands_by or row.role == "learner (unobserved)"]
     voting = [row for row in status.rows if row not in waiting]
@@ -127,13 +110,7 @@ def _title(status: ClusterStatus) -> str:
 
 
 def _standby_summary(rows: t.Sequence[Row]) -> str:
-    """Summarize the standby members, such as "standby dc2: 2 of 3 members, 5 entries behind".
-
-    The count and the greatest lag only cover healthy members. If no row is healthy but a learner runs, the standbys
-    have no leader, and are reported as cut off. Otherwise, the text says so if the lag is unknown.
-
-    If no row is known to be a standby member, return "not observed: NAMES, without a vote".
-    """
+    """Summarize the standby members, such as "standby dc2: 2 of 3 members, 5 entries behind"."""
     healthy = [row for row in rows if row.healthy]
     lags = [row.lag for row in healthy if row.lag is not None]
     is_cut_off = not healthy and any(row.role == "learner" for row in rows)
@@ -151,17 +128,7 @@ def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
 
 
 def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
-    """Yield the lines about a cluster's backups.
-
-    Failed backups, snapshots that were not stored in the repository, hosts whose backups are unknown, damaged backups,
-    and data that no backup includes come first. If there is a snapshot, lines follow for the newest snapshot, the
-    repository, and each period that point-in-time recovery covers.
-
-    Without a snapshot, one line says the first of these that applies: the backup is not known, a scheduled backup has
-    not run yet, or a cluster with a quorum has no backup. Otherwise, there is no such line.
-
-    :param now: the current time in seconds since the epoch, from which the ages are calculated.
-    """
+    """Yield the lines about a cluster's backups."""
     if status.backup_failed:
         where = ", ".join(status.backup_failed)
         units = " ".join(f"--unit={unit}" for unit in dict.fromkeys(status.backup_units))
@@ -210,12 +177,7 @@ def _space_text(status: ClusterStatus) -> t.Iterator[str]:
 
 
 def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
-    """Explain why it is unknown whether the cluster has a quorum.
-
-    The cluster may require authentication, and members may need ``become`` to be observed. If neither applies, the
-    reason is that hosts were not observed, that running servers do not answer, or else that no member returns the
-    member list.
-    """
+    """Explain why it is unknown whether the cluster has a quorum."""
     reasons = []
     if any(row.denied and row.version for row in rows):
         reasons.append("the cluster requires authentication")
@@ -231,11 +193,7 @@ def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
 
 
 def _cells(row: Row) -> tuple[str, ...]:
-    """Return the table cells of a member's row, with ``-`` for missing values and for the health of an unhealthy row.
-
-    The cells are the name, ID, role, health, version, database size, size in use, raft index, lag, alarms and start
-    time in UTC.
-    """
+    """Return the table cells of a member's row, with ``-`` for missing values."""
     since = _format_utc(row.since) if row.since is not None else "-"
     return (
         row.name,

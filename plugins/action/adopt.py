@@ -26,17 +26,7 @@ class ActionModule(Action):
     BYPASS_HOST_LOOP = True
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Group the observed servers into clusters, write their inventory file, and print a summary.
-
-        The file is the option ``path``, or ``inventory.yml`` next to the current inventory. If the inventory is a host
-        list, the default file is in the working directory, and hosts that are all given by IP address are renamed after
-        their members if possible. An existing file with equivalent content is left unchanged.
-
-        Check mode writes nothing. Without ``--diff``, it prints a new inventory instead of the summary. The result has
-        the file's ``path``, its content in ``inventory``, and a ``diff``.
-
-        :raises PlanRefused: the servers cannot be described, or the file has different content or cannot be written.
-        """
+        """Group the observed servers into clusters, write their inventory file, and print a summary."""
         inventory_dir, check_mode = str(variables.get("inventory_dir")), self._task.check_mode
         path = choose_path(arguments["path"], inventory_dir)
         refusals = Refusals(headline="Nothing was written")

@@ -18,11 +18,8 @@ class ActionModule(Action):
     def act(self, options: Result, variables: Result) -> Result:
         """Render the files of the schedule, and run the module ``backup_schedule`` with them.
 
-        If the option ``every`` is set, the documented options are validated, and the schedule is built from them.
-        Otherwise, the option ``schedule`` is used, which the role prepares, with the secrets in ``restic``, ``user``
-        and ``password``. If neither sets ``every``, the module runs without files, and removes the schedule.
-
-        :raises InvalidInput: an option is invalid or missing.
+        A user sets the documented options, whereas the role passes a prepared ``schedule``. Without files, the module
+        removes the schedule.
         """
         schedule = options.pop("schedule", None)
         if options.get("every"):

@@ -30,12 +30,7 @@ class ActionModule(Action):
     """An action that runs ``certificate_files`` to read the files, and again if it has files to install."""
 
     def act(self, _options: Result, variables: Result) -> Result:
-        """Validate the options, and install or remove the application's certificate, private key and CA file.
-
-        ``state=absent`` removes all three files. Otherwise, a missing key is created, and the certificate and the CA
-        file are replaced if needed. If ``group`` is set, that group may read the key. The result is that of the module
-        ``certificate_files``, without its internal fields.
-        """
+        """Validate the options, and install or remove the application's certificate, private key and CA file."""
         documented = yaml_load(DOCUMENTATION)["options"]
         required = [("state", "present", ["authority"])]
         arguments = self.validate_argument_spec(argument_spec=documented, required_if=required)[1]

@@ -23,21 +23,12 @@ class ActionModule(Action):
     def act(self, options: Result, variables: Result) -> Result:
         """Choose the hosts that read the WAL archives or, with the option ``history``, print the changes read here.
 
-        The options ``logs``, ``times`` and ``history`` are the names of registered results. Without ``history``, the
-        result has ``readers``, which maps each host to the host that reads the archive for it, as chosen from ``logs``.
-
-        With ``history``, this host's changes are printed as a table. Each change has the median of the ``times``
-        recorded by the hosts that this host reads for. The table only shows the values of the keys if the option
-        ``values`` is set. The result has the table without values in ``msg``, and the ``changes`` unless ``values`` is
-        set.
+        The options ``logs``, ``times`` and ``history`` are the names of registered results.
         """
         hosts = list(map(str, variables["ansible_play_hosts"]))
 
         def results(name: str, field: str) -> dict[str, t.Any]:
-            """Return a field of the registered result that the option ``name`` refers to, by host.
-
-            Hosts of the play whose result lacks the field are left out.
-            """
+            """Return a field of the registered result that the option ``name`` refers to, by host."""
             found = {host: raw_variables(variables["hostvars"], host).get(options[name]) or {} for host in hosts}
             return {host: result[field] for host, result in found.items() if field in result}
 

@@ -24,13 +24,7 @@ class ActionModule(Action):
     """An action that keeps the values of keys out of Ansible's logs."""
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Run the module with times as seconds since the epoch and without empty options, and add a table as ``msg``.
-
-        The table is only added if the result has ``changes``, and never shows values. With the option ``values``, the
-        result and the connection's output are hidden from Ansible's output.
-
-        :raises InvalidInput: ``since`` or ``until`` is not a valid time or age.
-        """
+        """Run the module with times as seconds since the epoch and no empty options, and add a table as ``msg``."""
         now, options = time.time(), {name: value for name, value in options.items() if value not in ("", None)}
         try:
             options.update(

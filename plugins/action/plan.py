@@ -31,9 +31,7 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Plan all clusters, print the plans, and return each host's plan or refusal in ``hosts``.
 
-        ``tasks`` lists the task files to include. ``number`` is 0 or, with the option ``again`` or
-        ``client_installed``, one more than in the previous result, whose variable the option ``plans`` names. A
-        ``QuorumError`` that concerns all clusters is not raised: it becomes the failed result of every host.
+        A ``QuorumError`` that concerns all clusters is not raised: it becomes the failed result of every host.
         """
         continues = arguments["again"] or arguments["client_installed"]
         result = {"changed": False, "number": variables[arguments["plans"]]["number"] + 1 if continues else 0}
@@ -52,10 +50,7 @@ class ActionModule(Action):
         return result
 
     def _run(self, arguments: Result, variables: Result) -> Run:
-        """Build the ``Run`` that holds the hosts, variables and options for planning.
-
-        Each host's variables are evaluated as this task would see them on that host.
-        """
+        """Build the ``Run`` that holds the hosts, variables and options for planning."""
         variables_of = variables_in(self._task, self._templar, variables["hostvars"])
 
         def open_directory(host: str, path: str) -> Directory:

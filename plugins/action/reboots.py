@@ -22,10 +22,7 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Make and print the reboot plan for ``hosts`` or, with ``plan``, return this host's step for turn ``turn``.
 
-        The plan has the number of ``turns``, and the ``steps`` and ``refused`` by host. A refusal only fails a host
-        when the host asks for its step in turn 0.
-
-        :raises QuorumError: the play's strategy is not linear, or a selected name is unknown.
+        A refusal only fails a host when the host asks for its step in turn 0.
         """
         if arguments["plan"] is not None:
             return host_step_result(variables[arguments["plan"]], arguments["turn"], variables)

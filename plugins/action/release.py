@@ -26,21 +26,12 @@ class ActionModule(CopyingAction):
     module = "release"
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Run the module with the upstream checksums added, and with the passwords in ``sources`` masked.
-
-        The complete URLs are passed in ``passwords_from``, which Ansible does not log. The base class uploads each
-        source on the controller that the module asks for.
-        """
+        """Run the module with the upstream checksums added, and with the passwords in ``sources`` masked."""
         return super().act(with_checksums(with_separate_passwords(options)), variables)
 
 
 def with_separate_passwords(options: Result) -> Result:
-    """Return the options with URL passwords moved to ``passwords_from``, which Ansible does not log.
-
-    The passwords in the URLs in ``sources`` are masked. ``passwords_from`` becomes the list of all URLs with a password
-    in ``sources`` and ``passwords_from``. If either option is not a valid list, the options are returned unchanged for
-    the module to reject.
-    """
+    """Return the options with URL passwords moved to ``passwords_from``, which Ansible does not log."""
     try:
         sources, known = (list(map(str, TYPES["list"](options.get(name) or []))) for name in _WITH_URLS)
     except ValueError:
@@ -53,8 +44,7 @@ def with_separate_passwords(options: Result) -> Result:
 def with_checksums(options: Result) -> Result:
     """Return the options with the upstream SHA-256 checksums of the version added to ``checksums``.
 
-    The user's checksums take precedence. If ``checksums`` is malformed, the options are returned unchanged for the
-    module to reject.
+    The user's checksums take precedence.
 
     The upstream checksums come from the ``SHA256SUMS`` file of each etcd release, as recorded by the kubespray project.
     Nothing is added for a version that is not listed: the module verifies it with the ``SHA256SUMS`` file next to its

@@ -22,14 +22,7 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, options: Result, _variables: Result) -> Result:
-        """Run the playbooks for the alerts, and return a failed result with the notices if a cluster needs an operator.
-
-        If ``alertmanager`` is set, the notices are also sent there. The earlier notice of a cluster is resolved if the
-        cluster is in the inventory, had a remedy due, and has no notice now. A failure to send is only a warning. With
-        ``check``, the playbooks run in check mode, and no notice is resolved.
-
-        :raises QuorumError: ``alerts`` or ``received`` is malformed, or an attempt cannot be recorded.
-        """
+        """Run the playbooks for the alerts, and fail with the notices if a cluster needs an operator."""
         inventory = Inventory(options["inventory"], self._loader)
         due = remedies(parse_alerts(options["alerts"]))
         with reporting_os_errors(inventory.directory, "written"):

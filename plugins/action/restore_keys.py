@@ -16,7 +16,5 @@ class ActionModule(Action):
         """Run the module ``restore_keys`` with ``moment`` converted to seconds since the epoch.
 
         A time without a zone is in the controller's time zone.
-
-        :raises InvalidInput: ``moment`` is not a valid time.
         """
         return self.call("restore_keys", with_epoch(options), variables)

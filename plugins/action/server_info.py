@@ -16,10 +16,7 @@ class ActionModule(ModuleAction):
     module = "server_info"
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Run the module, and add ``host`` to each incoming client in its result that is not local.
-
-        ``host`` is the inventory host that has the client's address, or an empty string if there is no such host.
-        """
+        """Run the module, and add ``host`` to each incoming client in its result that is not local."""
         result = super().act(options, variables)
         clients = ((result.get("server") or {}).get("clients") or {}).get("incoming") or ()
         remote = [client for client in clients if not client["local"]]

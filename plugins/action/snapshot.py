@@ -20,9 +20,7 @@ class ActionModule(TransferringAction):
     def act(self, options: Result, variables: Result) -> Result:
         """Run the module and, except in check mode, copy the snapshot to the controller directory ``fetch``.
 
-        The option ``moment`` is converted to seconds since the epoch first. Without the option ``fetch``, nothing is
-        copied. The module's own ``fetch`` option is a directory on the host. The result has the path of the copy in
-        ``fetched``.
+        The module's own ``fetch`` option is a directory on the host.
         """
         directory = options.pop("fetch", None)
         fetch = {"fetch": os.path.expanduser(str(directory))} if directory and not self._task.check_mode else {}

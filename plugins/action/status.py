@@ -27,8 +27,7 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Print a status table for each cluster, and return the tables in ``msg`` and their data in ``clusters``.
 
-        The status ``file`` is not written here. But if Ansible would parse that path as an inventory, the result has a
-        warning, or the legacy path ``DIR/NAME`` is moved to ``DIR/.etcd/NAME``, see ``move_out_of_inventory``.
+        The status ``file`` is not written here, but is moved if Ansible would parse its legacy path as an inventory.
         """
         variables_of = variables_in(self._task, self._templar, variables["hostvars"])
         clusters = statuses([str(host) for host in arguments["hosts"]], variables, variables_of)

@@ -23,9 +23,7 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Run the module ``auth`` to apply ``users``, and to enable or disable authentication as ``enabled`` says.
 
-        If ``enabled`` is ``None``, authentication stays as it is. The connection options come from the host's plan.
-        After a change in a cluster with authentication, the result warns of connected clients that need a user or have
-        to log in again.
+        If ``enabled`` is ``None``, authentication stays as it is.
         """
         member = variables[arguments["plan"]]["member"]
         options = {name: member[name] for name in _CONNECTION if name in member}

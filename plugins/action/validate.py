@@ -17,11 +17,7 @@ class ActionModule(ValidatingAction):
     """An action for roles and task files that do not run ``observe``, which also validates the variables."""
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Validate the role's variables, and return the result of the validation.
-
-        If ``--skip-tags`` has the role's ``required_tag``, fail without validating. After a successful validation, warn
-        if ``--tags`` selects the include of the role, but neither ``required_tag`` nor another tag of the role's tasks.
-        """
+        """Validate the role's variables, and return the result of the validation."""
         required_tag = arguments["required_tag"]
         if required_tag in variables.get("ansible_skip_tags", ()):
             role = variables["ansible_role_name"]
@@ -42,9 +38,6 @@ class ActionModule(ValidatingAction):
 
 
 def lost_tags(task: t.Any, selected: set[str]) -> list[str]:
-    """Return the sorted ``selected`` tags of the innermost include around a task.
-
-    The list is empty if there is no include, or if the task itself has any of the ``selected`` tags.
-    """
+    """Return the sorted ``selected`` tags of the innermost include around a task."""
     tags = next((include.tags for include in enclosing_includes(task)), ())
     return [] if selected.intersection(task.tags) else sorted(selected.intersection(tags))

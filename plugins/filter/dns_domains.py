@@ -60,13 +60,7 @@ from ansible.errors import AnsibleUndefinedVariable
 
 
 def dns_domains(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """Return the DNS domains and servers of the given hosts, as a value for ``dnsmasq_etcd_domains``.
-
-    There is an entry for each ``domain`` and ``service_name``, with its ``servers`` and the flags ``tls`` and
-    ``client_tls``. Hosts that do not bootstrap by DNS are skipped.
-
-    :raises FilterFailed: a host's variables are invalid or undefined.
-    """
+    """Return the DNS domains and servers of the given hosts, as a value for ``dnsmasq_etcd_domains``."""
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.errors import InvalidInput
     from ..plugin_utils._ansible.compat import FilterFailed, as_data

@@ -58,10 +58,7 @@ import typing as t
 def scrape_targets(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
     """Return the Prometheus scrape targets of the given hosts, with their labels.
 
-    Each entry is a target group with ``targets`` and ``labels`` for one member. Hosts beyond ``etcd_discovery_size``,
-    which run a proxy, are skipped.
-
-    :raises FilterFailed: a host's variables are invalid.
+    Hosts beyond ``etcd_discovery_size``, which run a proxy, are skipped.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.errors import InvalidInput

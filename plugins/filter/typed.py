@@ -53,11 +53,7 @@ import typing as t
 def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its option
     """Convert a variable's value to the type ``list``, ``dict`` or ``text``.
 
-    A string becomes a list by parsing it as YAML or splitting it at commas. For ``text``, a value that means "off",
-    such as ``false`` or ``0``, becomes an empty string.
-
-    :raises FilterFailed: the type is unknown, or the value cannot be converted. The message does not contain the value,
-        which may be a secret from a vault.
+    Error messages do not contain the value, which may be a secret from a vault.
     """
     # Imported late: Ansible turns an error at import, such as that for an old ansible-core, into a missing filter.
     from ..plugin_utils._ansible.compat import FilterFailed

@@ -96,11 +96,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
     def parse(self, inventory: t.Any, loader: t.Any, path: str, cache: bool = True) -> None:
         """Read the configuration file at ``path``, and add the cluster's members to the inventory.
 
-        With the option ``cache``, the member list is taken from the inventory cache if possible, and is stored there
-        after a query.
-
         :param cache: false to query the cluster even if the list is cached.
-        :raises AnsibleParserError: no endpoint returns the list.
         """
         super().parse(inventory, loader, path, cache)
         config = self._read_config_data(path)
@@ -118,8 +114,8 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
     def _path(self, option: str, value: str, inventory: str) -> str:
         """Return the path ``value`` of the option named ``option``, resolved relative to the inventory file.
 
-        ``~`` and environment variables are expanded. For compatibility with earlier versions, a missing file is also
-        looked for with or without ``.etcd`` in its path, and then relative to the working directory.
+        For compatibility with earlier versions, a missing file is also looked for with or without ``.etcd`` in its
+        path, and then relative to the working directory.
 
         :param inventory: the path of the inventory file.
         """
@@ -129,13 +125,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         return former if os.path.exists(former) and not os.path.exists(path) else path
 
     def _members(self) -> list[dict[str, t.Any]]:
-        """Query the HTTP gateway for each member's ``name``, ``id``, ``role``, ``peer_urls`` and ``client_urls``.
-
-        The role is ``learner``, ``leader`` or ``follower``. Members that have no name, or share a name, are named after
-        their IDs.
-
-        :raises AnsibleParserError: no endpoint returns the member list or the status.
-        """
+        """Query the HTTP gateway for each member's ``name``, ``id``, ``role``, ``peer_urls`` and ``client_urls``."""
         connection: dict[str, t.Any] = {name: self.get_option(name) or None for name in _CONNECTION}
         connection.update(self._files)
         try:
@@ -157,12 +147,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         ]
 
     def _add(self, member: t.Mapping[str, t.Any]) -> None:
-        """Add a member as a host to the configured group and to the group of its role.
-
-        The groups of the roles are ``etcd_leader``, ``etcd_followers`` and ``etcd_learners``. Sets ``ansible_host`` to
-        the host in its first peer URL, and ``etcd_member_id``, ``etcd_member_client_urls`` and
-        ``etcd_member_peer_urls``.
-        """
+        """Add a member as a host to the configured group and to the group of its role."""
         inventory: t.Any = self.inventory
         name, group = member["name"], self.get_option("group")
         groups = {"leader": "etcd_leader", "follower": "etcd_followers", "learner": "etcd_learners"}

@@ -53,10 +53,7 @@ class LookupModule(LookupBase):
     """A lookup that returns the DNS hosts of the playbooks."""
 
     def run(self, terms: t.Sequence[str], variables: t.Mapping[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
-        """Return the names of the DNS hosts.
-
-        :raises LookupFailed: ``etcd_dns_group`` names no group, or is set in the inventory.
-        """
+        """Return the names of the DNS hosts."""
         if terms or kwargs:
             raise LookupFailed("The lookup dns_hosts takes no arguments.")
         variables = variables or {}

@@ -123,10 +123,7 @@ class LookupModule(LookupBase):
     ) -> list[t.Any]:
         """Return the value of each key in ``terms`` or, with ``prefix``, a dictionary for each prefix.
 
-        The options come from the arguments and the templated ``quorum_etcd_*`` variables. The keys are read through
-        etcd's HTTP gateway. A missing key gives ``default`` if that argument was passed, even as ``None``.
-
-        :raises LookupFailed: a key does not exist and there is no ``default``, or etcd cannot be read.
+        A missing key gives ``default`` if that argument was passed, even as ``None``.
         """
         # Ansible passes variables without evaluating their templates.
         templar: t.Any = self._templar
@@ -143,13 +140,7 @@ class LookupModule(LookupBase):
             raise LookupFailed(str(error)) from None  # Ansible would add the message of each cause
 
     def _read(self, clients: t.Sequence[t.Any], key: str, *, required: bool) -> t.Any:
-        """Return the value of a key or, with the option ``prefix``, a dictionary of all keys with that prefix.
-
-        Values are decoded as the option ``format`` says. A prefix without keys always gives an empty dictionary. A
-        missing single key gives the option ``default``, unless the key is ``required``.
-
-        :raises LookupFailed: a single key is missing and ``required``.
-        """
+        """Return the value of a key or, with the option ``prefix``, a dictionary of all keys with that prefix."""
         prefix = self.get_option("prefix")
         entries, _count = read_keys(clients, key, prefix=prefix, form=self.get_option("format"))
         if prefix:

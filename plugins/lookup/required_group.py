@@ -53,13 +53,7 @@ class LookupModule(LookupBase):
     """A lookup that fails if an inventory group is missing or empty."""
 
     def run(self, terms: t.Sequence[str], variables: t.Mapping[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
-        """Return the group names in ``terms`` after checking that each group has hosts.
-
-        A group may be empty if the inventory has hosts and all of them are in the groups of the option ``instead``, or
-        if Ansible only lists or checks syntax.
-
-        :raises LookupFailed: a group has no hosts in any other case.
-        """
+        """Return the group names in ``terms`` after checking that each group has hosts."""
         self.set_options(var_options=variables, direct=kwargs)
         groups = (variables or {}).get("groups", {})
         sources = (variables or {}).get("ansible_inventory_sources") or ()

@@ -162,12 +162,7 @@ def build_request(params: t.Mapping[str, t.Any]) -> AuthRequest:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Connect to etcd, enable or disable authentication, manage the listed users, and return the module's result.
-
-    If a password is given without a user, the module logs in as root.
-
-    :raises Refused: authentication is to be enabled, but an endpoint would then reject the client certificate.
-    """
+    """Connect to etcd, enable or disable authentication, manage the listed users, and return the module's result."""
     params = {**module.params}
     if params["password"]:
         params["user"] = params["user"] or ROOT

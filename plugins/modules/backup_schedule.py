@@ -214,12 +214,7 @@ def argument_spec() -> dict[str, dict[str, t.Any]]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Install the backup timer and the WAL archiver, or remove both if ``files`` is empty. Return the result.
-
-    Before the installation, verify that no other user can change etcdctl if the configuration names a directory of
-    binaries, and warn if backups cannot be stored in the restic repository. The result has the actions, which check
-    mode only predicts, and a diff.
-    """
+    """Install the backup timer and the WAL archiver, or remove both if ``files`` is empty. Return the result."""
     params = module.params
     tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")
     schedule = Schedule(params["service"], params["config_dir"], module.run_command, tool=tool)

@@ -285,11 +285,7 @@ _TIMEOUT_REASONS = {"quorum": "had no quorum", "healthy": "was not healthy", "co
 
 
 def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> dict[str, t.Any]:
-    """Build the module's result from the health of the cluster and the responses of its endpoints.
-
-    The keys are ``cluster_id``, ``version``, ``downgrade``, ``healthy``, ``complete``, ``quorum``, ``leader``,
-    ``members``, ``alarms``, ``endpoints`` and ``problems``.
-    """
+    """Build the module's result from the health of the cluster and the responses of its endpoints."""
     return {
         **{name: getattr(now, name) for name in ("cluster_id", "version", "downgrade", "healthy", "complete")},
         "quorum": now.has_quorum,
@@ -313,8 +309,7 @@ def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> 
 def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_timeout: float) -> dict[str, t.Any]:
     """Observe the cluster, and return the module's result.
 
-    If ``wait_for`` names a field of the result, poll for up to ``wait_timeout`` seconds until that field is true. With
-    ``None``, observe only once.
+    If ``wait_for`` names a field of the result, poll for up to ``wait_timeout`` seconds until that field is true.
 
     :raises QuorumError: the field did not become true in time. The error's details contain the last result.
     """
@@ -334,11 +329,7 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Return the cluster's members, health and alarms. With ``wait_for``, first poll until that condition holds.
-
-    :raises InvalidInput: ``wait_timeout`` is invalid, or ``wait_for`` is set without any endpoints.
-    :raises QuorumError: the condition was not met within ``wait_timeout`` seconds.
-    """
+    """Return the cluster's members, health and alarms. With ``wait_for``, first poll until that condition holds."""
     params = module.params
     check_waits(params, "wait_timeout")
     if params["wait_for"]:

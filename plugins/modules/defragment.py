@@ -143,8 +143,6 @@ def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
     """Build the defragmentation request from the module's options, for the database ``DATA_DIR/member/snap/db``.
 
     The first endpoint is the member to defragment. Any further endpoints are its peers.
-
-    :raises InvalidInput: ``endpoints`` is empty.
     """
     if not params["endpoints"]:
         raise InvalidInput("endpoints is empty.", remedy="Set it to the client URL of the member on this host.")
@@ -154,12 +152,7 @@ def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Defragment the member if needed, record the change in ``config_dir``, and return the module's result.
-
-    Defragmentation is needed if NOSPACE is raised, or if the database reaches ``min_size`` and ``min_free``. The member
-    first passes the quorum gate. If NOSPACE is raised, the options ``compact`` and ``disarm`` also compact the history
-    and disarm the alarm. Check mode only predicts the actions.
-    """
+    """Defragment the member if needed, record the change in ``config_dir``, and return the module's result."""
     params = module.params
     check_waits(params, "gate_timeout")
     connection = connection_from_params(params)

@@ -208,14 +208,7 @@ Result = t.Dict[str, t.Any]
 def converge(
     registry: DiscoveryService, params: t.Mapping[str, t.Any], connection: Connection, *, check_mode: bool
 ) -> Result:
-    """Create, resize or remove the token, and return the module's result with its ``diff``.
-
-    With ``state=present``, the result also has the environment variables with which members use the token. They are
-    empty if check mode only predicts a new token whose name is not known yet.
-
-    :raises QuorumError: the token is already in use or cannot be created or removed, or the discovery service is not
-        available.
-    """
+    """Create, resize or remove the token, and return the module's result with its ``diff``."""
     if params["state"] == "absent":
         outcome = remove(registry, params["token"], check_mode=check_mode)
     else:
@@ -237,11 +230,7 @@ def converge(
 
 
 def _diff_side(observed: ObservedToken | None) -> Result:
-    """Return the token's name, size and registrations for the diff, or an empty dict if the token does not exist.
-
-    The registrations are member names, or IDs for members without a name, and are omitted if there are none. A token
-    without a name is shown as "a new one".
-    """
+    """Return the token's name, size and registrations for the diff, or an empty dict if the token does not exist."""
     if observed is None or not observed.exists:
         return {}
     side: Result = {"token": observed.token or "a new one", "size": observed.size}

@@ -196,7 +196,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run
 
 
 def argument_spec() -> ArgumentSpec:
-    """Return the module's options. ``state=present`` requires ``records``, ``config`` and ``unit``."""
+    """Return the module's options."""
     own = {
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         "records": {"type": "str"},
@@ -226,8 +226,7 @@ def argument_spec() -> ArgumentSpec:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Serve or remove the DNS records, and return ``changed``, ``services``, ``firewall`` and ``diff``.
 
-    The hosts file and, if requested, ``/etc/resolv.conf`` are updated or restored too. A firewall that closes the DNS
-    port is only reported, not changed.
+    A firewall that closes the DNS port is only reported, not changed.
     """
     resolv_conf = module.params["resolv_conf"]
     if resolv_conf is not None:

@@ -95,12 +95,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_from
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Read the key, or the keys with the prefix, and return the module's result.
-
-    The result has up to ``limit`` entries (0 means all) in ``kvs``, and the number of all matching keys in ``count``.
-
-    :raises InvalidInput: the key is empty without ``prefix``, or ``limit`` is negative.
-    """
+    """Read the key, or the keys with the prefix, and return the module's result."""
     params = module.params
     if not params["key"] and not params["prefix"]:
         raise InvalidInput("The key is empty.", remedy="Set key, or set prefix=true to read all keys.")

@@ -207,7 +207,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def argument_spec() -> ArgumentSpec:
-    """Return the member's options and the connection options. ``peer_urls`` or ``id`` is required."""
+    """Return the member's options and the connection options."""
     own = {
         "name": {"type": "str", "default": ""},
         "peer_urls": {"type": "list", "elements": "str"},
@@ -237,11 +237,7 @@ def _diff_side(members: t.Sequence[Member]) -> dict[str, t.Any]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Add, promote, update or remove the member under the cluster lock, and return the module's result.
-
-    A removal is recorded in the change log in ``config_dir``. The result has the new member list, and the
-    ``initial_cluster`` with which the member can join.
-    """
+    """Add, promote, update or remove the member under the cluster lock, and return the module's result."""
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])

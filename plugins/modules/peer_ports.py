@@ -109,10 +109,7 @@ from ..module_utils._rollout.port_check import verify_ports
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result.
 
-    Without ``log_dir``, the result is empty. Otherwise it has the measurement, or ``None`` if that has failed. A slow
-    disk only causes a warning, whose threshold allows for the time that this process has waited for a CPU.
-
-    :raises Refused: a peer port is blocked.
+    A slow disk only causes a warning, whose threshold allows for the time that this process has waited for a CPU.
     """
     params = module.params
     verify_ports(params["host"], params["peers"], params["timeout"])

@@ -111,7 +111,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Start, update or remove the proxy's systemd service. Return ``changed``, ``actions``, ``pid`` and ``diff``."""
+    """Start, update or remove the proxy's systemd service."""
     params = module.params
     world = ServiceContext(SystemdService(params["service"], module.run_command), dry=module.check_mode)
     if params["state"] == "absent":

@@ -115,11 +115,7 @@ def argument_spec() -> ArgumentSpec:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Stop the server and update the peer URLs in the member list, and return ``changed`` and ``actions``.
-
-    The instance is locked meanwhile. Nothing is done if the member is healthy, and check mode only predicts the action.
-    The server is not started again.
-    """
+    """Stop the server and update the peer URLs in the member list, and return ``changed`` and ``actions``."""
     params, run = module.params, module.run_command
     check_waits(params, "start_timeout")
     instance = instance_from_params(params)
@@ -134,10 +130,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the options, update the peer URLs in the member list, and exit with the result.
-
-    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
-    """
+    """Parse the options, update the peer URLs in the member list, and exit with the result."""
     run_module(with_controller_parser(act), argument_spec(), OSError)
 
 

@@ -234,7 +234,7 @@ from ..module_utils._module_support.compat import mask
 
 
 def argument_spec() -> ArgumentSpec:
-    """Return the options for the download and the background job. ``version`` and ``dest`` are required."""
+    """Return the options for the download and the background job."""
     own = {
         "version": {"type": "str", "required": True},
         "dest": {"type": "path", "required": True},
@@ -251,18 +251,14 @@ def argument_spec() -> ArgumentSpec:
 
 
 def _diff_side(release: Release | None) -> dict[str, t.Any]:
-    """Return the version and the file names of a release, as one side of the diff. Both are empty for ``None``."""
+    """Return the version and the file names of a release, as one side of the diff."""
     if release is None:
         return {"version": "", "files": []}
     return {"version": release.version, "files": sorted(release.files)}
 
 
 def _build_result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]:
-    """Build the module's result from the outcome of the installation.
-
-    The result has the version, destination, architecture, paths of the binaries, source, checksum, the attempt at each
-    source, and a ``diff`` of the version and file names. Both sides of the diff are equal if nothing changed.
-    """
+    """Build the module's result from the outcome of the installation."""
     names, before = binary_names(desired.version), _diff_side(outcome.before)
     after = {"version": str(desired.version), "files": sorted(names)} if outcome.changed else before
     return {
@@ -279,7 +275,7 @@ def _build_result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, 
 
 
 def _source_warnings(desired: DesiredRelease, outcome: InstallResult) -> list[str]:
-    """Return a warning for each source that failed. A cache miss does not cause a warning."""
+    """Return a warning for each source that failed."""
     cache = desired.cache
     return [
         f"{attempt.source} did not provide etcd {desired.version}: {attempt.reason}."
@@ -289,11 +285,7 @@ def _source_warnings(desired: DesiredRelease, outcome: InstallResult) -> list[st
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Install the release unless it is installed, and return the result or the progress of the background job.
-
-    Masked passwords in ``sources`` are restored from ``passwords_from``, and the passwords of all sources are hidden in
-    the output.
-    """
+    """Install the release unless it is installed, and return the result or the progress of the background job."""
     known_urls = module.params["passwords_from"] or ()
     params = {**module.params, "sources": [with_password(url, known_urls) for url in module.params["sources"]]}
     mask(module, password_masks([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))

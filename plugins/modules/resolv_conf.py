@@ -149,7 +149,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Set the nameservers in ``/etc/resolv.conf``, or restore the previous file with ``state=absent``.
 
     In the returned result, ``managed``, ``owner``, ``kind`` and ``target`` describe the file before the change, and
-    ``nameservers`` lists the nameservers after the change. Check mode only reports the change.
+    ``nameservers`` lists the nameservers after the change.
     """
     params, resolver = module.params, host_resolver(module)
     if params["state"] == "present":

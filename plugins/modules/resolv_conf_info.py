@@ -109,7 +109,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Read ``/etc/resolv.conf``, and exit with its settings and the program that manages it. There are no options."""
+    """Read ``/etc/resolv.conf``, and exit with its settings and the program that manages it."""
     run_module(act, ArgumentSpec({}))
 
 

@@ -275,7 +275,7 @@ _CONNECT_TIMEOUT_SECONDS = 1.0
 
 
 def argument_spec() -> ArgumentSpec:
-    """Return the options of all restore steps, with the instance and connection options. ``state`` is required."""
+    """Return the options of all restore steps, with the instance and connection options."""
     own = {
         "state": {"type": "str", "choices": ["listed", "provided", "prepared", "placed", "verified"], "required": True},
         "source": {"type": "str", "choices": ["file", "data", "moment", "restic", "convert"], "default": "file"},
@@ -355,10 +355,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
-    """Parse the options, run the restore step that ``state`` selects, and exit with the result.
-
-    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
-    """
+    """Parse the options, run the restore step that ``state`` selects, and exit with the result."""
     run_module(with_controller_parser(act), argument_spec(), shutil.Error, OSError)
 
 

@@ -207,7 +207,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def argument_spec() -> ArgumentSpec:
-    """Return the module's options. ``prefixes`` and exactly one of ``snapshot`` and ``moment`` are required."""
+    """Return the module's options."""
     own = {
         "snapshot": {"type": "path"},
         "discard": {"type": "bool", "default": False},
@@ -253,7 +253,6 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
 def build_diff(restored: Restored) -> dict[str, str]:
     """Build the ``before`` and ``after`` text of a diff for the first ``MAX_NAMED_KEYS`` changed keys, sorted by name.
 
-    A deleted key appears only before, a created key only after, and an updated key on both sides with a placeholder.
     The diff contains no values, because values may be secrets.
     """
     before = {

@@ -113,12 +113,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_from
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Create, update or remove the etcd role, and return the module's result with its ``diff``.
-
-    The role keeps its existing permissions if ``append`` is set or ``permissions`` is omitted.
-
-    :raises QuorumError: a key range is invalid, or a request to etcd failed.
-    """
+    """Create, update or remove the etcd role, and return the module's result with its ``diff``."""
     name, permissions = params["name"], params["permissions"]
     wanted = parse_permissions(permissions or {})
     observed = accounts.permissions_of(name)

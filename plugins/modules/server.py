@@ -445,10 +445,7 @@ from ..module_utils._rollout.operations import (
 
 
 def server_spec() -> ArgumentSpec:
-    """Return the server's options, with the instance, connection and background job options.
-
-    ``state=started`` requires ``release``, ``version``, ``environment`` and ``unit``.
-    """
+    """Return the server's options, with the instance, connection and background job options."""
     own = {
         "state": {
             "type": "str",
@@ -504,14 +501,7 @@ def server_spec() -> ArgumentSpec:
 
 
 def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
-    """Build the update request from the module's options.
-
-    Settings are converted to strings. ``bootstrap_secrets`` are merged into ``bootstrap_environment``, unless that
-    option is unset. ``ETCD_DATA_DIR`` in the environment takes precedence over the option ``data_dir``. The action
-    ``settle`` is an alias of ``sync_files``, and the phase ``start`` implies ``simultaneous``.
-
-    :raises InvalidInput: a value in ``bootstrap_environment`` contains Ansible's placeholder for a masked password.
-    """
+    """Build the update request from the module's options."""
     bootstrap = params["bootstrap_environment"]
     hidden = sorted(key for key, value in (bootstrap or {}).items() if is_masked(str(value)))
     if hidden:
@@ -542,11 +532,7 @@ def _module_context(module: AnsibleModule) -> Context:
 
 
 def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
-    """Convert the result of the update to the module's result.
-
-    The keys are ``changed``, ``actions``, ``changes``, ``diff``, ``member_id``, ``pid``, ``waiting``, ``progress``,
-    ``downtime``, ``notes`` and ``warnings``.
-    """
+    """Convert the result of the update to the module's result."""
     shared = ("changed", "actions", "member_id", "pid", "waiting", "progress", "downtime", "notes", "warnings")
     before, after = update_result.before, update_result.after
     return {
@@ -557,11 +543,7 @@ def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
 
 
 def _diff_text(value: t.Any) -> str:
-    """Format a value as lines for the diff.
-
-    A dict becomes sorted ``KEY=VALUE`` lines, and a false value such as ``None`` becomes an empty string. Any other
-    value becomes its string, ending in exactly one newline.
-    """
+    """Format a value as lines for the diff."""
     if isinstance(value, dict):
         return "".join(f"{key}={value[key]}\n" for key in sorted(value))
     return f"{value}".rstrip("\n") + "\n" if value else ""
@@ -570,7 +552,7 @@ def _diff_text(value: t.Any) -> str:
 def update(module: AnsibleModule) -> UpdateResult:
     """Protect the instance's paths from other users and bring the server to ``state``, under the instance's lock.
 
-    The change is recorded in ``changes.log``. Check mode only predicts the actions.
+    The change is recorded in ``changes.log``.
     """
     context = _module_context(module)
 
@@ -630,13 +612,7 @@ def _copies_data(module: AnsibleModule) -> bool:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Bring the server to the requested state, and return the module's result or the progress of a background job.
-
-    The work runs as a background job if ``job`` names an existing job, or if ``state=started`` with ``return_after``
-    has to copy data to another file system, outside check mode. Otherwise, it runs in the foreground.
-
-    :raises InvalidInput: ``gate_timeout`` or ``start_timeout`` is invalid.
-    """
+    """Bring the server to the requested state, and return the module's result or the progress of a background job."""
     params = module.params
     check_waits(params, "gate_timeout", "start_timeout")
 
@@ -659,10 +635,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the options, bring the server to the requested ``state``, and exit with the result.
-
-    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
-    """
+    """Parse the options, bring the server to the requested ``state``, and exit with the result."""
     run_module(with_controller_parser(act), server_spec())
 
 

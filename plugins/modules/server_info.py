@@ -1494,14 +1494,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Observe the etcd instance on this host, and return the observed state as the module's result.
-
-    With ``any_service``, the result also lists the units of all running servers. If only one server runs, that server
-    is observed, whatever its service name. Options add the state of backups and the firewall, a performance
-    measurement, and whether the gRPC client is missing. An unreadable process or unreadable backups cause a warning.
-
-    :raises QuorumError: the file system of one of the instance's directories does not respond.
-    """
+    """Observe the etcd instance on this host, and return the observed state as the module's result."""
     params, run = module.params, module.run_command
     instance = instance_from_params(params)
     require_responsive([instance.config_dir, instance.data_dir, params["wal_dir"], instance.release_dir])
@@ -1551,10 +1544,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error.
-
-    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
-    """
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "any_service": {"type": "bool", "default": False},
         "version": {"type": "str"},

@@ -91,10 +91,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Return the module's result: the ``snapshots``, and in ``moments`` the time ranges that can be restored.
-
-    :raises QuorumError: with ``verify``, a snapshot is damaged, or a single backup is in no supported format.
-    """
+    """Return the module's result: the ``snapshots``, and in ``moments`` the time ranges that can be restored."""
     path, cluster = module.params["path"], module.params["cluster"]
     listed_snapshots = list_snapshots(path, cluster)
     result = {"snapshots": listed_snapshots, "moments": restorable_ranges(path, cluster)}

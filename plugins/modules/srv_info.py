@@ -316,10 +316,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, 
 
 
 def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
-    """Convert the option ``expected`` to a list of expected members.
-
-    A host name loses its trailing dot, and ``client_scheme`` defaults to ``scheme``.
-    """
+    """Convert the option ``expected`` to a list of expected members."""
     return [
         fill(
             Expected,
@@ -332,15 +329,7 @@ def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Query the SRV records, compare them with the ``expected`` members, and return the module's result.
-
-    The ``resolvers`` are queried, or else the host's nameservers. The targets are also looked up with the system
-    resolver if ``system`` is set, which is the default without ``resolvers``. Incorrect records are only reported,
-    unless ``wait`` is set: then the queries are repeated until the records are correct.
-
-    :raises InvalidInput: a timeout is invalid, or a resolver is not an IP address.
-    :raises QuorumError: with ``wait``, the records are still incorrect after ``wait_timeout`` seconds.
-    """
+    """Query the SRV records, compare them with the ``expected`` members, and return the module's result."""
     params = module.params
     check_waits(params, "wait_timeout")
     check_timeout(params["timeout"])

@@ -95,11 +95,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Promote the members in ``coming``, remove the members in ``leaving``, and return ``changed`` and ``changes``.
-
-    Both options are lists of member IDs. The changes are made under the cluster lock. If the leader is leaving, it
-    first transfers the leadership. Check mode reports only the first change.
-    """
+    """Promote the members in ``coming``, remove the members in ``leaving``, and return ``changed`` and ``changes``."""
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])

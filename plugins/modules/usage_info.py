@@ -171,10 +171,7 @@ def argument_spec() -> ArgumentSpec:
 
 
 def usage_of_snapshot(path: str) -> Result:
-    """Return the module's result for a backup, including the space that old revisions use.
-
-    :raises QuorumError: the backup is damaged or cannot be read.
-    """
+    """Return the module's result for a backup, including the space that old revisions use."""
     with open_backup(path) as (database, note):
         summary = Summary(usage_from_revisions(sort_by_key(revisions(database))))
         leases = sum(1 for _lease in database.entries(b"lease"))

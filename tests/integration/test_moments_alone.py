@@ -46,6 +46,7 @@ from ansible_collections.quorum.etcd.tests.integration.test_moments import (
     content,
     restored,
 )
+from ansible_collections.quorum.etcd.tests.lab.load import measure_slowdown
 
 __all__ = ("archivers",)
 
@@ -190,7 +191,7 @@ def test_a_restored_cluster_has_moments_at_once(
     placed = restore(cluster, archiver, tmp_path)
     eventually(lambda: len(chains(str(archiver.backups), "etcd")) == 2, why="the new archive")
     begun = read_content(chains(str(archiver.backups), "etcd")[-1].pieces[0].path).moments[0][0]
-    assert begun - placed < 3, "it took five seconds"
+    assert begun - placed < 3 * measure_slowdown(), "the archiver waited before it began the new archive"
     moments.write(20)
     moments.note()
     moments.write(20)

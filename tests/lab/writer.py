@@ -151,9 +151,9 @@ class Stop:
         self.wanted = True
 
 
-def write(path: Path, urls: t.Sequence[str], life: float, pause: float, stop: Stop) -> None:
+def write(path: Path, urls: t.Sequence[str], life: float, pause: float, slowdown: float, stop: Stop) -> None:
     user = User()
-    members = [Gateway(url, TIMEOUT, user) for url in urls]
+    members = [Gateway(url, TIMEOUT * slowdown, user) for url in urls]
     prefix = f"/writer/{secrets.token_hex(6)}/"
     deadline = time.monotonic() + life
     number = turn = 0
@@ -332,6 +332,7 @@ def main() -> int:
     parser.add_argument("urls", nargs="*", metavar="URL")
     parser.add_argument("--life", type=float, default=LIFE, help="seconds after which it stops (default: %(default)s)")
     parser.add_argument("--pause", type=float, default=PAUSE, help="seconds between writes (default: %(default)s)")
+    parser.add_argument("--slowdown", type=float, default=1.0, help="multiplies the timeout of each write in run")
     parser.add_argument("--max-gap", type=float, default=float("inf"), metavar="S", help="fail on a longer gap")
     parser.add_argument("--json", action="store_true", help="print the verdict as JSON")
     options = parser.parse_intermixed_args()
@@ -342,7 +343,7 @@ def main() -> int:
     if not options.urls:
         parser.error("at least one URL")
     if options.command == "run":
-        write(path, options.urls, options.life, options.pause, Stop())
+        write(path, options.urls, options.life, options.pause, options.slowdown, Stop())
     elif options.command == "start":
         start(path, options.urls, options.life)
     else:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import shutil
 import signal
@@ -55,6 +56,7 @@ def make_cluster(request: pytest.FixtureRequest) -> t.Iterator[MakeCluster]:
     """Yield a function that starts the hosts of a module's cluster and deploys it. See ``MakeCluster``."""
     directory = _ROOT / ".cache" / "logs" / "system" / f"{request.path.stem}{os.environ.get('PYTEST_XDIST_WORKER', '')}"
     shutil.rmtree(directory, ignore_errors=True)
+    numbers = itertools.count(1)
     with contextlib.ExitStack() as stack:
 
         def make(
@@ -63,7 +65,9 @@ def make_cluster(request: pytest.FixtureRequest) -> t.Iterator[MakeCluster]:
             skip_if_unavailable(variables.get("etcd_version", VERSION))
             names = [f"etcd{number}" for number in range(1, members + spares + 1)]
             hosts = stack.enter_context(lab(names, suite))
-            cluster = Cluster(hosts, members, directory, variables)
+            number = next(numbers)
+            own_directory = directory if number == 1 else directory / f"cluster{number}"
+            cluster = Cluster(hosts, members, own_directory, variables)
             if rolled_out:
                 cluster.site()
             return cluster

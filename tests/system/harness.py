@@ -23,7 +23,7 @@ How to add a test:
 * Clusters have no TLS, unless a test sets ``etcd_tls``: ``make_cluster(etcd_tls=True)``. The writer then uses the
   operator's certificate, see ``cluster.client_environment``.
 * Request the fixture ``writer`` to have a client write during the whole test. The test fails if an acknowledged write
-  is missing afterwards, or if no write succeeded for more than ``writer.limit`` seconds.
+  is missing afterwards, or if no write succeeded for ``writer.limit`` seconds, or longer under load.
 
 Once the cluster is deployed, each test must leave all members of the inventory healthy, and no other members. This is
 checked after each test. A test may leave other settings changed, so no test may rely on them. After a failed test, the
@@ -51,6 +51,8 @@ import typing as t
 from pathlib import Path
 
 import pytest
+
+from ansible_collections.quorum.etcd.tests.lab.load import measure_slowdown
 
 ROOT = Path(__file__).resolve().parents[2]
 LAB = ROOT / "tests" / "lab"
@@ -606,6 +608,8 @@ class Cluster:
         # The endpoint commands fail if any one member is down.
         ignored = "--cluster || true"
         found = self.etcdctl("member list", f"endpoint status {ignored}", f"endpoint health {ignored}", host=host)
+        if len(found) < 3:  # an endpoint command prints nothing if it cannot list the members
+            raise HostCommandError(f"{host}: etcd stopped responding after it had listed the members")
         listed, status, health = found[0]["members"], found[1] or [], found[2] or []
         healthy = {one["endpoint"] for one in health if one["health"]}
         answers = {one["Status"]["header"]["member_id"]: one["Status"] for one in status}
@@ -719,6 +723,7 @@ class Writer:
         self.limit = OUTAGE
         self._file = directory / "writes"
         self._urls = [cluster.client_url(host) for host in cluster.members]
+        self._initial_slowdown = measure_slowdown()
         self._environment = {**os.environ, **cluster.client_environment}
         self._process = subprocess.Popen([*BOUND, *self._command("run")], env=self._environment)
         try:
@@ -728,7 +733,7 @@ class Writer:
             raise
 
     def _command(self, *words: str) -> list[str]:
-        options = (f"--life={WRITER_LIFE}", f"--pause={WRITER_PAUSE}")
+        options = (f"--life={WRITER_LIFE}", f"--pause={WRITER_PAUSE}", f"--slowdown={self._initial_slowdown}")
         return [str(LAB / "writer.py"), *words, *options, str(self._file), *self._urls]
 
     def stop(self) -> None:
@@ -756,11 +761,13 @@ class Writer:
     def check(self) -> None:
         """Verify that no acknowledged write was lost, and that no gap between writes reached ``limit`` seconds.
 
+        The limit applies to an idle machine, and grows with the load.
+
         :raises AssertionError: a write was lost, a gap was too long, or the writer did not exit cleanly.
         """
         assert self._verdict["ended"], "the writer did not end by itself"
         assert self.lost == 0, self._verdict
-        assert self.longest_gap < self.limit, self._verdict
+        assert self.longest_gap < self.limit * max(self._initial_slowdown, measure_slowdown()), self._verdict
 
 
 @contextlib.contextmanager

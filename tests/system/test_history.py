@@ -60,6 +60,12 @@ def wait_for_archives(cluster: Cluster) -> None:
     )
 
 
+def wait_for_upload(cluster: Cluster) -> None:
+    """Wait until any member has finished an upload of its WAL archive to the repository."""
+    find = f"find /var/backups/etcd -name 'stored-*' -newermt @{time.time()}"
+    eventually(lambda: any(cluster.host(host).run(find, check=False) for host in cluster.members), "an upload")
+
+
 def write_as(cluster: Cluster, user: str, *commands: str) -> None:
     login = f". /etc/etcd/etcdctl.env; export ETCDCTL_USER='{user}:{PASSWORD}'"
     lines = "; ".join(f"/etc/etcd/release/etcdctl {command}" for command in commands)
@@ -141,7 +147,8 @@ def test_each_change_has_its_user_and_time(cluster: Cluster) -> None:
 def test_only_the_repository_is_left(cluster: Cluster) -> None:
     """New machines have no etcd, either."""
     write_as(cluster, "eve", "put /app/last 1")
-    time.sleep(60 + 30)  # until the next period, and to store it on a busy machine
+    wait_for_upload(cluster)  # this upload may have begun before the write
+    wait_for_upload(cluster)
     began = time.time() - 3600
     cluster.reset()
     run = cluster.play(HISTORY, etcd_history_keys="/app/last", etcd_history_since=str(began))

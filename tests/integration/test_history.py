@@ -355,8 +355,9 @@ def test_a_log_that_begins_late_and_one_after_a_restore(
     assert min(end for _begin, end in gaps) > began
 
 
-def test_the_module(clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path) -> None:
-    """Kinds, sizes, values, orders and limits, as options ask for them."""
+def test_the_module_filters_orders_and_limits_changes(
+    clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
+) -> None:
     cluster = clusters("3.6.16").bootstrap(1)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     client, began = cluster.client(), time_between_changes(archiver)

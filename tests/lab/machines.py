@@ -25,7 +25,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.tests.lab.machine_image import Image, kernel_command, kill_kernel
 from ansible_collections.quorum.etcd.tests.system.harness import (
-    BOUND,
+    DIE_WITH_PARENT,
     ROOT,
     Cluster,
     Host,
@@ -300,7 +300,9 @@ def _mirror(log: Path) -> t.Iterator[None]:
     options = (f"--bind={_NETWORK}.2", f"--directory={ROOT / '.cache' / 'mirror'}", "80")
     with log.open("wb") as output:
         server = subprocess.Popen(
-            [*BOUND, sys.executable, "-u", "-m", "http.server", *options], stdout=output, stderr=subprocess.STDOUT
+            [*DIE_WITH_PARENT, sys.executable, "-u", "-m", "http.server", *options],
+            stdout=output,
+            stderr=subprocess.STDOUT,
         )
     try:
         eventually(lambda: "Serving HTTP" in log.read_text(), f"the mirror listens, see {log}")

@@ -2,25 +2,25 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A client that writes without pause, and afterwards says whether anything it was promised is missing.
+"""Write to a cluster continuously, and verify afterwards that no acknowledged write is missing.
 
-    tests/lab/writer.py start FILE URL...     write in the background; returns after the first acknowledged write
-    tests/lab/writer.py stop FILE             stop it; nothing happens where it does not run
-    tests/lab/writer.py verify FILE URL...    read back all that was acknowledged, tell the longest gap
+    tests/lab/writer.py start FILE URL...     write in the background, and return after the first acknowledged write
+    tests/lab/writer.py stop FILE             stop the background writer, if it is running
+    tests/lab/writer.py verify FILE URL...    read all acknowledged writes, and report the longest gap between them
     tests/lab/writer.py run FILE URL...       write in the foreground, until SIGTERM
 
-Each write has a key of its own and 0.3 s to be acknowledged; else the next member is asked with the next key. FILE
+Each write has its own key, and a timeout of 0.3 seconds. After a failure, the next key goes to the next member. FILE
 gets a line for each write as soon as its outcome is known:
 
-    run PREFIX CLOCK WALL    the first line: what keys begin with, and the same instant on both clocks
-    ack NUMBER CLOCK         acknowledged: it must be found ever after
-    err NUMBER CLOCK WHY     not acknowledged: it may be found, or not
-    end CLOCK                stopped
+    run PREFIX CLOCK WALL    the first line: the prefix of the keys, and the start on the monotonic and the wall clock
+    ack NUMBER CLOCK         the write was acknowledged, so its key must exist
+    err NUMBER CLOCK WHY     the write was not acknowledged, so its key may or may not exist
+    end CLOCK                the writer has stopped
 
-Where etcd asks for a user, it is the one in ETCDCTL_USER (NAME:PASSWORD). For https the files are those in
-ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY, read again for each connection.
+The user is taken from ETCDCTL_USER (NAME:PASSWORD). For HTTPS, the files in ETCDCTL_CACERT, ETCDCTL_CERT and
+ETCDCTL_KEY are read again for each connection.
 
-Written with the standard library alone, so that it shares no code with what it judges.
+The program uses only the standard library, so that it shares no code with the collection that it checks.
 """
 
 from __future__ import annotations
@@ -41,19 +41,18 @@ import typing as t
 import urllib.parse
 from pathlib import Path
 
-TIMEOUT = 0.3
-LOGIN_TIMEOUT = 2.0  # etcd hashes the password, which takes half a second on a busy machine
-PAUSE = 0.01
-LIFE = 900.0
-PAGE = 2000
-READ_TIMEOUT = 10.0
-START_TIMEOUT = 15.0
-# what etcd answers, and what a connection does when a server goes away
-PROBLEMS = (OSError, http.client.HTTPException, ValueError)
+WRITE_TIMEOUT_SECONDS = 0.3
+LOGIN_TIMEOUT_SECONDS = 2.0  # etcd hashes the password, which takes half a second on a busy machine
+PAUSE_SECONDS = 0.01
+LIFETIME_SECONDS = 900.0
+KEYS_PER_READ = 2000
+READ_TIMEOUT_SECONDS = 10.0
+START_TIMEOUT_SECONDS = 15.0
+REQUEST_ERRORS = (OSError, http.client.HTTPException, ValueError)
 
 
 class User:
-    """Who writes, with the token that a member has given it. All members know it, unless they have restarted since."""
+    """An etcd user and its token. Every member accepts the token until that member restarts."""
 
     def __init__(self) -> None:
         self.name, _colon, self.password = os.environ.get("ETCDCTL_USER", "").partition(":")
@@ -61,7 +60,7 @@ class User:
 
 
 class Gateway:
-    """One member's HTTP/JSON gateway, over a connection that is kept."""
+    """A persistent connection to one member's HTTP/JSON gateway."""
 
     def __init__(self, url: str, timeout: float, user: User) -> None:
         self._url = urllib.parse.urlsplit(url)
@@ -78,7 +77,7 @@ class Gateway:
         return http.client.HTTPSConnection(host, port, timeout=self._timeout, context=context)
 
     def ask(self, path: str, body: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-        """The answer to one request, see ``_ask``. Logs in first if that is needed, as etcd's own clients do."""
+        """Send a request, and return the response. Log in first if necessary, as etcd's own clients do."""
         if self._user.name and not self._user.token:
             self._log_in()
         try:
@@ -96,18 +95,18 @@ class Gateway:
             except OSError:
                 self._connection.close()
                 raise
-        self._connection.sock.settimeout(max(LOGIN_TIMEOUT, self._timeout))
+        self._connection.sock.settimeout(max(LOGIN_TIMEOUT_SECONDS, self._timeout))
         found = self._ask("/v3/auth/authenticate", {"name": self._user.name, "password": self._user.password})
         self._user.token = str(found["token"])
         if self._connection.sock is not None:
             self._connection.sock.settimeout(self._timeout)
 
     def _ask(self, path: str, body: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-        """The answer to one request.
+        """Send a request, and return the response.
 
-        :raises OSError: no connection, or no answer in time.
-        :raises http.client.HTTPException: no proper answer.
-        :raises ValueError: etcd refused.
+        :raises OSError: the connection failed or timed out.
+        :raises http.client.HTTPException: the response is not valid HTTP.
+        :raises ValueError: etcd returned an error.
         """
         headers = {
             "Content-Type": "application/json",
@@ -129,7 +128,7 @@ class Gateway:
         return decoded
 
 
-def encoded(text: str) -> str:
+def to_base64(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 
 
@@ -140,8 +139,8 @@ def key_of(prefix: str, number: int) -> str:
 # Writing
 
 
-class Stop:
-    """Becomes true at SIGTERM."""
+class StopFlag:
+    """A flag that SIGTERM sets."""
 
     def __init__(self) -> None:
         self.wanted = False
@@ -151,23 +150,23 @@ class Stop:
         self.wanted = True
 
 
-def write(path: Path, urls: t.Sequence[str], life: float, pause: float, slowdown: float, stop: Stop) -> None:
+def write(path: Path, urls: t.Sequence[str], life: float, pause: float, slowdown: float, stop: StopFlag) -> None:
     user = User()
-    members = [Gateway(url, TIMEOUT * slowdown, user) for url in urls]
+    members = [Gateway(url, WRITE_TIMEOUT_SECONDS * slowdown, user) for url in urls]
     prefix = f"/writer/{secrets.token_hex(6)}/"
     deadline = time.monotonic() + life
-    number = turn = 0
+    number = member_index = 0
     with path.open("w", buffering=1) as log:
         log.write(f"run {prefix} {time.monotonic():.4f} {time.time():.4f}\n")
         while not stop.wanted and time.monotonic() < deadline:
             number += 1
-            put = {"key": encoded(key_of(prefix, number)), "value": encoded(str(number))}
+            put = {"key": to_base64(key_of(prefix, number)), "value": to_base64(str(number))}
             try:
-                members[turn].ask("/v3/kv/put", put)
-            except PROBLEMS as error:
-                why = " ".join(f"{urls[turn]} {type(error).__name__} {error}".split())
-                log.write(f"err {number} {time.monotonic():.4f} {why}\n")
-                turn = (turn + 1) % len(members)
+                members[member_index].ask("/v3/kv/put", put)
+            except REQUEST_ERRORS as error:
+                reason = " ".join(f"{urls[member_index]} {type(error).__name__} {error}".split())
+                log.write(f"err {number} {time.monotonic():.4f} {reason}\n")
+                member_index = (member_index + 1) % len(members)
             else:
                 log.write(f"ack {number} {time.monotonic():.4f}\n")
             time.sleep(pause)
@@ -178,8 +177,8 @@ def pid_file(path: Path) -> Path:
     return path.with_name(f"{path.name}.pid")
 
 
-def running(path: Path) -> int:
-    """The PID of the writer of this file, 0 where none runs."""
+def find_writer_pid(path: Path) -> int:
+    """Return the PID of the background writer of a file, or 0 if that writer is not running."""
     try:
         pid = int(pid_file(path).read_text())
         words = Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
@@ -197,18 +196,18 @@ def start(path: Path, urls: t.Sequence[str], life: float) -> None:
             command, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, start_new_session=True
         )
     pid_file(path).write_text(str(process.pid))
-    deadline = time.monotonic() + START_TIMEOUT
+    deadline = time.monotonic() + START_TIMEOUT_SECONDS
     while not (path.exists() and "\nack " in path.read_text()):
         if process.poll() is not None or time.monotonic() > deadline:
             stop(path)
-            said = path.read_text() if path.exists() else path.with_name(f"{path.name}.out").read_text()
-            raise SystemExit(f"writer: nothing was acknowledged in {START_TIMEOUT:.0f} s: {said[-500:]}")
+            output_text = path.read_text() if path.exists() else path.with_name(f"{path.name}.out").read_text()
+            raise SystemExit(f"writer: nothing was acknowledged in {START_TIMEOUT_SECONDS:.0f} s: {output_text[-500:]}")
         time.sleep(0.02)
 
 
 def stop(path: Path) -> None:
-    pid = running(path)
-    while pid and running(path) and not is_zombie(pid):
+    pid = find_writer_pid(path)
+    while pid and find_writer_pid(path) and not is_zombie(pid):
         os.kill(pid, signal.SIGTERM)
         time.sleep(0.02)
     pid_file(path).unlink(missing_ok=True)
@@ -221,12 +220,13 @@ def is_zombie(pid: int) -> bool:
         return True
 
 
-# Judging
+# Verifying
 
 
 class Record(t.NamedTuple):
-    """The record of a writer. ``acknowledged``: the time of each write, by number. ``ended``: when it stopped,
-    ``None`` if it was killed.
+    """The content of a writer's file.
+
+    ``acknowledged`` has the time of each write by number. ``ended`` is ``None`` if the writer was killed.
     """
 
     prefix: str
@@ -257,7 +257,7 @@ def read_record(text: str) -> Record:
 
 
 def longest_gap(record: Record) -> tuple[float, float]:
-    """The longest time without an acknowledged write, and when it began. The end counts, the beginning does not."""
+    """Return the duration and the start of the longest gap that follows an acknowledged write."""
     moments = sorted(record.acknowledged.values())
     if record.ended is not None:
         moments.append(record.ended)
@@ -265,13 +265,15 @@ def longest_gap(record: Record) -> tuple[float, float]:
     return max(gaps, default=(0.0, record.begun))
 
 
-def stored(url: str, prefix: str) -> dict[int, str]:
-    """All numbers found at one member, by linearizable reads, with their values."""
-    gateway = Gateway(url, READ_TIMEOUT, User())
+def read_keys(url: str, prefix: str) -> dict[int, str]:
+    """Return the values of the writer's keys by number, with linearizable reads from one member."""
+    gateway = Gateway(url, READ_TIMEOUT_SECONDS, User())
     found: dict[int, str] = {}
     begin, end = prefix, prefix[:-1] + chr(ord(prefix[-1]) + 1)
     while True:
-        page = gateway.ask("/v3/kv/range", {"key": encoded(begin), "range_end": encoded(end), "limit": PAGE})
+        page = gateway.ask(
+            "/v3/kv/range", {"key": to_base64(begin), "range_end": to_base64(end), "limit": KEYS_PER_READ}
+        )
         for pair in page.get("kvs", []):
             begin = base64.b64decode(pair["key"]).decode()
             found[int(begin[len(prefix) :])] = base64.b64decode(pair.get("value", "")).decode()
@@ -280,19 +282,19 @@ def stored(url: str, prefix: str) -> dict[int, str]:
         begin += "\0"
 
 
-def stored_anywhere(urls: t.Sequence[str], prefix: str) -> dict[int, str]:
+def read_keys_from_any_member(urls: t.Sequence[str], prefix: str) -> dict[int, str]:
     problems = []
     for url in urls:
         try:
-            return stored(url, prefix)
-        except PROBLEMS as error:
+            return read_keys(url, prefix)
+        except REQUEST_ERRORS as error:
             problems.append(f"{url}: {error}")
     raise SystemExit(f"writer: no member can be read: {'; '.join(problems)}")
 
 
 def verify(path: Path, urls: t.Sequence[str], max_gap: float, as_json: bool) -> int:
     record = read_record(path.read_text())
-    found = stored_anywhere(urls, record.prefix)
+    found = read_keys_from_any_member(urls, record.prefix)
     lost = sorted(number for number in record.acknowledged if found.get(number) != str(number))
     gap, began = longest_gap(record)
     at = time.strftime("%H:%M:%S", time.localtime(record.wall + began - record.begun))
@@ -326,12 +328,16 @@ def verify(path: Path, urls: t.Sequence[str], max_gap: float, as_json: bool) -> 
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="Write without pause, and tell what was lost.")
+    parser = argparse.ArgumentParser(description="Write continuously, and report lost writes.")
     parser.add_argument("command", choices=["start", "stop", "verify", "run"])
     parser.add_argument("file", type=Path)
     parser.add_argument("urls", nargs="*", metavar="URL")
-    parser.add_argument("--life", type=float, default=LIFE, help="seconds after which it stops (default: %(default)s)")
-    parser.add_argument("--pause", type=float, default=PAUSE, help="seconds between writes (default: %(default)s)")
+    parser.add_argument(
+        "--life", type=float, default=LIFETIME_SECONDS, help="seconds after which it stops (default: %(default)s)"
+    )
+    parser.add_argument(
+        "--pause", type=float, default=PAUSE_SECONDS, help="seconds between writes (default: %(default)s)"
+    )
     parser.add_argument("--slowdown", type=float, default=1.0, help="multiplies the timeout of each write in run")
     parser.add_argument("--max-gap", type=float, default=float("inf"), metavar="S", help="fail on a longer gap")
     parser.add_argument("--json", action="store_true", help="print the verdict as JSON")
@@ -343,7 +349,7 @@ def main() -> int:
     if not options.urls:
         parser.error("at least one URL")
     if options.command == "run":
-        write(path, options.urls, options.life, options.pause, options.slowdown, Stop())
+        write(path, options.urls, options.life, options.pause, options.slowdown, StopFlag())
     elif options.command == "start":
         start(path, options.urls, options.life)
     else:

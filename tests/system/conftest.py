@@ -82,7 +82,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 @pytest.fixture(autouse=True)
-def _checked(request: pytest.FixtureRequest) -> t.Iterator[None]:
+def _check_cluster_afterwards(request: pytest.FixtureRequest) -> t.Iterator[None]:
     """Skip a test after an earlier failure in its module, and check that each test leaves a healthy cluster."""
     if "cluster" not in request.fixturenames:
         yield
@@ -99,9 +99,9 @@ def _checked(request: pytest.FixtureRequest) -> t.Iterator[None]:
 @pytest.fixture
 def writer(cluster: Cluster, tmp_path: Path) -> t.Iterator[Writer]:
     """Yield a client that writes during the whole test, and check afterwards for lost writes and outages."""
-    made = Writer(cluster, tmp_path)
+    client = Writer(cluster, tmp_path)
     try:
-        yield made
+        yield client
     finally:
-        made.stop()
-    made.check()
+        client.stop()
+    client.check()

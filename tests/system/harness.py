@@ -23,7 +23,7 @@ How to add a test:
 * Clusters have no TLS, unless a test sets ``etcd_tls``: ``make_cluster(etcd_tls=True)``. The writer then uses the
   operator's certificate, see ``cluster.client_environment``.
 * Request the fixture ``writer`` to have a client write during the whole test. The test fails if an acknowledged write
-  is missing afterwards, or if no write succeeded for ``writer.limit`` seconds, or longer under load.
+  is missing afterwards, or if no write succeeded for ``writer.max_gap_seconds``, or longer under load.
 
 Once the cluster is deployed, each test must leave all members of the inventory healthy, and no other members. This is
 checked after each test. A test may leave other settings changed, so no test may rely on them. After a failed test, the
@@ -67,18 +67,19 @@ APT = "export DEBIAN_FRONTEND=noninteractive; apt-get -qq update; apt-get -qq in
 BAD_SETTINGS = {"auth-token": "jwt,pub-key=/nowhere/token.pub,priv-key=/nowhere/token.key,sign-method=RS256"}
 """Settings that pass validation, but make etcd exit at startup."""
 
-# Timeouts in seconds, which are only reached if something hangs.
-PLAY_LIMIT = 600.0
-COMMAND_LIMIT = 300.0
-STATE_LIMIT = 300.0
-WRITER_LIFE = 1200
-OUTAGE = 3.0
+# These timeouts are only reached if something hangs.
+PLAY_TIMEOUT_SECONDS = 600.0
+COMMAND_TIMEOUT_SECONDS = 300.0
+STATE_TIMEOUT_SECONDS = 300.0
+WRITER_LIFETIME_SECONDS = 1200
+
+MAX_WRITE_GAP_SECONDS = 3.0
 
 SHOWN_LINES = 50
-UNSHOWN = ("ok: ", "skipping: ", "included: ")
+HIDDEN_LINE_PREFIXES = ("ok: ", "skipping: ", "included: ")
 
 # A command prefix that terminates a child process when the test process dies, even by SIGKILL.
-BOUND = ("setpriv", "--pdeathsig=TERM", "--")
+DIE_WITH_PARENT = ("setpriv", "--pdeathsig=TERM", "--")
 
 SOAK = "SOAK" in os.environ
 """Whether to also run the slow tests, with more kill points and more seeds."""
@@ -86,7 +87,7 @@ SOAK = "SOAK" in os.environ
 soak = pytest.mark.skipif(not SOAK, reason="for make soak")
 """Marks a slow test whose faults other tests also find."""
 
-WRITER_PAUSE = 0.01 if SOAK else 0.05
+WRITER_PAUSE_SECONDS = 0.01 if SOAK else 0.05
 """Seconds between writes. Without a pause, the writers and etcd use a quarter of two CPUs."""
 
 T = t.TypeVar("T")
@@ -106,7 +107,7 @@ class HostCommandError(Exception):
     """A command on a host failed. The message includes the command's output."""
 
 
-def eventually(what: t.Callable[[], T], why: str, within: float = STATE_LIMIT) -> T:
+def eventually(what: t.Callable[[], T], why: str, within: float = STATE_TIMEOUT_SECONDS) -> T:
     """Call ``what`` until it returns a true value, and return that value.
 
     :raises TimeoutError: the value was still false after ``within`` seconds.
@@ -167,7 +168,12 @@ class Host:
         :raises HostCommandError: the command failed, and ``check`` is set.
         """
         done = subprocess.run(
-            self._ssh(command), input=given, capture_output=True, text=True, timeout=COMMAND_LIMIT, check=False
+            self._ssh(command),
+            input=given,
+            capture_output=True,
+            text=True,
+            timeout=COMMAND_TIMEOUT_SECONDS,
+            check=False,
         )
         if check and done.returncode != 0:
             output = f"{done.stdout}{done.stderr}"
@@ -254,7 +260,7 @@ def lab_network(names: t.Sequence[str] = (), suite: str = "latest") -> t.Iterato
     lock on its number while the lab exists.
     """
     with contextlib.ExitStack() as stack:
-        number = next((number for number in range(1, 255) if _claimed(stack, number)), None)
+        number = next((number for number in range(1, 255) if _try_to_lock(stack, number)), None)
         if number is None:
             raise RuntimeError("all networks for test hosts are in use")
         name, network = f"system-{number}", f"10.79.{number}"
@@ -268,7 +274,7 @@ def lab_network(names: t.Sequence[str] = (), suite: str = "latest") -> t.Iterato
         yield LabNetwork(name, network, hosts)
 
 
-def _claimed(stack: contextlib.ExitStack, number: int) -> bool:
+def _try_to_lock(stack: contextlib.ExitStack, number: int) -> bool:
     """Try to lock a lab number until ``stack`` closes, and return whether that succeeded."""
     LOCKS.mkdir(parents=True, exist_ok=True)
     handle = (LOCKS / f"quorum-etcd-system-{number}.lock").open("a")
@@ -317,36 +323,38 @@ class Run:
 
     @property
     def changes(self) -> list[Result]:
-        return [one for one in self.results if one.outcome == "changed"]
+        return [result for result in self.results if result.outcome == "changed"]
 
     @property
     def failures(self) -> list[Result]:
         """The failed tasks, without those that only failed because another host had failed."""
-        return [one for one in self.results if one.outcome == "failed" and not one.result.get("left")]
+        return [result for result in self.results if result.outcome == "failed" and not result.result.get("left")]
 
     @property
     def failed_on(self) -> list[str]:
-        return [one.host for one in self.failures]
+        return [result.host for result in self.failures]
 
     @property
     def rolled_back(self) -> bool:
         """Whether at least one task failed, and every failed change was rolled back."""
-        return bool(self.failures) and all(one.result.get("rolled_back") for one in self.failures)
+        return bool(self.failures) and all(result.result.get("rolled_back") for result in self.failures)
 
     @property
     def messages(self) -> str:
         """The messages of failed tasks."""
-        return "\n".join(str(one.result.get("msg")) for one in self.failures)
+        return "\n".join(str(result.result.get("msg")) for result in self.failures)
 
     def observed(self, host: str) -> t.Mapping[str, t.Any]:
         """Return the run's first observation of a host, see the module ``server_info``."""
         return t.cast(
             "t.Mapping[str, t.Any]",
-            next(one.result["server"] for one in self.results if one.action == "observe" and one.host == host),
+            next(
+                result.result["server"] for result in self.results if result.action == "observe" and result.host == host
+            ),
         )
 
     def remote_tasks(self, host: str) -> list[str]:
-        return [one.task for one in self.results if one.remote and one.host == host]
+        return [result.task for result in self.results if result.remote and result.host == host]
 
 
 class Playbook:
@@ -357,7 +365,7 @@ class Playbook:
         self.directory = directory
         with (directory / "output").open("wb") as output:
             self.process = subprocess.Popen(
-                [*BOUND, *command],
+                [*DIE_WITH_PARENT, *command],
                 cwd=directory,
                 env={**environment, "RECORD_FILE": str(directory / "results")},
                 stdin=subprocess.DEVNULL,
@@ -376,7 +384,7 @@ class Playbook:
         """Kill the run and all its processes on this machine. Processes on hosts are not affected."""
         if self.process.poll() is None:
             self.process.send_signal(signal.SIGSTOP)  # keeps it from starting more processes
-            eventually(lambda: _state_of(self.process.pid) in "TtZX", "the playbook has stopped")
+            eventually(lambda: _read_process_state(self.process.pid) in "TtZX", "the playbook has stopped")
             for pid in (*_descendants(self.process.pid), self.process.pid):
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
@@ -389,24 +397,25 @@ class Playbook:
     def wait(self) -> Run:
         """Wait for the playbook, print the end of its output, and return the run. A killed run has no task results.
 
-        :raises subprocess.TimeoutExpired: the playbook did not finish within ``PLAY_LIMIT`` seconds.
+        :raises subprocess.TimeoutExpired: the playbook did not finish within ``PLAY_TIMEOUT_SECONDS`` seconds.
         """
-        begun, code = time.monotonic(), None
+        start, code = time.monotonic(), None
         try:
-            code = self.process.wait(PLAY_LIMIT)
+            code = self.process.wait(PLAY_TIMEOUT_SECONDS)
         finally:
-            lines = [line for line in self.output.splitlines() if line and not line.startswith(UNSHOWN)]
+            lines = [line for line in self.output.splitlines() if line and not line.startswith(HIDDEN_LINE_PREFIXES)]
             shown = "\n".join(lines[-SHOWN_LINES:])
-            took = f"{time.monotonic() - begun:.1f} s, exit status {self.process.poll()}"
+            summary = f"{time.monotonic() - start:.1f} s, exit status {self.process.poll()}"
             print(
-                f"\n$ {' '.join(self.command)}\n{shown}\n({took}; whole output: {self.directory}/output)\n", flush=True
+                f"\n$ {' '.join(self.command)}\n{shown}\n({summary}; whole output: {self.directory}/output)\n",
+                flush=True,
             )
         names = [field.name for field in dataclasses.fields(Result)]
         results = [] if code < 0 else map(json.loads, (self.directory / "results").read_text().splitlines())
-        return Run(code, self.output, tuple(Result(**{name: one[name] for name in names}) for one in results))
+        return Run(code, self.output, tuple(Result(**{name: record[name] for name in names}) for record in results))
 
 
-def _state_of(pid: int) -> str:
+def _read_process_state(pid: int) -> str:
     return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
 
 
@@ -606,29 +615,33 @@ class Cluster:
 
     def _state(self, host: str) -> dict[str, Member]:
         # The endpoint commands fail if any one member is down.
-        ignored = "--cluster || true"
-        found = self.etcdctl("member list", f"endpoint status {ignored}", f"endpoint health {ignored}", host=host)
-        if len(found) < 3:  # an endpoint command prints nothing if it cannot list the members
+        all_members = "--cluster || true"
+        outputs = self.etcdctl(
+            "member list", f"endpoint status {all_members}", f"endpoint health {all_members}", host=host
+        )
+        if len(outputs) < 3:  # an endpoint command prints nothing if it cannot list the members
             raise HostCommandError(f"{host}: etcd stopped responding after it had listed the members")
-        listed, status, health = found[0]["members"], found[1] or [], found[2] or []
-        healthy = {one["endpoint"] for one in health if one["health"]}
-        answers = {one["Status"]["header"]["member_id"]: one["Status"] for one in status}
+        listed, status, health = outputs[0]["members"], outputs[1] or [], outputs[2] or []
+        healthy = {entry["endpoint"] for entry in health if entry["health"]}
+        answers = {entry["Status"]["header"]["member_id"]: entry["Status"] for entry in status}
         return {
-            one.get("name", ""): Member(
-                name=one.get("name", ""),
-                id=one["ID"],
-                learner=one.get("isLearner", False),
-                version=answers.get(one["ID"], {}).get("version", ""),
-                leads=answers.get(one["ID"], {}).get("leader") == one["ID"],
-                healthy=bool(healthy.intersection(one.get("clientURLs", []))),
+            member.get("name", ""): Member(
+                name=member.get("name", ""),
+                id=member["ID"],
+                learner=member.get("isLearner", False),
+                version=answers.get(member["ID"], {}).get("version", ""),
+                leads=answers.get(member["ID"], {}).get("leader") == member["ID"],
+                healthy=bool(healthy.intersection(member.get("clientURLs", []))),
             )
-            for one in listed
+            for member in listed
         }
 
     @property
     def leader(self) -> str:
         """The host of the leader. Waits until a leader is elected."""
-        return eventually(lambda: next((one.name for one in self.state().values() if one.leads), ""), "a leader")
+        return eventually(
+            lambda: next((member.name for member in self.state().values() if member.leads), ""), "a leader"
+        )
 
     @property
     def followers(self) -> list[str]:
@@ -648,13 +661,13 @@ class Cluster:
         expected = sorted(host.get("etcd_name", name) for name, host in self.members.items())
         found: dict[str, Member] = {}
 
-        def whole() -> bool:
+        def is_complete() -> bool:
             found.clear()
             found.update(self.state())
-            return sorted(found) == expected and all(one.healthy and not one.learner for one in found.values())
+            return sorted(found) == expected and all(member.healthy and not member.learner for member in found.values())
 
         try:
-            eventually(whole, "the cluster is whole")
+            eventually(is_complete, "the cluster is whole")
         except TimeoutError:
             raise AssertionError(f"not all of {expected} are healthy voters: {list(found.values())}") from None
 
@@ -667,7 +680,7 @@ class Cluster:
 # Runs that are killed
 
 
-class Point(t.NamedTuple):
+class KillPoint(t.NamedTuple):
     """The point at which a run is killed.
 
     The point is reached when the shell condition ``test`` is true on ``times`` hosts, or when ``text`` has appeared
@@ -684,7 +697,7 @@ class Point(t.NamedTuple):
     soak: bool = True
 
 
-def kill_at(cluster: Cluster, point: Point, playbook: str = SITE, **variables: t.Any) -> None:
+def kill_at(cluster: Cluster, point: KillPoint, playbook: str = SITE, **variables: t.Any) -> None:
     """Start a playbook, and kill it at the given point.
 
     :raises AssertionError: the run ended or timed out before it reached the point.
@@ -693,8 +706,8 @@ def kill_at(cluster: Cluster, point: Point, playbook: str = SITE, **variables: t
     watchers = [cluster.hosts[host].start(loop) for host in cluster.members] if point.test else []
     try:
         with cluster.start(playbook, f"--forks={point.forks}", **variables) as run:
-            deadline = time.monotonic() + PLAY_LIMIT
-            while max(run.output.count(point.text) if point.text else 0, _ended(watchers)) < point.times:
+            deadline = time.monotonic() + PLAY_TIMEOUT_SECONDS
+            while max(run.output.count(point.text) if point.text else 0, _count_ended(watchers)) < point.times:
                 assert run.process.poll() is None, f"the run ended before it could be killed:\n{run.output}"
                 assert time.monotonic() < deadline, f"not reached:\n{run.output}"
                 time.sleep(0.01)
@@ -709,7 +722,7 @@ def kill_at(cluster: Cluster, point: Point, playbook: str = SITE, **variables: t
             host.run("pkill -KILL python3 || true")
 
 
-def _ended(watchers: t.Iterable[t.Any]) -> int:
+def _count_ended(watchers: t.Iterable[t.Any]) -> int:
     return sum(watcher.poll() is not None for watcher in watchers)
 
 
@@ -720,12 +733,12 @@ class Writer:
     """A client that writes continuously, see ``tests/lab/writer.py``. Reading any of its results stops it."""
 
     def __init__(self, cluster: Cluster, directory: Path) -> None:
-        self.limit = OUTAGE
+        self.max_gap_seconds = MAX_WRITE_GAP_SECONDS
         self._file = directory / "writes"
         self._urls = [cluster.client_url(host) for host in cluster.members]
         self._initial_slowdown = measure_slowdown()
         self._environment = {**os.environ, **cluster.client_environment}
-        self._process = subprocess.Popen([*BOUND, *self._command("run")], env=self._environment)
+        self._process = subprocess.Popen([*DIE_WITH_PARENT, *self._command("run")], env=self._environment)
         try:
             eventually(lambda: self._file.exists() and "\nack " in self._file.read_text(), "a write is acknowledged")
         except TimeoutError:
@@ -733,7 +746,11 @@ class Writer:
             raise
 
     def _command(self, *words: str) -> list[str]:
-        options = (f"--life={WRITER_LIFE}", f"--pause={WRITER_PAUSE}", f"--slowdown={self._initial_slowdown}")
+        options = (
+            f"--life={WRITER_LIFETIME_SECONDS}",
+            f"--pause={WRITER_PAUSE_SECONDS}",
+            f"--slowdown={self._initial_slowdown}",
+        )
         return [str(LAB / "writer.py"), *words, *options, str(self._file), *self._urls]
 
     def stop(self) -> None:
@@ -759,7 +776,7 @@ class Writer:
         return float(self._verdict["gap"])
 
     def check(self) -> None:
-        """Verify that no acknowledged write was lost, and that no gap between writes reached ``limit`` seconds.
+        """Verify that no acknowledged write was lost, and that no gap between writes reached ``max_gap_seconds``.
 
         The limit applies to an idle machine, and grows with the load.
 
@@ -767,7 +784,7 @@ class Writer:
         """
         assert self._verdict["ended"], "the writer did not end by itself"
         assert self.lost == 0, self._verdict
-        assert self.longest_gap < self.limit * max(self._initial_slowdown, measure_slowdown()), self._verdict
+        assert self.longest_gap < self.max_gap_seconds * max(self._initial_slowdown, measure_slowdown()), self._verdict
 
 
 @contextlib.contextmanager
@@ -783,7 +800,7 @@ def linearizable(cluster: Cluster) -> t.Iterator[None]:
     names = {"ETCDCTL_CACERT": "cacert", "ETCDCTL_CERT": "cert", "ETCDCTL_KEY": "key"}
     files = [f"-{names[name]}={path}" for name, path in cluster.client_environment.items() if name in names]
     endpoints = ",".join(map(cluster.client_url, cluster.members))
-    command = [*BOUND, str(program), f"-endpoints={endpoints}", *files]
+    command = [*DIE_WITH_PARENT, str(program), f"-endpoints={endpoints}", *files]
     environment = {**os.environ, **cluster.client_environment}
     with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, text=True) as clients:
         try:

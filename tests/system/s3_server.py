@@ -17,7 +17,13 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
-from ansible_collections.quorum.etcd.tests.system.harness import COMMAND_LIMIT, KEY, Host, eventually, ssh_options
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    COMMAND_TIMEOUT_SECONDS,
+    KEY,
+    Host,
+    eventually,
+    ssh_options,
+)
 from ansible_collections.quorum.etcd.tests.tools import environment
 
 SEAWEEDFS_VERSION = "4.18"
@@ -119,7 +125,7 @@ class S3Server:
             env={**os.environ, **self.restic_variables(), "no_proxy": self.host.address},
             stdout=subprocess.PIPE,
             text=True,
-            timeout=COMMAND_LIMIT,
+            timeout=COMMAND_TIMEOUT_SECONDS,
             check=True,
         ).stdout
 

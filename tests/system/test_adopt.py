@@ -293,7 +293,7 @@ def test_it_is_adopted_with_one_command(hosts: Cluster, name: str, tmp_path: Pat
         hosts.play("quorum.etcd.unadopt")
     finally:
         writer.stop()
-    writer.limit = ELECTION
+    writer.max_gap_seconds = ELECTION
     writer.check()
     assert first.run(f"{client_of(tool, first)} etcdctl member list") == members
     assert first.run(f"{client_of(tool, first)} etcdctl get --print-value-only before") == "adoption\n"
@@ -327,7 +327,7 @@ def test_afterwards_it_is_managed_like_any_other(hosts: Cluster, tmp_path: Path)
         assert not hosts.site().changes
     finally:
         writer.stop()
-    writer.limit = ELECTION
+    writer.max_gap_seconds = ELECTION
     writer.check()
     (tmp_path / "inventory" / "previous-ca.crt").unlink()
     assert hosts.site().changes

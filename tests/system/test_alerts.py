@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import AT_STAKE
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program, free_port
 from ansible_collections.quorum.etcd.tests.system.harness import (
-    BOUND,
+    DIE_WITH_PARENT,
     LAB,
     Cluster,
     HostCommandError,
@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
 )
 from ansible_collections.quorum.etcd.tests.system.test_certificates import TLS, expired
-from ansible_collections.quorum.etcd.tests.system.test_space import MIB, fill
+from ansible_collections.quorum.etcd.tests.system.test_database_size import MIB, fill
 from ansible_collections.quorum.etcd.tests.tools.environment import RULEBOOK
 
 RULES = Path(__file__).resolve().parents[2] / "playbooks" / "files" / "etcd.rules.yml"
@@ -158,7 +158,11 @@ class Watch:
             for name, command in commands.items():
                 log = stack.enter_context((self.directory / f"{name}.log").open("wb"))
                 process = subprocess.Popen(
-                    [*BOUND, *command], cwd=self.directory, env=environment, stdout=log, stderr=subprocess.STDOUT
+                    [*DIE_WITH_PARENT, *command],
+                    cwd=self.directory,
+                    env=environment,
+                    stdout=log,
+                    stderr=subprocess.STDOUT,
                 )
                 stack.callback(stop, process)
             eventually(self._receives, "ansible-rulebook receives alerts", within=HEALED)
@@ -244,7 +248,7 @@ def test_an_expired_certificate_is_renewed(cluster: Cluster, watch: Watch, write
 
 
 def test_a_full_database_takes_writes_again(cluster: Cluster, watch: Watch, writer: Writer) -> None:
-    writer.limit = HEALED
+    writer.max_gap_seconds = HEALED
     assert "database space exceeded" in fill(cluster, 80)
     watch.heals("a full database", "etcdAlarm")
 

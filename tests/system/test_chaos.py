@@ -63,7 +63,7 @@ INJURIES = (fill_the_disk, cut_the_network, kill_the_server, drop_the_data, kill
 @pytest.mark.parametrize("seed", range(30) if SOAK else range(2))
 def test_another_run_repairs_the_cluster(cluster: Cluster, writer: Writer, seed: int) -> None:
     chance, injury = random.Random(seed), INJURIES[seed % len(INJURIES)]
-    writer.limit = float("inf")
+    writer.max_gap_seconds = float("inf")
     cluster.variables["etcd_settings"] = {"snapshot-count": 20000 + seed}
     host = cluster.hosts[chance.choice(list(cluster.members))]
     with cluster.start(SITE) as playbook:

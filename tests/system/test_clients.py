@@ -15,8 +15,8 @@ from ansible_collections.quorum.etcd.tests.system.applications import install_un
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
     Cluster,
+    KillPoint,
     MakeCluster,
-    Point,
     eventually,
     kill_at,
     soak,
@@ -66,7 +66,7 @@ def test_units_run_again_after_a_rollback(cluster: Cluster) -> None:
 @soak
 def test_units_run_again_after_an_interrupted_move(cluster: Cluster) -> None:
     cluster.variables["etcd_data_dir"] = "/srv/other"
-    kill_at(cluster, Point("the server is stopped", test="! pidof etcd >/dev/null", modules=True))
+    kill_at(cluster, KillPoint("the server is stopped", test="! pidof etcd >/dev/null", modules=True))
     cluster.site()
     wait_for_units(cluster.hosts["etcd1"])
 

@@ -18,8 +18,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     LAB,
     Cluster,
     HostCommandError,
+    KillPoint,
     MakeCluster,
-    Point,
     Writer,
     eventually,
     kill_at,
@@ -79,7 +79,7 @@ def other_side(cluster: Cluster) -> str:
 def written(cluster: Cluster, directory: Path) -> t.Iterator[None]:
     """A client writes meanwhile, and loses nothing. ``tests/bench/datacenters.py`` measures how long it has to wait."""
     writer = Writer(cluster, directory)
-    writer.limit = 60.0  # writes go on by themselves
+    writer.max_gap_seconds = 60.0  # writes go on by themselves
     try:
         yield
     finally:
@@ -113,9 +113,9 @@ def test_members_that_stand_by_show_what_they_do(sides: Cluster) -> None:
 def test_a_killed_run_is_run_again(sides: Cluster, tmp_path: Path) -> None:
     """While members restart with open ports, once the votes have changed, and while the former voters join again."""
     points = (
-        Point("the second member restarts", text="Take turn", times=2, modules=True),
-        Point("the votes have changed", text="Plan the remaining steps", modules=True),
-        Point("the second member joins", text="Take turn", times=2, modules=True),
+        KillPoint("the second member restarts", text="Take turn", times=2, modules=True),
+        KillPoint("the votes have changed", text="Plan the remaining steps", modules=True),
+        KillPoint("the second member joins", text="Take turn", times=2, modules=True),
     )
     to = other_side(sides)
     with written(sides, tmp_path):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The end of a cluster: asked for by name, complete, and run again if it was killed."""
+"""A cluster is destroyed completely and only by name, also if the first run is killed."""
 
 from __future__ import annotations
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Point, Writer, kill_at
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, KillPoint, MakeCluster, Writer, kill_at
 
 DATA = "/var/lib/etcd"
 DISK, SMALL = "/srv/disk", "/srv/small"
@@ -42,7 +42,7 @@ def test_the_log_moves_to_another_disk_and_back(cluster: Cluster, writer: Writer
     for log, former in ((f"{DISK}/etcd/wal", f"{DATA}/member/wal"), (f"{DATA}/member/wal", f"{DISK}/etcd/wal")):
         cluster.variables["etcd_settings"] = {"wal-dir": log} if log.startswith(DISK) else {}
         assert f"moves {former} to {log} (" in cluster.site("--check").output
-        kill_at(cluster, Point("a log is being copied", test=f"ls {log}/*.wal.tmp 2>/dev/null", modules=True))
+        kill_at(cluster, KillPoint("a log is being copied", test=f"ls {log}/*.wal.tmp 2>/dev/null", modules=True))
         cluster.site()
         assert logs(cluster) == {log}
         for host in cluster.members:

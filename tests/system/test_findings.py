@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The status names what only a host has: limits of its control groups, and its disk before the first start."""
+"""The status reports the limits of control groups, and a slow disk before the first start."""
 
 from __future__ import annotations
 

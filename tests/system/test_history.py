@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Somebody looks for who changed what: after a mistake, after days with all kinds of work, and with all disks gone."""
+"""The history shows who changed which keys: after a mistake, after many operations, and without any disks."""
 
 from __future__ import annotations
 

@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.harness import (
     SOAK,
     Cluster,
+    KillPoint,
     MakeCluster,
-    Point,
     Writer,
     kill_at,
     soak,
@@ -26,28 +26,28 @@ LIST = ". /etc/etcd/etcdctl.env && /etc/etcd/release/etcdctl member list"
 
 
 FIRST = (
-    Point("the hosts are being observed", text="TASK [quorum.etcd.etcd : Observe the host]"),
-    Point("a release begins to be unpacked", test='[ -n "$(ls -A /opt/etcd 2>/dev/null)" ]', modules=True),
-    Point("one host has its user and no unit", test="id etcd >/dev/null 2>&1"),
-    Point("one host has bootstrap.env", test="[ -e /etc/etcd/bootstrap.env ]", modules=True, soak=False),
-    Point("two servers run", test="pidof etcd >/dev/null", times=2),
-    Point("all servers run", test="[ -e /etc/etcd/bootstrap.env ] && pidof etcd >/dev/null", times=3),
-    Point("servers were started one by one", text="TASK [quorum.etcd.etcd : Wait for the server]", forks=1),
+    KillPoint("the hosts are being observed", text="TASK [quorum.etcd.etcd : Observe the host]"),
+    KillPoint("a release begins to be unpacked", test='[ -n "$(ls -A /opt/etcd 2>/dev/null)" ]', modules=True),
+    KillPoint("one host has its user and no unit", test="id etcd >/dev/null 2>&1"),
+    KillPoint("one host has bootstrap.env", test="[ -e /etc/etcd/bootstrap.env ]", modules=True, soak=False),
+    KillPoint("two servers run", test="pidof etcd >/dev/null", times=2),
+    KillPoint("all servers run", test="[ -e /etc/etcd/bootstrap.env ] && pidof etcd >/dev/null", times=3),
+    KillPoint("servers were started one by one", text="TASK [quorum.etcd.etcd : Wait for the server]", forks=1),
 )
 RESTART = (
-    Point("the plan is made", text="TASK [quorum.etcd.etcd : Carry out the plan]"),
-    Point("the first member's files are being written", test="[ -e /etc/etcd/previous ]", modules=True),
-    Point("the first member is down", test="! pidof etcd >/dev/null"),
-    Point("the second member is down", test="! pidof etcd >/dev/null", times=2, modules=True),
-    Point("the leader's files are being written", test="[ -e /etc/etcd/previous ]", times=3),
+    KillPoint("the plan is made", text="TASK [quorum.etcd.etcd : Carry out the plan]"),
+    KillPoint("the first member's files are being written", test="[ -e /etc/etcd/previous ]", modules=True),
+    KillPoint("the first member is down", test="! pidof etcd >/dev/null"),
+    KillPoint("the second member is down", test="! pidof etcd >/dev/null", times=2, modules=True),
+    KillPoint("the leader's files are being written", test="[ -e /etc/etcd/previous ]", times=3),
 )
 # In order: each run goes on where the one before was killed.
 REPLACEMENT = (
-    Point("the member was removed", test=f'[ "$({LIST} | wc -l)" = 2 ]', modules=True),
-    Point("its data was moved aside", test="ls -d /var/lib/etcd?* >/dev/null 2>&1", modules=True),
-    Point("the new member is listed", test=f"{LIST} | grep -q unstarted", modules=True),
-    Point("bootstrap.env is there", test="[ -e /etc/etcd/bootstrap.env ]", modules=True),
-    Point("the new member is a learner", test=f"{LIST} | grep -q 'started.*true$'", modules=True),
+    KillPoint("the member was removed", test=f'[ "$({LIST} | wc -l)" = 2 ]', modules=True),
+    KillPoint("its data was moved aside", test="ls -d /var/lib/etcd?* >/dev/null 2>&1", modules=True),
+    KillPoint("the new member is listed", test=f"{LIST} | grep -q unstarted", modules=True),
+    KillPoint("bootstrap.env is there", test="[ -e /etc/etcd/bootstrap.env ]", modules=True),
+    KillPoint("the new member is a learner", test=f"{LIST} | grep -q 'started.*true$'", modules=True),
 )
 
 
@@ -63,7 +63,7 @@ def formed(cluster: Cluster) -> None:
         cluster.site()
 
 
-def named(point: Point) -> str:
+def named(point: KillPoint) -> str:
     return point.name.replace(" ", "-")
 
 
@@ -78,7 +78,7 @@ def check_converged(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("point", [point for point in FIRST if SOAK or not point.soak], ids=named)
-def test_a_first_start(cluster: Cluster, point: Point) -> None:
+def test_a_first_start(cluster: Cluster, point: KillPoint) -> None:
     cluster.reset()
     cluster.variables["etcd_settings"] = {"snapshot-count": 20000 + FIRST.index(point)}
     kill_at(cluster, point)
@@ -89,7 +89,7 @@ def test_a_first_start(cluster: Cluster, point: Point) -> None:
 @soak
 @pytest.mark.usefixtures("formed")
 @pytest.mark.parametrize("point", RESTART, ids=named)
-def test_a_restart(cluster: Cluster, writer: Writer, point: Point) -> None:
+def test_a_restart(cluster: Cluster, writer: Writer, point: KillPoint) -> None:
     cluster.variables["etcd_settings"] = {"snapshot-count": 30000 + RESTART.index(point)}
     kill_at(cluster, point)
     cluster.site()

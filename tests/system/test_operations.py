@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What users copy from the guide to operations works: the code blocks are taken from the page."""
+"""The code blocks of ``docs/operations.md`` work as they are written."""
 
 from __future__ import annotations
 
 import re
 
-from ansible_collections.quorum.etcd.tests.system.harness import BAD_SETTINGS, ROOT, Cluster, Point, Writer, kill_at
+from ansible_collections.quorum.etcd.tests.system.harness import BAD_SETTINGS, ROOT, Cluster, KillPoint, Writer, kill_at
 
 GUIDE = (ROOT / "docs" / "operations.md").read_text()
 
@@ -27,7 +27,7 @@ def test_a_server_is_rolled_back_by_hand(cluster: Cluster, writer: Writer) -> No
     before = {name: host.run(file) for name, host in cluster.hosts.items()}
     settings = cluster.variables.get("etcd_settings", {})
     cluster.variables["etcd_settings"] = {**settings, **BAD_SETTINGS}
-    kill_at(cluster, Point("a member is down", test="! pidof etcd >/dev/null", modules=True))
+    kill_at(cluster, KillPoint("a member is down", test="! pidof etcd >/dev/null", modules=True))
     cluster.variables["etcd_settings"] = settings
     (broken,) = [host for host in cluster.hosts.values() if "previous" in host.run("ls /etc/etcd")]
 

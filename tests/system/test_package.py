@@ -8,7 +8,13 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import APT, COMMAND_LIMIT, Cluster, MakeCluster, Writer
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    APT,
+    COMMAND_TIMEOUT_SECONDS,
+    Cluster,
+    MakeCluster,
+    Writer,
+)
 
 DEBIAN = "3.4.23"
 
@@ -96,7 +102,7 @@ def test_package_managers_leave_members_alone(cluster: Cluster, writer: Writer, 
     before = {name: server.pid for name, server in cluster.servers().items()}
     apt = f"DEBIAN_FRONTEND=noninteractive apt-get {command} --yes etcd-server"
     calls = [cluster.hosts[name].start(apt) for name in cluster.members]
-    assert [call.wait(COMMAND_LIMIT) for call in calls] == [0] * len(calls)
+    assert [call.wait(COMMAND_TIMEOUT_SECONDS) for call in calls] == [0] * len(calls)
     assert {name: server.pid for name, server in cluster.servers().items()} == before
 
 

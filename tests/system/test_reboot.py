@@ -21,7 +21,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
-    BOUND,
+    DIE_WITH_PARENT,
     LAB,
     ROOT,
     SOAK,
@@ -79,7 +79,7 @@ def power(host: Host) -> subprocess.Popen[bytes]:
     host.run("systemctl enable --now boot-id")
     container = container_of(host)
     loop = f"while {LAB}/podman wait {container}; do {LAB}/podman start {container}; done"
-    return subprocess.Popen([*BOUND, "sh", "-c", loop], stdout=subprocess.DEVNULL)
+    return subprocess.Popen([*DIE_WITH_PARENT, "sh", "-c", loop], stdout=subprocess.DEVNULL)
 
 
 def need_reboot(cluster: Cluster, *names: str) -> None:

@@ -61,7 +61,7 @@ def test_a_rehearsal_leaves_no_trace(cluster: Cluster, writer: Writer) -> None:
     assert "etcd starts with the snapshot" in run.output
     assert {host: one.pid for host, one in cluster.servers().items()} == {host: one.pid for host, one in before.items()}
     assert {tuple(directories(cluster.host(host))) for host in cluster.members} == {("etcd",)}
-    writer.limit = 1.0
+    writer.max_gap_seconds = 1.0
 
 
 def test_single_keys_come_back_while_clients_write(cluster: Cluster, writer: Writer) -> None:
@@ -71,7 +71,7 @@ def test_single_keys_come_back_while_clients_write(cluster: Cluster, writer: Wri
     assert "1 created: color" in run.output
     assert cluster.etcdctl("get color")[0]["kvs"][0]["value"] == "Z3JlZW4="
     assert {host: one.pid for host, one in cluster.servers().items()} == {host: one.pid for host, one in before.items()}
-    writer.limit = 1.0
+    writer.max_gap_seconds = 1.0
 
 
 def test_a_restore_brings_back_what_was(cluster: Cluster) -> None:

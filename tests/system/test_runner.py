@@ -25,9 +25,9 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
-    BOUND,
+    DIE_WITH_PARENT,
     KEY,
-    PLAY_LIMIT,
+    PLAY_TIMEOUT_SECONDS,
     ROOT,
     Cluster,
     MakeCluster,
@@ -71,7 +71,7 @@ class Job:
         return dict(event["event_data"])
 
     def wait(self, *, fails: bool = False) -> None:
-        code = self._process.wait(PLAY_LIMIT)
+        code = self._process.wait(PLAY_TIMEOUT_SECONDS)
         print(self.output)
         assert (code != 0) == fails
         assert bool(self.recap["failures"]) == fails
@@ -107,7 +107,7 @@ class Controller:
             )
             variables = {name: environment.variables()[name] for name in ("PATH", "HOME")}
             with subprocess.Popen(
-                [*BOUND, "bash", "-c", pipeline],
+                [*DIE_WITH_PARENT, "bash", "-c", pipeline],
                 env={**variables, "LANG": "C.UTF-8"},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.DEVNULL,

@@ -14,8 +14,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
     SOAK,
     Cluster,
+    KillPoint,
     MakeCluster,
-    Point,
     Writer,
     eventually,
     kill_at,
@@ -72,7 +72,7 @@ def test_three_minor_versions_in_one_run(cluster: Cluster, writer: Writer) -> No
     assert "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: (none) → 500" in failed.output, "3.5 has it by this name"
 
     for version in (OLD, MIDDLE, NEW) if SOAK else (MIDDLE,):
-        kill_at(cluster, Point(version, test=f"readlink /etc/etcd/release | grep -q {version} && ! pidof etcd"))
+        kill_at(cluster, KillPoint(version, test=f"readlink /etc/etcd/release | grep -q {version} && ! pidof etcd"))
     run = cluster.site()
     # Nothing is installed once the first member has restarted.
     assert not any(one.action == "release" for one in run.changes)

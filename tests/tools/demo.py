@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A three-member cluster on this machine, made by the collection's own playbook; nothing outside the checkout.
+"""Start or stop a three-member cluster on this machine. All of its files are in the checkout.
 
 python -m tests.tools.demo start|stop
 """
@@ -18,11 +18,11 @@ from . import environment
 from .environment import CACHE, PLAIN, ROOT
 
 INVENTORY = "examples/local/inventory.yml"
-PLACE = CACHE / "demo" / "local"
-VARIABLES = {"ETCD_LOCAL_DIR": str(PLACE), "ANSIBLE_HOME": str(CACHE / "ansible")}  # of the environment
+DIRECTORY = CACHE / "demo" / "local"
+ENVIRONMENT = {"ETCD_LOCAL_DIR": str(DIRECTORY), "ANSIBLE_HOME": str(CACHE / "ansible")}
 ENDPOINTS = ",".join(f"http://127.0.0.1:{port}" for port in (12379, 22379, 32379))
 
-WHAT_NEXT = """
+NEXT_STEPS = """
 Talk to it:    {etcdctl} --endpoints={endpoints} put greeting hello
 Change it:     edit {inventory}, then run it again
 Run again:  make demo
@@ -31,21 +31,21 @@ Stop it:       make demo-stop
 
 
 def play(playbook: str) -> None:
-    """Run one of the collection's playbooks against the local inventory, which takes its place from a variable.
+    """Run a playbook of the collection with the local inventory.
 
-    :raises SystemExit: with its status, where it fails.
+    :raises SystemExit: the playbook failed.
     """
     command = [PLAIN.program("ansible-playbook"), f"quorum.etcd.{playbook}", "-i", INVENTORY]
-    code = subprocess.run(command, cwd=ROOT, env={**environment.variables(), **VARIABLES}, check=False).returncode
+    code = subprocess.run(command, cwd=ROOT, env={**environment.variables(), **ENVIRONMENT}, check=False).returncode
     if code:
         raise SystemExit(code)
 
 
-def client() -> str:
-    """The etcdctl of the release that the first member runs, below the checkout."""
-    found = sorted(PLACE.glob("*/release/etcdctl"))
+def find_etcdctl() -> str:
+    """Return the path of the first member's etcdctl, relative to the checkout."""
+    found = sorted(DIRECTORY.glob("*/release/etcdctl"))
     if not found:
-        raise SystemExit(f"demo: no etcdctl below {PLACE.relative_to(ROOT)}")
+        raise SystemExit(f"demo: no etcdctl below {DIRECTORY.relative_to(ROOT)}")
     return str(found[0].relative_to(ROOT))
 
 
@@ -53,25 +53,25 @@ def start() -> None:
     environment.ensure(PLAIN)
     environment.link_collection()
     play("site")
-    etcdctl = client()
+    etcdctl = find_etcdctl()
     for words in (("member", "list", "--write-out=table"), ("endpoint", "health")):
         print(f"\n$ etcdctl {' '.join(words)}", flush=True)
         subprocess.run([etcdctl, f"--endpoints={ENDPOINTS}", *words], cwd=ROOT, check=True)
-    print(WHAT_NEXT.format(etcdctl=etcdctl, endpoints=ENDPOINTS, inventory=INVENTORY).rstrip())
+    print(NEXT_STEPS.format(etcdctl=etcdctl, endpoints=ENDPOINTS, inventory=INVENTORY).rstrip())
 
 
-def stop(place: Path = PLACE) -> None:
-    """Stop the members that run, the way the collection itself does."""
+def stop(directory: Path = DIRECTORY) -> None:
+    """Stop the running members with the collection's own code."""
     environment.link_collection()
     sys.path.insert(0, str(CACHE))
     from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 
-    for pid_file in sorted(place.glob("run/*.pid")):
-        ProcfileService(str(place), pid_file.stem, no_command).stop()
+    for pid_file in sorted(directory.glob("run/*.pid")):
+        ProcfileService(str(directory), pid_file.stem, refuse_command).stop()
         print(f"stopped {pid_file.stem}")
 
 
-def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
+def refuse_command(args: list[str], **_options: t.Any) -> t.NoReturn:
     raise RuntimeError(f"stopping takes no command: {args}")
 
 

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Draw what a run prints for the README: an upgrade's plan, its turns, and the members.
+"""Draw the output of an upgrade for the README, in ``docs/run.svg``.
 
     python -m tests.tools.picture
 
-Upgrades a cluster like the demo's, which must not run meanwhile, and writes the output to ``docs/run.svg``.
+The upgraded cluster uses the ports of the demo, so stop the demo first.
 """
 
 from __future__ import annotations
@@ -20,11 +20,16 @@ from . import demo, environment
 from .environment import PLAIN, ROOT
 
 PICTURE = ROOT / "docs" / "run.svg"
-PLACE = demo.PLACE.with_name("picture")  # beside the demo's, with which it shares the downloaded releases
-FORMER, VERSION = "3.6.16", "3.7.3"
+DIRECTORY = demo.DIRECTORY.with_name("picture")  # shares the downloaded releases with the demo
+OLD_VERSION, NEW_VERSION = "3.6.16", "3.7.3"
 
-_WIDTH, _HEIGHT, _MARGIN, _BAR = 7.8, 20, 20, 34  # of a character, a line, the border and the window's bar, in pixels
-_PARTS = re.compile(
+# Sizes in pixels.
+_CHARACTER_WIDTH = 7.8
+_LINE_HEIGHT = 20
+_MARGIN = 20
+_TITLE_BAR_HEIGHT = 34
+
+_COLOURED_PARTS = re.compile(
     r"""  (?P<command>  ^\$\ .*         )
         | (?P<cluster>  ^cluster\ \S+:  )
         | (?P<turn>     ^\ +turn\ \d+:  )
@@ -45,32 +50,33 @@ text { font: 13px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 """.strip()
 
 
-def printed(output: str) -> list[str]:
-    """What the collection itself has printed: headlines of clusters, with the indented lines below them."""
+def extract_reports(output: str) -> list[str]:
+    """Return the lines that the collection has printed: the headline of each cluster, and the indented lines below."""
     blocks = re.findall(r"^cluster .*\n(?: +\S.*\n)+", output, re.MULTILINE)
-    lines = "\n".join(blocks).replace(f"{PLACE}/", "").splitlines()
+    lines = "\n".join(blocks).replace(f"{DIRECTORY}/", "").splitlines()
     return [line for line in lines if not line.startswith(("  note:", "  next:"))]
 
 
-def _text(line: str) -> str:
-    """As SVG, which would merge plain spaces."""
+def _escape(line: str) -> str:
+    """Escape a line for SVG, which would merge plain spaces."""
     return html.escape(line).replace(" ", "\N{NO-BREAK SPACE}")
 
 
-def _coloured(line: str) -> str:
+def _colour(line: str) -> str:
     parts, end = [], 0
-    for part in _PARTS.finditer(line):
-        parts += [_text(line[end : part.start()]), f'<tspan class="{part.lastgroup}">{_text(part[0])}</tspan>']
+    for part in _COLOURED_PARTS.finditer(line):
+        parts += [_escape(line[end : part.start()]), f'<tspan class="{part.lastgroup}">{_escape(part[0])}</tspan>']
         end = part.end()
-    return "".join([*parts, _text(line[end:])])
+    return "".join([*parts, _escape(line[end:])])
 
 
 def draw(lines: list[str]) -> str:
-    """The lines as a terminal shows them, as SVG. It has its own background, for light and dark pages."""
-    width = round(2 * _MARGIN + _WIDTH * max(map(len, lines)))
-    height = _BAR + _MARGIN + _HEIGHT * len(lines)
+    """Draw lines as a terminal window in SVG. The window has its own background, for light and dark pages."""
+    width = round(2 * _MARGIN + _CHARACTER_WIDTH * max(map(len, lines)))
+    height = _TITLE_BAR_HEIGHT + _MARGIN + _LINE_HEIGHT * len(lines)
     texts = [
-        f'<text x="{_MARGIN}" y="{_BAR + _HEIGHT * row}" textLength="{_WIDTH * len(line):g}">{_coloured(line)}</text>'
+        f'<text x="{_MARGIN}" y="{_TITLE_BAR_HEIGHT + _LINE_HEIGHT * row}"'
+        f' textLength="{_CHARACTER_WIDTH * len(line):g}">{_colour(line)}</text>'
         for row, line in enumerate(lines, 1)
         if line
     ]
@@ -91,13 +97,13 @@ def draw(lines: list[str]) -> str:
     )
 
 
-def _site(version: str) -> tuple[str, str]:
-    """Roll out this version: the command, and its output."""
+def _deploy(version: str) -> tuple[str, str]:
+    """Deploy a version of etcd, and return the command and its output."""
     command = ["ansible-playbook", "-i", "inventory.yml", "quorum.etcd.site", "-e", f"etcd_version={version}"]
     done = subprocess.run(
         [PLAIN.program(command[0]), *command[1:]],
         cwd=(ROOT / demo.INVENTORY).parent,
-        env={**environment.variables(), **demo.VARIABLES, "ETCD_LOCAL_DIR": str(PLACE)},
+        env={**environment.variables(), **demo.ENVIRONMENT, "ETCD_LOCAL_DIR": str(DIRECTORY)},
         stdout=subprocess.PIPE,
         text=True,
         check=True,
@@ -109,12 +115,12 @@ def main() -> None:
     environment.ensure(PLAIN)
     environment.link_collection()
     try:
-        _site(FORMER)
-        command, output = _site(VERSION)
+        _deploy(OLD_VERSION)
+        command, output = _deploy(NEW_VERSION)
     finally:
-        demo.stop(PLACE)
-        shutil.rmtree(PLACE, ignore_errors=True)
-    PICTURE.write_text(draw([f"$ {command}", *printed(output)]))
+        demo.stop(DIRECTORY)
+        shutil.rmtree(DIRECTORY, ignore_errors=True)
+    PICTURE.write_text(draw([f"$ {command}", *extract_reports(output)]))
 
 
 if __name__ == "__main__":

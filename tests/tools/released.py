@@ -26,14 +26,15 @@ RECORDS = ROOT / "tests" / "unit" / "fixtures" / "released"
 RELEASES = ("e451198", "e87c250", "36571ff", "84f0d71", "3b8250f9", "31ba77ca")
 """Commits or tags, the newest last."""
 
-# How the modules say it that only the roles use. The results of status are also written to files.
+# The description of a module that only the roles use has one of these phrases. The results of the module status are
+# public nevertheless, because they are written to files.
 _INTERNAL = re.compile("of no use without it|not meant to be used without it")
 
 Documentation = t.Dict[str, t.Any]
 
 
 def checkout(release: str) -> Path:
-    """A directory for ``ANSIBLE_COLLECTIONS_PATH`` with the collection as it was.
+    """Return a directory for ``ANSIBLE_COLLECTIONS_PATH`` that has a released version of the collection.
 
     :raises LookupError: the clone does not have the commit.
     """
@@ -51,7 +52,7 @@ def checkout(release: str) -> Path:
 
 
 def _constants(path: Path) -> dict[str, str]:
-    """The texts in a Python file, such as ``DOCUMENTATION``, without running it."""
+    """Return the constants of a Python file, such as ``DOCUMENTATION``, without running the file."""
     return {
         node.targets[0].id: str(node.value.value)
         for node in ast.walk(ast.parse(path.read_text()))
@@ -62,7 +63,7 @@ def _constants(path: Path) -> dict[str, str]:
 
 
 def documentation_of(path: Path) -> tuple[Documentation, Documentation]:
-    """What a plugin documents about itself, with the options of the collection's fragments, and about its results."""
+    """Return a plugin's documentation, including the options of its fragments, and its documented return values."""
     if path.suffix == ".yml":
         blocks = yaml.safe_load(path.read_text())
     else:
@@ -79,7 +80,7 @@ def documentation_of(path: Path) -> tuple[Documentation, Documentation]:
 
 
 def _options(parent: str, options: Documentation) -> t.Iterator[str]:
-    """Each option by each of its names."""
+    """Yield the lines that describe the options, for each name and alias."""
     for option, properties in options.items():
         kind = " of ".join(properties[key] for key in ("type", "elements") if key in properties)
         default = "required" if properties.get("required") else f"default {json.dumps(properties.get('default'))}"
@@ -109,7 +110,7 @@ def _plugin(path: Path) -> t.Iterator[str]:
 
 
 def interface(collection: Path) -> set[str]:
-    """What playbooks, inventories and programs can rely on, one line each."""
+    """Return one line for each fact that playbooks, inventories and programs can rely on."""
     playbooks = collection / "playbooks"
     lines = {f"playbook {path.relative_to(playbooks)}" for path in playbooks.rglob("*.*")}
     for group, actions in yaml.safe_load((collection / "meta" / "runtime.yml").read_text())["action_groups"].items():
@@ -128,7 +129,7 @@ def interface(collection: Path) -> set[str]:
 
 
 def main() -> None:
-    """Write a file for each release, with what no newer one has in the same way."""
+    """Write a file for each release, with the lines of its interface that no newer release has."""
     recorded: set[str] = set()
     for release in reversed(RELEASES):
         lines = interface(checkout(release) / COLLECTION) - recorded

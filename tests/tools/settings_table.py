@@ -2,14 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make ``plugins/plugin_utils/_desired/settings/settings_table.json`` from an etcd binary of each minor version.
+"""Generate ``plugins/plugin_utils/_desired/settings/settings_table.json`` from an etcd binary of each minor version.
 
     .venv/bin/python tests/tools/settings_table.py 3.4.23=.../etcd 3.5.35=.../etcd 3.6.16=.../etcd 3.7.3=.../etcd
 
-Names come from ``--help``, the few it hides from ``UNDOCUMENTED``. Whether a name exists and what type it has is
-probed: ``etcd --NAME=VALUE --version`` prints the version if the flag set accepts the value, and else says why not.
-What no binary contains (the patch release that brought a flag, the values checked later than by the flag set, what
-replaced what) stands below, and is checked against the binaries where they can say something about it.
+The names of flags come from ``--help`` and from ``UNDOCUMENTED``. The type of a flag is probed: if etcd accepts a
+value, ``etcd --NAME=VALUE --version`` prints the version, and otherwise prints an error. The constants of this file
+have the facts that no binary reveals. They are checked against the binaries where that is possible.
 """
 
 from __future__ import annotations
@@ -35,11 +34,11 @@ UNDOCUMENTED = (
     "warning-unary-request-duration",
 )
 
-# Not settings: they print something, or are accepted and ignored.
+# Flags that only print something.
 NOT_SETTINGS = ("help", "h", "version")
 
-# Flags of newer releases than the one whose program is here: type, since, until, default.
-LATER = {"next-cluster-version-compatible": ("bool", "3.4.31", "3.4", {"3.4": "false"})}
+# Flags that the probed binaries are too old to have, as (type, first version, last version, defaults).
+FLAGS_OF_NEWER_RELEASES = {"next-cluster-version-compatible": ("bool", "3.4.31", "3.4", {"3.4": "false"})}
 
 # Patch releases that brought a flag to a line that had been released without it (etcd's changelogs and sources).
 FLOORS: dict[str, dict[str, int]] = {
@@ -60,8 +59,8 @@ FLOORS: dict[str, dict[str, int]] = {
     "unsafe-no-fsync": {"3.4": 10},
 }
 
-# Values of flags that take one of a few, and the versions that take it (first, last; empty: all that have the flag).
-# Most are checked by etcd after its flags are parsed, some never: a wrong `metrics` is silently `basic`.
+# The allowed values of flags, each with its first and last version. An empty string means no limit. etcd checks most
+# of these values only after it has parsed the flags, and some never: it treats an invalid `metrics` as `basic`.
 CHOICES: dict[str, dict[str, tuple[str, str]]] = {
     "auto-compaction-mode": {"periodic": ("", ""), "revision": ("", "")},
     "backend-bbolt-freelist-type": {"array": ("", ""), "map": ("", "")},
@@ -103,7 +102,7 @@ LISTS = (
 
 PATHS = re.compile(r"(-file|-dir)$|^discovery-(cacert|cert|key)$")
 
-# What took a setting's place: another setting, or `feature-gates=NAME`.
+# The successor of a setting: another setting, or `feature-gates=NAME`.
 REPLACED: dict[str, str] = {
     "debug": "log-level",
     "experimental-compact-hash-check-enabled": "feature-gates=CompactHashCheck",
@@ -137,7 +136,7 @@ DURATION = re.compile(r"(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+|0")
 
 
 class Binary(t.NamedTuple):
-    """An etcd program with its version and help text."""
+    """An etcd binary and its version."""
 
     version: str
     path: str
@@ -159,19 +158,19 @@ class Binary(t.NamedTuple):
         return done.returncode, done.stdout + done.stderr
 
     def accepts(self, name: str, value: str) -> tuple[bool, str]:
-        """Whether etcd accepts ``--name=value``, and its error if not."""
+        """Return whether etcd accepts ``--name=value``, and the output of etcd."""
         code, output = self.run(f"--{name}={value}", "--version")
         return code == 0, output
 
 
-def kind_of(binary: Binary, name: str) -> str | None:
-    """The type of a flag, derived from etcd's errors for values of different types; ``None``: there is no such flag."""
-    taken, error = binary.accepts(name, "x")
+def probe_type(binary: Binary, name: str) -> str | None:
+    """Derive the type of a flag from etcd's errors for different values. Return ``None`` for an unknown flag."""
+    is_accepted, error = binary.accepts(name, "x")
     if f"flag provided but not defined: -{name}" in error:
         return None
     if "invalid boolean value" in error:
         return "bool"
-    if taken:
+    if is_accepted:
         return "string"
     if "missing bool value for" in error:
         return "feature-gates"
@@ -181,8 +180,8 @@ def kind_of(binary: Binary, name: str) -> str | None:
     return "choice"
 
 
-def refine(name: str, kind: str) -> str:
-    """The type as far as it is known, where the flag set takes any text."""
+def refine_type(name: str, kind: str) -> str:
+    """Return a more specific type for a flag that accepts any text, if such a type is known."""
     if name in CHOICES:
         return "choice"
     if kind == "choice":
@@ -195,14 +194,14 @@ def refine(name: str, kind: str) -> str:
 
 
 def shown_default(kind: str, text: str) -> str:
-    """The default that ``--help`` shows, or nothing where it shows no value of the flag's own type."""
+    """Return the default from ``--help``, or an empty string if the default is not a value of the flag's type."""
     text = text.strip().split(" (")[0].strip("'")
     shapes = {"bool": r"true|false", "int": r"-?\d+", "uint": r"\d+", "duration": DURATION.pattern}
     return text if re.fullmatch(shapes.get(kind, ".*"), text) else ""
 
 
-def check_endpoints(binaries: t.Sequence[Binary]) -> tuple[dict[str, t.Any], dict[str, t.Any]]:
-    """Rows by setting, and rows by feature gate."""
+def probe_binaries(binaries: t.Sequence[Binary]) -> tuple[dict[str, t.Any], dict[str, t.Any]]:
+    """Return the rows for the settings, and the rows for the feature gates."""
     helps: dict[Binary, dict[str, str]] = {}
     gates: dict[str, dict[str, str]] = {}
     for binary in binaries:
@@ -212,16 +211,21 @@ def check_endpoints(binaries: t.Sequence[Binary]) -> tuple[dict[str, t.Any], dic
     names = sorted(set().union(UNDOCUMENTED, *helps.values()) - set(NOT_SETTINGS))
     rows = {}
     for name in names:
-        kinds = {binary: kind_of(binary, name) for binary in binaries}
-        having = [binary for binary in binaries if kinds[binary]]
-        if not having:
+        kinds = {binary: probe_type(binary, name) for binary in binaries}
+        binaries_with_flag = [binary for binary in binaries if kinds[binary]]
+        if not binaries_with_flag:
             continue
-        if len({kinds[binary] for binary in having}) > 1:
-            print(f"{name}: its type changed: {[(b.version, kinds[b]) for b in having]}", file=sys.stderr)
-        kind = refine(name, kinds[having[-1]] or "")
-        defaults = {binary.line: shown_default(kind, helps[binary].get(name, "")) for binary in having}
-        rows[name] = (kind, since(name, binaries, having), until(binaries, having), defaults)
-    rows = dict(sorted({**LATER, **rows}.items()))
+        if len({kinds[binary] for binary in binaries_with_flag}) > 1:
+            print(f"{name}: its type changed: {[(b.version, kinds[b]) for b in binaries_with_flag]}", file=sys.stderr)
+        kind = refine_type(name, kinds[binaries_with_flag[-1]] or "")
+        defaults = {binary.line: shown_default(kind, helps[binary].get(name, "")) for binary in binaries_with_flag}
+        rows[name] = (
+            kind,
+            first_versions(name, binaries, binaries_with_flag),
+            last_version(binaries, binaries_with_flag),
+            defaults,
+        )
+    rows = dict(sorted({**FLAGS_OF_NEWER_RELEASES, **rows}.items()))
     gate_rows = {}
     for gate in sorted(set().union(*gates.values())):
         lines = [binary.line for binary in binaries if gate in gates[binary.line]]
@@ -229,24 +233,25 @@ def check_endpoints(binaries: t.Sequence[Binary]) -> tuple[dict[str, t.Any], dic
     return rows, gate_rows
 
 
-def since(name: str, binaries: t.Sequence[Binary], having: t.Sequence[Binary]) -> str:
-    """The floors as words: ``3.4.25 3.5.8`` is in 3.4 from .25, in 3.5 from .8, and in all later lines."""
+def first_versions(name: str, binaries: t.Sequence[Binary], binaries_with_flag: t.Sequence[Binary]) -> str:
+    """Return the first versions with a flag. ``3.4.25 3.5.8`` means from 3.4.25, from 3.5.8, and all later lines."""
     floors = FLOORS.get(name, {})
     for binary in binaries:
         patch = int(binary.version.rpartition(".")[2])
-        if binary.line in floors and (patch >= floors[binary.line]) != (binary in having):
+        if binary.line in floors and (patch >= floors[binary.line]) != (binary in binaries_with_flag):
             raise SystemExit(f"{name}: FLOORS and etcd {binary.version} disagree")
-    first = having[0].line
+    first = binaries_with_flag[0].line
     words = [f"{line}.{patch}" for line, patch in sorted(floors.items())]
     return " ".join(words) if words and words[0] <= f"{first}.9" else " ".join([first, *words])
 
 
-def until(binaries: t.Sequence[Binary], having: t.Sequence[Binary]) -> str:
-    return "" if having[-1] == binaries[-1] else having[-1].line
+def last_version(binaries: t.Sequence[Binary], binaries_with_flag: t.Sequence[Binary]) -> str:
+    """Return the last minor version with a flag, or an empty string if the newest version has the flag."""
+    return "" if binaries_with_flag[-1] == binaries[-1] else binaries_with_flag[-1].line
 
 
-def oldest(defaults: t.Mapping[str, str]) -> str:
-    """The first default that a version shows."""
+def oldest_default(defaults: t.Mapping[str, str]) -> str:
+    """Return the default of the oldest version that shows a default."""
     return next((default for default in defaults.values() if default), "")
 
 
@@ -255,15 +260,19 @@ def replacement(name: str, rows: t.Mapping[str, t.Any]) -> str:
     return REPLACED.get(name) or (plain if plain in rows else "")
 
 
-def table(binaries: t.Sequence[Binary], rows: t.Mapping[str, t.Any], gates: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """See ``settings_table.py`` for what each part means."""
+def build_table(
+    binaries: t.Sequence[Binary], rows: t.Mapping[str, t.Any], gates: t.Mapping[str, t.Any]
+) -> dict[str, t.Any]:
+    """Return the content of the table, which ``settings_table.py`` in ``plugins`` describes."""
     changed_defaults: dict[str, dict[str, str]] = {}
     for name, (_kind, _first, _last, defaults) in rows.items():
-        current = oldest(defaults)
+        current = oldest_default(defaults)
         for line, default in defaults.items():
             if default and default != current:
                 changed_defaults.setdefault(name, {})[line] = current = default
-    settings = {name: (kind, first, last, oldest(defaults)) for name, (kind, first, last, defaults) in rows.items()}
+    settings = {
+        name: (kind, first, last, oldest_default(defaults)) for name, (kind, first, last, defaults) in rows.items()
+    }
     return {
         "releases": [binary.version for binary in binaries],
         "settings": settings,
@@ -275,8 +284,8 @@ def table(binaries: t.Sequence[Binary], rows: t.Mapping[str, t.Any], gates: t.Ma
     }
 
 
-def text_of(parts: t.Mapping[str, t.Any]) -> str:
-    """JSON with one line for each setting."""
+def format_table(parts: t.Mapping[str, t.Any]) -> str:
+    """Format the table as JSON, with one line for each setting."""
     texts = []
     for part, content in parts.items():
         text = json.dumps(content, ensure_ascii=False)
@@ -297,7 +306,7 @@ def main() -> None:
     for binary in binaries:
         if f"etcd Version: {binary.version}\n" not in binary.run("--version")[1]:
             raise SystemExit(f"{binary.path} is not etcd {binary.version}")
-    TABLE.write_text(text_of(table(binaries, *check_endpoints(binaries))), encoding="utf-8")
+    TABLE.write_text(format_table(build_table(binaries, *probe_binaries(binaries))), encoding="utf-8")
 
 
 if __name__ == "__main__":

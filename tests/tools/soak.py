@@ -50,9 +50,9 @@ def _part(name: str, subject: str, *commands: Command, **options: t.Any) -> Part
     return Part(name, subject, [Stage(f"soak-{name}", commands, **options)])
 
 
-def _system_part(name: str, subject: str, files: str) -> Part:
-    """Return a part that runs system tests. In ``files``, the word ``users`` stands for ``test_users.py``."""
-    paths = [f"tests/system/test_{file}.py" for file in files.split()]
+def _system_part(name: str, subject: str, files: t.Sequence[str]) -> Part:
+    """Return a part that runs system tests. In ``files``, the name ``users`` stands for ``test_users.py``."""
+    paths = [f"tests/system/test_{file}.py" for file in files]
     return _part(name, subject, _pytest("-n2", "--dist=loadfile", *paths), needs=TEST_HOSTS)
 
 
@@ -107,28 +107,60 @@ PARTS = (
     _system_part(
         "adoption",
         "clusters that other tools have set up",
-        "adopt adopt_clients adopt_standby former_tools not_adopted package takeover volume",
+        [
+            "adopt",
+            "adopt_clients",
+            "adopt_containers",
+            "adopt_docker_volume",
+            "adopt_manual_setup",
+            "adopt_refused",
+            "adopt_standby",
+            "package",
+        ],
     ),
     _system_part(
-        "ansible", "other versions of ansible-core, ansible-runner, earlier releases", "ansible released runner"
+        "ansible", "other versions of ansible-core, ansible-runner, earlier releases", ["ansible", "released", "runner"]
     ),
-    _system_part("backups", "backups, also to S3", "backup formats history new_machines s3 sandbox"),
-    _system_part("restores", "restores and lost data", "former_release lost_data moments restore v2_keys"),
-    _system_part("datacenters", "switchovers and failovers", "datacenters failover moved_house"),
-    _system_part("fencing", "a lost data center that returns", "split_brain"),
-    _system_part("discovery", "ways to create a cluster", "discovery dns dns_group dnsmasq firewall first_start proxy"),
-    _system_part("hosts", "containers, disks and addresses", "containers disks findings moved neighbours space"),
-    _system_part("clients", "applications that use the cluster", "clients operations patroni"),
-    _system_part("interruptions", "killed runs, random failures and reboots", "chaos interrupted linearizable reboot"),
+    _system_part("backups", "backups, also to S3", ["backup", "formats", "history", "new_machines", "s3", "sandbox"]),
+    _system_part(
+        "restores",
+        "restores and lost data",
+        ["lost_data", "point_in_time", "restore", "restore_after_downgrade", "v2_keys"],
+    ),
+    _system_part("datacenters", "switchovers and failovers", ["datacenter_move", "datacenters", "failover"]),
+    _system_part("fencing", "a lost data center that returns", ["split_brain"]),
+    _system_part(
+        "discovery",
+        "ways to create a cluster",
+        ["discovery", "dns", "dns_group", "dnsmasq", "firewall", "first_start", "proxy"],
+    ),
+    _system_part(
+        "hosts",
+        "containers, disks and addresses",
+        ["changed_addresses", "containers", "database_size", "disks", "findings", "neighbouring_inventories"],
+    ),
+    _system_part("clients", "applications that use the cluster", ["clients", "operations", "patroni"]),
+    _system_part(
+        "interruptions", "killed runs, random failures and reboots", ["chaos", "interrupted", "linearizable", "reboot"]
+    ),
     _system_part(
         "rollouts",
         "changes, upgrades and membership",
-        "clusters concurrent destroy membership partial rollout upgrade upgrade_meanwhile",
+        [
+            "clusters",
+            "concurrent",
+            "destroy",
+            "membership",
+            "partial_runs",
+            "rollout",
+            "upgrade",
+            "upgrade_with_changes",
+        ],
     ),
     _system_part(
         "security",
         "TLS, users and compromised hosts",
-        "authority certificates client_certificate hostile_host tls unsafe_paths users",
+        ["ca_replacement", "certificates", "client_certificate", "hostile_host", "tls", "unsafe_paths", "users"],
     ),
     _part(
         "alerts",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""``prod.yml`` and ``staging.yml`` in one directory, each with a group ``etcd`` and no other name."""
+"""``prod.yml`` and ``staging.yml`` are in one directory, and both call their cluster ``etcd``."""
 
 from __future__ import annotations
 

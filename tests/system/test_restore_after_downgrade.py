@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A moment from before a downgrade, whose release the host no longer has."""
+"""A point in time before a downgrade is restored, although the host no longer has that etcd release."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An etcd that only its own machine reaches, with its data in a volume of Docker, is adopted as it is."""
+"""An etcd that listens only locally, with its data in a Docker volume, is adopted without changes."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     ROOT,
     Cluster,
     Host,
+    KillPoint,
     MakeCluster,
-    Point,
     eventually,
     kill_at,
 )
@@ -65,7 +65,7 @@ def test_nobody_else_reaches_it_and_its_data_is_out_of_the_engines_reach(cluster
     del cluster.variables["etcd_version"]
     cluster.variables.update(group["vars"])
     cluster.members["etcd1"].update(group["hosts"]["etcd1"] or {})
-    kill_at(cluster, Point("its container is stopped", test="! pidof etcd >/dev/null", modules=True))
+    kill_at(cluster, KillPoint("its container is stopped", test="! pidof etcd >/dev/null", modules=True))
     assert "moves /var/lib/docker/volumes/kv-data/_data" in cluster.site().output
     assert listeners(host) == {"127.0.0.1:2379", "127.0.0.1:2380"}
     assert "kv-data" in host.run("docker rm kv && docker volume prune --force"), "the engine deletes what nothing uses"

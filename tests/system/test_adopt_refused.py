@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What ``quorum.etcd.adopt`` finds on hosts that it cannot describe yet, and on those of two clusters."""
+"""``quorum.etcd.adopt`` reports hosts that it cannot describe, and hosts that belong to two clusters."""
 
 from __future__ import annotations
 

@@ -2,24 +2,24 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""After a power cut, all machines have other addresses."""
+"""After a power cut, all machines have different addresses."""
 
 from __future__ import annotations
 
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
-    PLAY_LIMIT,
+    PLAY_TIMEOUT_SECONDS,
     Cluster,
+    KillPoint,
     MakeCluster,
-    Point,
     Writer,
     kill_at,
 )
 
 # The hosts keep those at which Ansible and the writer reach them.
 ADDRESS = "198.18.{}.{}"
-CONNECTS = Point(
+CONNECTS = KillPoint(
     "a member connects the others",
     test="for pid in $(pidof etcd); do tr '\\0' '\\n' </proc/$pid/environ; done 2>/dev/null | grep -q ^HTTP_PROXY=",
     modules=True,
@@ -51,7 +51,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 def test_a_cluster_moves(
     cluster: Cluster, writer: Writer, network: int, numbers: tuple[int, ...], *, killed: bool
 ) -> None:
-    writer.limit = PLAY_LIMIT
+    writer.max_gap_seconds = PLAY_TIMEOUT_SECONDS
     ids = {name: member.id for name, member in cluster.state().items()}
     for host in cluster.hosts.values():
         host.run("systemctl kill --signal=KILL etcd; systemctl stop etcd")

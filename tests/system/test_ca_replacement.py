@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The authority that members' certificates are signed by changes under the same file name, while a client writes."""
+"""The CA of the members' certificates is replaced under the same file name, while a client writes."""
 
 from __future__ import annotations
 

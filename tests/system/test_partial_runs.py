@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs that cannot reach all hosts, or take them one after the other."""
+"""Playbook runs that cannot reach all hosts, or that handle one host after another."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster moves to another data center for good. Its members are in Podman containers there, and in none here."""
+"""A cluster moves permanently to another data center, where its members run in Podman containers."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Databases that grow: free space is given back, and a cluster that refuses writes accepts them after one command."""
+"""A defragmentation returns free space, and one command makes a full database accept writes again."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def test_free_space_is_given_back_while_clients_write(cluster: Cluster, writer: 
     assert {one.host for one in run.changes} == set(cluster.members)
     assert max(sizes(cluster)) < 30
     assert not cluster.play(DEFRAGMENT).changes
-    writer.limit = 1.0
+    writer.max_gap_seconds = 1.0
 
 
 def test_a_full_database_takes_writes_again_after_one_command(cluster: Cluster) -> None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Any moment is restored: after a mistake, and when only a repository elsewhere is left. With TLS and users."""
+"""A cluster with TLS and users is restored to a point in time, from its hosts and from a repository."""
 
 from __future__ import annotations
 

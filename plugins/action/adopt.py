@@ -10,7 +10,7 @@ import os
 
 from ..module_utils._module_support.argspec import diff_entry
 from ..plugin_utils._adoption.clusters import find_clusters, why_left_out
-from ..plugin_utils._adoption.inventory import describe, inventory_text, named_after_members
+from ..plugin_utils._adoption.inventory import build_cluster_groups, rename_hosts_after_members, render_inventory
 from ..plugin_utils._adoption.summary import format_summary
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.output import show
@@ -33,9 +33,9 @@ class ActionModule(Action):
         servers, absent = collect_servers(self._loader, variables, os.path.dirname(path))
         clusters = find_clusters(servers, absent, refusals)
         if is_host_list(inventory_dir):
-            clusters = named_after_members(clusters)
-        groups = describe(clusters, variables["groups"], user=arguments["user"])
-        text = inventory_text(groups)
+            clusters = rename_hosts_after_members(clusters)
+        groups = build_cluster_groups(clusters, variables["groups"], user=arguments["user"])
+        text = render_inventory(groups)
         changed = write_inventory(path, text, refusals, check_mode=check_mode, diff=self._task.diff)
         left_out = {server.host: why_left_out(server) for server in servers}
         outcome = "unchanged" if not changed else "would be written" if check_mode else "written"

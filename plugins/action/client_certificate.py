@@ -40,10 +40,10 @@ class ActionModule(Action):
             names = [f"{arguments['file']}.crt", f"{arguments['file']}.key", arguments["ca_file"]]
             result = self.call("certificate_files", {**options, "absent": names}, variables)
         else:
-            result = self._present(options, arguments, variables)
+            result = self._ensure_present(options, arguments, variables)
         return {name: value for name, value in result.items() if name not in _INTERNAL_RESULT_KEYS}
 
-    def _present(
+    def _ensure_present(
         self, options: dict[str, t.Any], arguments: t.Mapping[str, t.Any], variables: dict[str, t.Any]
     ) -> dict[str, t.Any]:
         """Create the key if it is missing, install a new certificate and CA file if needed, and return the result.
@@ -74,7 +74,7 @@ class ActionModule(Action):
         result["reason"] = after.reason
         present = certificates.read_certificates(after.texts[file])[0]
         result["expires"] = f"{certificates.not_after(present):%Y-%m-%dT%H:%M:%SZ}"
-        summary, path = certificates.summary, arguments["path"]
+        summary, path = certificates.describe_certificates, arguments["path"]
         result["diff"] = [
             diff_entry(f"{path}/{name}", summary(before.get(name, "")), summary(text))
             for name, text in different.items()

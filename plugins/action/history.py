@@ -10,7 +10,7 @@ import typing as t
 
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import raw_variables
-from ..plugin_utils._ansible.output import command, show
+from ..plugin_utils._ansible.output import playbook_command, show
 from ..plugin_utils._reports.history.reader import choose_readers
 from ..plugin_utils._reports.history.table import format_history, with_median_times
 
@@ -40,7 +40,7 @@ class ActionModule(Action):
         times = [seen for host, seen in results("times", "times").items() if host in own]
         found = variables[options["history"]]
         found = {**found, "changes": list(with_median_times(found["changes"], times))}
-        restore = command("quorum.etcd.restore", variables, own if len(own) < len(hosts) else ())
+        restore = playbook_command("quorum.etcd.restore", variables, own if len(own) < len(hosts) else ())
 
         def text(*, values: bool) -> str:
             """Format the cluster's changes as a table, with or without the values of the keys."""

@@ -14,7 +14,7 @@ from ..module_utils._core.duration import parse_point_in_time
 from ..module_utils._core.errors import InvalidInput
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import hide_connection_output, hide_result
-from ..plugin_utils._ansible.output import command
+from ..plugin_utils._ansible.output import playbook_command
 from ..plugin_utils._reports.history.table import format_history
 
 _TIMES = ("since", "until")
@@ -38,7 +38,7 @@ class ActionModule(Action):
         result = self.call("history_info", options, variables)
         if "changes" in result:
             keys = options.get("keys") or []
-            restore = command("quorum.etcd.restore", variables)
+            restore = playbook_command("quorum.etcd.restore", variables)
             result["msg"] = format_history(result, keys.split(",") if isinstance(keys, str) else keys, restore)
             if has_values:
                 hide_result(result)

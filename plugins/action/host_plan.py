@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ..plugin_utils._ansible.action import Action, Result
-from ..plugin_utils._ansible.hosts import rescued_failure
+from ..plugin_utils._ansible.hosts import rescued_failure_digest
 
 
 class ActionModule(Action):
@@ -21,4 +21,4 @@ class ActionModule(Action):
         ``rescued`` is a digest of the host's last rescued failure, or an empty string.
         """
         part = variables[arguments["plans"]]["hosts"][variables["inventory_hostname"]]
-        return {"changed": False, **part, "rescued": rescued_failure(variables)}
+        return {"changed": False, **part, "rescued": rescued_failure_digest(variables)}

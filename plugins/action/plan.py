@@ -12,7 +12,7 @@ from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import play_hosts
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._ansible.task_variables import require_linear_strategy, variables_in
+from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
@@ -44,14 +44,16 @@ class ActionModule(Action):
         """Plan each cluster, and print the plans."""
         require_linear_strategy(self._task)
         previous = variables[arguments["plans"]] if arguments["again"] else None
-        result = plan_run(self._run(arguments, variables), previous, client_installed=arguments["client_installed"])
+        result = plan_run(
+            self._build_run(arguments, variables), previous, client_installed=arguments["client_installed"]
+        )
         if result.get("msg"):
             show(result["msg"])
         return result
 
-    def _run(self, arguments: Result, variables: Result) -> Run:
+    def _build_run(self, arguments: Result, variables: Result) -> Run:
         """Build the ``Run`` that holds the hosts, variables and options for planning."""
-        variables_of = variables_in(self._task, self._templar, variables["hostvars"])
+        variables_of = make_variables_getter(self._task, self._templar, variables["hostvars"])
 
         def open_directory(host: str, path: str) -> Directory:
             """Open the CA directory at ``path`` with the variables of a host."""

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-from ..module_utils._core.model import encode, fill
+from ..module_utils._core.model import dataclass_from_mapping, encode
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import play_hosts
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._ansible.task_variables import require_linear_strategy, variables_in
+from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
 from ..plugin_utils._pipeline.reboot_hosts import RebootRequest, host_step_result, plan_host_reboots
 
 
@@ -27,9 +27,9 @@ class ActionModule(Action):
         if arguments["plan"] is not None:
             return host_step_result(variables[arguments["plan"]], arguments["turn"], variables)
         require_linear_strategy(self._task)
-        variables_of = variables_in(self._task, self._templar, variables["hostvars"])
+        variables_of = make_variables_getter(self._task, self._templar, variables["hostvars"])
         hosts = play_hosts(arguments["hosts"], variables, variables_of)
-        planned = plan_host_reboots(hosts, fill(RebootRequest, arguments), variables["hostvars"])
+        planned = plan_host_reboots(hosts, dataclass_from_mapping(RebootRequest, arguments), variables["hostvars"])
         show(planned.text)
         refused = {
             host: {"msg": str(refusal), "refusals": refusal.details["refusals"]}

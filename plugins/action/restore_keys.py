@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._ansible.action import Action, Result, with_epoch
+from ..plugin_utils._ansible.action import Action, Result, with_moment_as_epoch
 
 
 class ActionModule(Action):
@@ -17,4 +17,4 @@ class ActionModule(Action):
 
         A time without a zone is in the controller's time zone.
         """
-        return self.call("restore_keys", with_epoch(options), variables)
+        return self.call("restore_keys", with_moment_as_epoch(options), variables)

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ..plugin_utils._ansible.action import ModuleAction, Result
-from ..plugin_utils._ansible.inventory_addresses import name_addresses
+from ..plugin_utils._ansible.inventory_addresses import find_hosts_by_address
 
 
 class ActionModule(ModuleAction):
@@ -20,7 +20,7 @@ class ActionModule(ModuleAction):
         result = super().act(options, variables)
         clients = ((result.get("server") or {}).get("clients") or {}).get("incoming") or ()
         remote = [client for client in clients if not client["local"]]
-        hosts = name_addresses(variables, {client["address"] for client in remote}) if remote else {}
+        hosts = find_hosts_by_address(variables, {client["address"] for client in remote}) if remote else {}
         for client in remote:
             client["host"] = hosts.get(client["address"], "")
         return result

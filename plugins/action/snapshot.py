@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 
-from ..plugin_utils._ansible.action import Result, with_epoch
+from ..plugin_utils._ansible.action import Result, with_moment_as_epoch
 from ..plugin_utils._ansible.transfer import TransferringAction
 
 
@@ -24,7 +24,7 @@ class ActionModule(TransferringAction):
         """
         directory = options.pop("fetch", None)
         fetch = {"fetch": os.path.expanduser(str(directory))} if directory and not self._task.check_mode else {}
-        result = self._execute_with_files("snapshot", with_epoch(options), variables, fetch=fetch)
+        result = self._execute_with_files("snapshot", with_moment_as_epoch(options), variables, fetch=fetch)
         copied = result.pop("copied", None)
         if copied:
             result["fetched"] = os.path.join(fetch["fetch"], os.path.basename(copied[0]))

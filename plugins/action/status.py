@@ -13,9 +13,9 @@ from ..module_utils._core.model import encode
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.inventory_dir import inventory_sources, move_out_of_inventory
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._ansible.task_variables import variables_in
-from ..plugin_utils._reports.status.collect import statuses
-from ..plugin_utils._reports.status.table import table
+from ..plugin_utils._ansible.task_variables import make_variables_getter
+from ..plugin_utils._reports.status.collect import build_cluster_statuses
+from ..plugin_utils._reports.status.table import format_status
 
 
 class ActionModule(Action):
@@ -29,9 +29,9 @@ class ActionModule(Action):
 
         The status ``file`` is not written here, but is moved if Ansible would parse its legacy path as an inventory.
         """
-        variables_of = variables_in(self._task, self._templar, variables["hostvars"])
-        clusters = statuses([str(host) for host in arguments["hosts"]], variables, variables_of)
-        text = "\n\n".join(table(cluster, time.time()) for cluster in clusters)
+        variables_of = make_variables_getter(self._task, self._templar, variables["hostvars"])
+        clusters = build_cluster_statuses([str(host) for host in arguments["hosts"]], variables, variables_of)
+        text = "\n\n".join(format_status(cluster, time.time()) for cluster in clusters)
         show(text)
         paths = {os.path.expanduser(arguments["file"]): "etcd_status_file"} if arguments["file"] else {}
         _notes, warnings = move_out_of_inventory(paths, inventory_sources(variables), check_mode=self._task.check_mode)

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..plugin_utils._ansible.action import Result
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.transfer import TransferringAction
@@ -29,5 +29,5 @@ class ActionModule(TransferringAction):
             """Open the CA directory at ``path`` with the host's variables."""
             return open_ca_directory(self._loader, self._templar, variables, path)
 
-        request = fill(TurnRequest, arguments, check_mode=self._task.check_mode)
+        request = dataclass_from_mapping(TurnRequest, arguments, check_mode=self._task.check_mode)
         return run_step(request, variables, TurnIo(run_module, open_directory, show, self._progress.show))

@@ -10,7 +10,7 @@ import functools
 
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import read_observations
-from ..plugin_utils._ansible.inventory_addresses import name_addresses
+from ..plugin_utils._ansible.inventory_addresses import find_hosts_by_address
 from ..plugin_utils._desired.users import list_users
 from ..plugin_utils._planner.clients.client_impact import warn_of_changed_users
 
@@ -34,7 +34,7 @@ class ActionModule(Action):
         result = self.call("auth", options, variables)
         if result.get("changed") and result.get("enabled"):
             observed = read_observations(variables[arguments["plan"]]["members"], variables["hostvars"])
-            names = functools.partial(name_addresses, variables)
+            names = functools.partial(find_hosts_by_address, variables)
             warnings = warn_of_changed_users(observed, names, enables_authentication=not result.get("was_enabled"))
             if warnings:
                 result["warnings"] = [*result.get("warnings", ()), *warnings]

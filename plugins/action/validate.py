@@ -27,7 +27,7 @@ class ActionModule(ValidatingAction):
             return self.validate(variables, only=())[0]
         result = self.validate(variables)[0]
         selected = set(variables.get("ansible_run_tags", ()))
-        lost = [] if required_tag in selected else lost_tags(self._task, selected)
+        lost = [] if required_tag in selected else find_unapplied_include_tags(self._task, selected)
         if lost and not result.get("failed"):
             warning = (
                 f"Only the variables were validated: --tags {lost[0]} selects the include, which does not pass "
@@ -37,7 +37,7 @@ class ActionModule(ValidatingAction):
         return result
 
 
-def lost_tags(task: t.Any, selected: set[str]) -> list[str]:
+def find_unapplied_include_tags(task: t.Any, selected: set[str]) -> list[str]:
     """Return the sorted ``selected`` tags of the innermost include around a task."""
     tags = next((include.tags for include in enclosing_includes(task)), ())
     return [] if selected.intersection(task.tags) else sorted(selected.intersection(tags))

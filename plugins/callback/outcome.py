@@ -44,7 +44,7 @@ from ansible.plugins.callback import CallbackBase
 
 from ..module_utils._machine.files import remove_file, write_atomically
 from ..plugin_utils._ansible.compat import command_line_option, read_task_outcome
-from ..plugin_utils._reports.outcome import find_mixed_clusters, summary
+from ..plugin_utils._reports.outcome import find_mixed_clusters, summarize_run
 
 _FILE_MODE = 0o644
 
@@ -79,6 +79,6 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Write the run's summary, the mixed clusters and the current time to the outcome file, atomically as JSON."""
-        content = summary(stats, self._failures, check_mode=bool(command_line_option("check")))
+        content = summarize_run(stats, self._failures, check_mode=bool(command_line_option("check")))
         content.update(mixed=self._mixed, time=time.time())
         write_atomically(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)

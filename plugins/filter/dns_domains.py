@@ -63,11 +63,13 @@ def dns_domains(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, 
     """Return the DNS domains and servers of the given hosts, as a value for ``dnsmasq_etcd_domains``."""
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.errors import InvalidInput
-    from ..plugin_utils._ansible.compat import FilterFailed, as_data
-    from ..plugin_utils._desired.dns_records import domains
+    from ..plugin_utils._ansible.compat import FilterFailed, mark_unsafe
+    from ..plugin_utils._desired.dns_records import build_domain_records
 
     try:
-        entries: list[dict[str, t.Any]] = as_data(domains([(str(host), hostvars[host]) for host in hosts]))
+        entries: list[dict[str, t.Any]] = mark_unsafe(
+            build_domain_records([(str(host), hostvars[host]) for host in hosts])
+        )
     except InvalidInput as error:
         raise FilterFailed(str(error)) from None
     except AnsibleUndefinedVariable as error:

@@ -62,11 +62,13 @@ def scrape_targets(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[st
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.errors import InvalidInput
-    from ..plugin_utils._ansible.compat import FilterFailed, as_data
-    from ..plugin_utils._desired.scrape_targets import targets
+    from ..plugin_utils._ansible.compat import FilterFailed, mark_unsafe
+    from ..plugin_utils._desired.scrape_targets import build_target_groups
 
     try:
-        entries: list[dict[str, t.Any]] = as_data(targets([(str(host), hostvars[host]) for host in hosts]))
+        entries: list[dict[str, t.Any]] = mark_unsafe(
+            build_target_groups([(str(host), hostvars[host]) for host in hosts])
+        )
     except InvalidInput as error:
         raise FilterFailed(str(error)) from None
     return entries

@@ -73,11 +73,11 @@ from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
 
 from ..module_utils._client.cluster import request_from_any
-from ..module_utils._client.keys import connected
+from ..module_utils._client.keys import open_clients
 from ..module_utils._client.transport import Connection
 from ..module_utils._core.address import parse_url
 from ..module_utils._core.errors import QuorumError
-from ..plugin_utils._ansible.compat import as_data
+from ..plugin_utils._ansible.compat import mark_unsafe
 from ..plugin_utils._ansible.inventory_dir import existing_path
 
 _FILES = ("ca_path", "client_cert", "client_key")
@@ -100,18 +100,18 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         """
         super().parse(inventory, loader, path, cache)
         config = self._read_config_data(path)
-        self._files = {name: self._path(name, config[name], path) for name in _FILES if config.get(name)}
+        self._files = {name: self._resolve_path(name, config[name], path) for name in _FILES if config.get(name)}
         key = self.get_cache_key(path)
         use = cache and self.get_option("cache")
         members = self._cache.get(key) if use else None
         if members is None:
-            members = self._members()
+            members = self._fetch_members()
             if self.get_option("cache"):
                 self._cache[key] = members
         for member in members:
-            self._add(as_data(member))  # the cache does not preserve the mark that prevents templating
+            self._add(mark_unsafe(member))  # the cache does not preserve the mark that prevents templating
 
-    def _path(self, option: str, value: str, inventory: str) -> str:
+    def _resolve_path(self, option: str, value: str, inventory: str) -> str:
         """Return the path ``value`` of the option named ``option``, resolved relative to the inventory file.
 
         For compatibility with earlier versions, a missing file is also looked for with or without ``.etcd`` in its
@@ -124,12 +124,12 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         former = str(self.get_option(option))
         return former if os.path.exists(former) and not os.path.exists(path) else path
 
-    def _members(self) -> list[dict[str, t.Any]]:
+    def _fetch_members(self) -> list[dict[str, t.Any]]:
         """Query the HTTP gateway for each member's ``name``, ``id``, ``role``, ``peer_urls`` and ``client_urls``."""
         connection: dict[str, t.Any] = {name: self.get_option(name) or None for name in _CONNECTION}
         connection.update(self._files)
         try:
-            with connected(self.get_option("endpoints"), Connection(**connection), "gateway") as clients:
+            with open_clients(self.get_option("endpoints"), Connection(**connection), "gateway") as clients:
                 listed = request_from_any(clients, lambda client: client.members())
                 leader = request_from_any(clients, lambda client: client.status()).leader_id
         except QuorumError as error:
@@ -154,6 +154,6 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         for group_name in (group, groups[member["role"]]):
             inventory.add_host(name, group=inventory.add_group(group_name))
         address = parse_url(member["peer_urls"][0]).host or None
-        inventory.set_variable(name, "ansible_host", as_data(address))
+        inventory.set_variable(name, "ansible_host", mark_unsafe(address))
         for key in ("id", "client_urls", "peer_urls"):
             inventory.set_variable(name, f"etcd_member_{key}", member[key])

@@ -109,7 +109,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils._client.keys import connected, read_keys
+from ..module_utils._client.keys import open_clients, read_keys
 from ..module_utils._core.errors import QuorumError
 from ..module_utils._module_support.argspec import connection_from_params
 from ..plugin_utils._ansible.compat import LookupFailed, flatten_terms
@@ -132,7 +132,7 @@ class LookupModule(LookupBase):
         params = {**self.get_options(), "password": self.get_option("password") or "", "cluster_id": ""}
         try:
             connection = connection_from_params(params)
-            with connected(self.get_option("endpoints"), connection, "gateway") as clients:
+            with open_clients(self.get_option("endpoints"), connection, "gateway") as clients:
                 return [
                     self._read(clients, str(key), required="default" not in options) for key in flatten_terms(terms)
                 ]

@@ -151,14 +151,17 @@ from ..module_utils._client.auto import check_certificate
 from ..module_utils._cluster.users.accounts import open_accounts
 from ..module_utils._cluster.users.authentication import AuthRequest, ListedUser, converge_authentication
 from ..module_utils._cluster.users.changes import ACCESS, ROOT
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
 def build_request(params: t.Mapping[str, t.Any]) -> AuthRequest:
     """Build the request from the module's options."""
-    users = (fill(ListedUser, user, access={kind: user.get(kind) for kind in ACCESS}) for user in params["users"])
-    return fill(AuthRequest, params, users=tuple(users))
+    users = (
+        dataclass_from_mapping(ListedUser, user, access={kind: user.get(kind) for kind in ACCESS})
+        for user in params["users"]
+    )
+    return dataclass_from_mapping(AuthRequest, params, users=tuple(users))
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

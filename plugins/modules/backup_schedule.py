@@ -218,7 +218,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
     tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")
     schedule = Schedule(params["service"], params["config_dir"], module.run_command, tool=tool)
-    before, after = schedule.text(), diff_text(params["files"])
+    before, after = schedule.read_diff_text(), diff_text(params["files"])
     with reporting_os_errors(params["config_dir"], "written"):
         if params["files"]:
             binaries = json.loads(params["files"]["config"]).get("programs")

@@ -131,14 +131,16 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._instance.tls.install_files import FilesRequest, install_files
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Create the keys, read, write or remove the certificates, and return the module's result."""
-    return install_files(fill(FilesRequest, module.params), module.run_command, check_mode=module.check_mode)
+    return install_files(
+        dataclass_from_mapping(FilesRequest, module.params), module.run_command, check_mode=module.check_mode
+    )
 
 
 def main() -> None:

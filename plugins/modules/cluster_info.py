@@ -272,10 +272,10 @@ from ..module_utils._core.model import ObservedEndpoint
 from ..module_utils._machine.waiting import poll_until
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    check_waits,
     connection_from_params,
     connection_spec,
     run_module,
+    validate_durations,
 )
 
 HEALTH_CHECK_TIMEOUT_SECONDS = 1.5
@@ -306,7 +306,9 @@ def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> 
     }
 
 
-def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_timeout: float) -> dict[str, t.Any]:
+def observe_and_wait(
+    observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_timeout: float
+) -> dict[str, t.Any]:
     """Observe the cluster, and return the module's result.
 
     If ``wait_for`` names a field of the result, poll for up to ``wait_timeout`` seconds until that field is true.
@@ -331,12 +333,12 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Return the cluster's members, health and alarms. With ``wait_for``, first poll until that condition holds."""
     params = module.params
-    check_waits(params, "wait_timeout")
+    validate_durations(params, "wait_timeout")
     if params["wait_for"]:
         require_endpoints(params["endpoints"])
     connection = connection_from_params(params)
     with contextlib.closing(create_cluster_client(params, connection, whole=params["cluster"])) as cluster_client:
-        return gather(
+        return observe_and_wait(
             lambda: cluster_client.observe(timeout=min(HEALTH_CHECK_TIMEOUT_SECONDS, connection.timeout)),
             params["wait_for"],
             params["wait_timeout"],

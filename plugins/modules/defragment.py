@@ -125,18 +125,18 @@ from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._cluster.lock import Lock
 from ..module_utils._core.defragmentation import MIN_FREE_PERCENT, MIN_SIZE_BYTES
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._deployment.files import note_change
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    check_waits,
     connection_from_params,
     connection_spec,
     run_module,
+    validate_durations,
 )
 from ..module_utils._rollout.context import ClusterAccess
 from ..module_utils._rollout.defragment import DefragmentRequest, defragment
-from ..module_utils._rollout.relay import reachable
+from ..module_utils._rollout.relay import find_reachable_urls
 
 
 def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
@@ -148,18 +148,18 @@ def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
         raise InvalidInput("endpoints is empty.", remedy="Set it to the client URL of the member on this host.")
     url, *peers = params["endpoints"]
     database = os.path.join(params["data_dir"], "member", "snap", "db")
-    return fill(DefragmentRequest, params, name="", url=url, database=database, peers=tuple(peers))
+    return dataclass_from_mapping(DefragmentRequest, params, name="", url=url, database=database, peers=tuple(peers))
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Defragment the member if needed, record the change in ``config_dir``, and return the module's result."""
     params = module.params
-    check_waits(params, "gate_timeout")
+    validate_durations(params, "gate_timeout")
     connection = connection_from_params(params)
     access = ClusterAccess(
         connect=lambda endpoint: connect(endpoint, connection, transport=params["transport"]),
         check_endpoints=lambda clients, timeout: check_endpoints(clients, timeout=timeout),
-        reachable=reachable,
+        reachable=find_reachable_urls,
         clock=time,
         lock=Lock(f"defragment on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
     )

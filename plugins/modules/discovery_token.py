@@ -198,8 +198,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.transport import Connection
 from ..module_utils._core.choices import DISCOVERY_PROTOCOLS
-from ..module_utils._discovery.protocols import environment, open_discovery_service
-from ..module_utils._discovery.tokens import DiscoveryService, ObservedToken, make, remove
+from ..module_utils._discovery.protocols import bootstrap_environment, open_discovery_service
+from ..module_utils._discovery.tokens import DiscoveryService, ObservedToken, ensure_unused_token, remove
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 Result = t.Dict[str, t.Any]
@@ -212,7 +212,7 @@ def converge(
     if params["state"] == "absent":
         outcome = remove(registry, params["token"], check_mode=check_mode)
     else:
-        outcome = make(registry, params["token"] or "", params["size"], check_mode=check_mode)
+        outcome = ensure_unused_token(registry, params["token"] or "", params["size"], check_mode=check_mode)
     after = outcome.after or ObservedToken("", "", exists=True, size=params["size"])
     result: Result = {
         "changed": outcome.changed,
@@ -224,7 +224,7 @@ def converge(
     if params["state"] == "present":
         is_known = outcome.after is not None
         result["environment"] = (
-            environment(after, registry.protocol, registry.endpoints, connection) if is_known else {}
+            bootstrap_environment(after, registry.protocol, registry.endpoints, connection) if is_known else {}
         )
     return result
 

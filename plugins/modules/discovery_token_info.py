@@ -129,7 +129,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.choices import DISCOVERY_PROTOCOLS
 from ..module_utils._discovery.protocols import open_discovery_service
-from ..module_utils._discovery.tokens import facts, observe
+from ..module_utils._discovery.tokens import observe, token_result_fields
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
@@ -137,7 +137,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Read the token from the discovery service, and return its size and registrations as the module's result."""
     params, connection = module.params, connection_from_params(module.params)
     with open_discovery_service(params, connection) as registry:
-        return facts(observe(registry, params["token"]))
+        return token_result_fields(observe(registry, params["token"]))
 
 
 def main() -> None:

@@ -188,9 +188,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._discovery.dns.dns_host import DnsRequest, Host, OwnResolver
-from ..module_utils._discovery.dns.resolver import use_dnspython
+from ..module_utils._discovery.dns.resolver import respawn_for_dnspython
 from ..module_utils._machine import firewall
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
@@ -230,9 +230,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """
     resolv_conf = module.params["resolv_conf"]
     if resolv_conf is not None:
-        use_dnspython()
-        resolv_conf = fill(OwnResolver, resolv_conf)
-    host = Host(module, fill(DnsRequest, module.params, resolv_conf=resolv_conf))
+        respawn_for_dnspython()
+        resolv_conf = dataclass_from_mapping(OwnResolver, resolv_conf)
+    host = Host(module, dataclass_from_mapping(DnsRequest, module.params, resolv_conf=resolv_conf))
     changes, services = host.serve() if module.params["state"] == "present" else host.remove()
     changed = [change for change in changes if change.changed or change.before != change.after]
     active = firewall.observe((module.params["port"],))

@@ -326,7 +326,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.history.query import HistoryRequest, Result, read_history
 from ..module_utils._backup.history.requests import KINDS
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, run_module
 
 _NICE_INCREMENT = 10
@@ -356,7 +356,7 @@ def argument_spec() -> ArgumentSpec:
 def act(module: AnsibleModule) -> Result:
     """Lower the CPU priority of this process, and return the requested changes from the WAL archive."""
     os.nice(_NICE_INCREMENT)
-    return read_history(fill(HistoryRequest, module.params), module.run_command)
+    return read_history(dataclass_from_mapping(HistoryRequest, module.params), module.run_command)
 
 
 def main() -> None:

@@ -170,7 +170,7 @@ from ..module_utils._deployment.containers import Engine
 from ..module_utils._deployment.releases.download import UrlFetcher
 from ..module_utils._deployment.releases.image import DesiredImage, InstallResult, desired_image, ensure
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
-from ..module_utils._module_support.background import OPTIONS, in_background
+from ..module_utils._module_support.background import OPTIONS, run_in_background
 
 _REGISTRY_TIMEOUT_SECONDS = 10.0  # only used in check mode
 
@@ -199,7 +199,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         """Pull the image unless the engine has it or this is check mode, and build the module's result."""
         return build_result(desired, ensure(desired, engine, fetcher=fetcher, check_mode=module.check_mode))
 
-    return in_background(install, lambda: f"pulls the image {desired.name}", params)
+    return run_in_background(install, lambda: f"pulls the image {desired.name}", params)
 
 
 def main() -> None:

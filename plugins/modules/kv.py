@@ -158,17 +158,17 @@ remedy:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._client.keys import connected
+from ..module_utils._client.keys import open_clients
 from ..module_utils._cluster.keys.write import KeyRequest, Result, change_keys
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
 def act(module: AnsibleModule) -> Result:
     """Connect to etcd, write or delete keys, and return the module's result."""
     params = module.params
-    request = fill(KeyRequest, params, value=params["value"])  # a list must not become a tuple
-    with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
+    request = dataclass_from_mapping(KeyRequest, params, value=params["value"])  # a list must not become a tuple
+    with open_clients(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
         return change_keys(clients, request, check_mode=module.check_mode)
 
 

@@ -89,7 +89,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._client.keys import FORMATS, connected, read_keys
+from ..module_utils._client.keys import FORMATS, open_clients, read_keys
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
@@ -101,7 +101,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         raise InvalidInput("The key is empty.", remedy="Set key, or set prefix=true to read all keys.")
     if params["limit"] < 0:
         raise InvalidInput(f"limit must not be negative, but is {params['limit']}.")
-    with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
+    with open_clients(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
         entries, count = read_keys(
             clients, params["key"], prefix=params["prefix"], form=params["format"], limit=params["limit"]
         )

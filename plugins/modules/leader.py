@@ -117,10 +117,10 @@ from ..module_utils._cluster.health import MemberHealth
 from ..module_utils._cluster.leadership import transfer_leadership
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    check_waits,
     connection_from_params,
     connection_spec,
     run_module,
+    validate_durations,
 )
 
 
@@ -132,7 +132,7 @@ def _name_and_id(row: MemberHealth) -> dict[str, str]:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Transfer leadership if needed, and return the module's result with ``leader`` and the ``previous`` leader."""
     params = module.params
-    check_waits(params, "wait_timeout")
+    validate_durations(params, "wait_timeout")
     require_endpoints(params["endpoints"])
     with contextlib.closing(create_cluster_client(params, connection_from_params(params))) as cluster_client:
         previous, leader = transfer_leadership(

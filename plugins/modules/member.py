@@ -199,10 +199,10 @@ from ..module_utils._core.model import Member, encode
 from ..module_utils._deployment.files import note_change
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    check_waits,
     connection_from_params,
     connection_spec,
     run_module,
+    validate_durations,
 )
 
 
@@ -239,7 +239,7 @@ def _diff_side(members: t.Sequence[Member]) -> dict[str, t.Any]:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Add, promote, update or remove the member under the cluster lock, and return the module's result."""
     params = module.params
-    check_waits(params, "wait_timeout")
+    validate_durations(params, "wait_timeout")
     require_endpoints(params["endpoints"])
     connection = connection_from_params(params)
     desired = parse_desired_member(params)

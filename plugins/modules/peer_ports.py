@@ -99,7 +99,7 @@ from ..module_utils._core.finding import (
     slow_writes_text,
     write_latency_limit,
 )
-from ..module_utils._core.text import printable
+from ..module_utils._core.text import escape_unprintable
 from ..module_utils._machine.disk_latency import time_writes
 from ..module_utils._machine.progress import cpu_times
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
@@ -123,7 +123,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         evidence = slow_writes_text(
             times.writes, f"writes in {times.directory}", times.percentile, MAX_WAL_WRITE_SECONDS
         )
-        warnings.append(printable(str(finding("disk-slow", params["host"], evidence))))
+        warnings.append(escape_unprintable(str(finding("disk-slow", params["host"], evidence))))
     return {"disk": None if times is None else times._asdict(), "warnings": warnings}
 
 

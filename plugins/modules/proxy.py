@@ -104,7 +104,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._deployment.proxy import run
+from ..module_utils._deployment.proxy import ensure_running
 from ..module_utils._deployment.stateless import ServiceContext, remove
 from ..module_utils._deployment.systemd import SystemdService
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
@@ -118,7 +118,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         outcome = remove(world)
     else:
         listen = (params["listen_address"], params["port"])
-        outcome = run(world, params["unit"], listen, timeout=params["timeout"])
+        outcome = ensure_running(world, params["unit"], listen, timeout=params["timeout"])
     return {
         "changed": bool(outcome.actions),
         "actions": outcome.actions,

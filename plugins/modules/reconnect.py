@@ -86,17 +86,22 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._deployment.files import Files
-from ..module_utils._instance.instance import DesiredServer, connector, instance_from_params, owner_from_params
+from ..module_utils._instance.instance import (
+    DesiredServer,
+    build_connect_function,
+    instance_from_params,
+    owner_from_params,
+)
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    check_waits,
     connection_from_params,
     connection_spec,
     instance_spec,
     run_module,
+    validate_durations,
 )
 from ..module_utils._rollout.reconnect_member import ReconnectRequest, reconnect_members
 
@@ -117,12 +122,12 @@ def argument_spec() -> ArgumentSpec:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Stop the server and update the peer URLs in the member list, and return ``changed`` and ``actions``."""
     params, run = module.params, module.run_command
-    check_waits(params, "start_timeout")
+    validate_durations(params, "start_timeout")
     instance = instance_from_params(params)
-    request = fill(ReconnectRequest, params, owner=owner_from_params(params))
+    request = dataclass_from_mapping(ReconnectRequest, params, owner=owner_from_params(params))
     desired = DesiredServer(params["environment"], params["unit"])
     with Files(instance.config_dir).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):
-        connect = connector(
+        connect = build_connect_function(
             instance, connection_from_params(params), run, transport=params["transport"], desired=desired
         )
         actions = reconnect_members(instance, request, connect, run, check_mode=module.check_mode)

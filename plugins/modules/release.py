@@ -229,7 +229,7 @@ from ..module_utils._deployment.releases.go_build import GoBuilder
 from ..module_utils._deployment.releases.release import InstallResult, Release, describe_progress, ensure
 from ..module_utils._deployment.releases.sources import NOT_CACHED
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
-from ..module_utils._module_support.background import OPTIONS, in_background
+from ..module_utils._module_support.background import OPTIONS, run_in_background
 from ..module_utils._module_support.compat import mask
 
 
@@ -311,7 +311,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         )
         return {**_build_result(desired, outcome), "warnings": [*outcome.warnings, *_source_warnings(desired, outcome)]}
 
-    return in_background(install, lambda: describe_progress(desired), params)
+    return run_in_background(install, lambda: describe_progress(desired), params)
 
 
 def main() -> None:

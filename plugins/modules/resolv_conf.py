@@ -141,7 +141,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._discovery.dns.host_resolver import host_resolver
 from ..module_utils._discovery.dns.resolv_conf import PATH
 from ..module_utils._discovery.dns.resolv_conf_text import parse
-from ..module_utils._discovery.dns.resolver import use_dnspython
+from ..module_utils._discovery.dns.resolver import respawn_for_dnspython
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
 
@@ -153,7 +153,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """
     params, resolver = module.params, host_resolver(module)
     if params["state"] == "present":
-        use_dnspython()
+        respawn_for_dnspython()
     observed = resolver.resolv_conf.observe()
     if params["state"] == "absent":
         outcomes = resolver.restore(check_mode=module.check_mode)

@@ -249,16 +249,16 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.restore.lost_clusters import list_backups
+from ..module_utils._backup.restore.lost_clusters import check_for_previous_backups
 from ..module_utils._backup.restore.place import place_data
 from ..module_utils._backup.restore.prepare import prepare_data
 from ..module_utils._backup.restore.provide import provide_snapshot
 from ..module_utils._backup.restore.request import RestoreRequest, Result
 from ..module_utils._backup.restore.verify import verify_restored_cluster
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
-from ..module_utils._client.keys import connected
+from ..module_utils._client.keys import open_clients
 from ..module_utils._core.lineage import Restore, WantedCluster
-from ..module_utils._core.model import decode, fill
+from ..module_utils._core.model import dataclass_from_mapping, decode
 from ..module_utils._deployment.files import Files
 from ..module_utils._instance.instance import build_service, instance_from_params, owner_from_params, stop
 from ..module_utils._machine.config_file_exchange import with_controller_parser
@@ -269,7 +269,7 @@ from ..module_utils._module_support.argspec import (
     instance_spec,
     run_module,
 )
-from ..module_utils._rollout.relay import reachable
+from ..module_utils._rollout.relay import find_reachable_urls
 
 _CONNECT_TIMEOUT_SECONDS = 1.0
 
@@ -312,7 +312,7 @@ def argument_spec() -> ArgumentSpec:
 
 def build_request(params: t.Mapping[str, t.Any], *, check_mode: bool) -> RestoreRequest:
     """Build the request from the module's options."""
-    return fill(
+    return dataclass_from_mapping(
         RestoreRequest,
         params,
         owner=owner_from_params(params),
@@ -336,7 +336,7 @@ def act(module: AnsibleModule) -> Result:
     params, run = module.params, module.run_command
     request = build_request(params, check_mode=module.check_mode)
     if params["state"] == "listed":
-        return list_backups(request)
+        return check_for_previous_backups(request)
     with lock_instance(module):
         if params["state"] == "provided":
             return provide_snapshot(request, run)
@@ -345,12 +345,12 @@ def act(module: AnsibleModule) -> Result:
         if params["state"] == "placed":
             return place_data(
                 request,
-                find_running_peers=lambda: reachable(params["stop_after"], _CONNECT_TIMEOUT_SECONDS),
+                find_running_peers=lambda: find_reachable_urls(params["stop_after"], _CONNECT_TIMEOUT_SECONDS),
                 stop_server=lambda: stop(build_service(instance_from_params(params), run), check_mode=False),
             )
         if module.check_mode:
             return {"changed": False, "actions": []}
-        with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
+        with open_clients(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
             return {"changed": False, "actions": verify_restored_cluster(clients)}
 
 

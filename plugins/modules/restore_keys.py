@@ -194,7 +194,7 @@ from ..module_utils._backup.formats.convert import open_backup
 from ..module_utils._backup.module_binaries import module_binaries
 from ..module_utils._backup.restore.key_source import existing_snapshot, temporary_snapshot
 from ..module_utils._backup.schedule import Schedule
-from ..module_utils._client.keys import connected
+from ..module_utils._client.keys import open_clients
 from ..module_utils._cluster.keys.restore import MAX_NAMED_KEYS, Restored, Restorer, distinct_prefixes, format_restored
 from ..module_utils._core.model import RunCommand
 from ..module_utils._module_support.argspec import (
@@ -226,7 +226,7 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mod
     if params["snapshot"]:
         return existing_snapshot(params["snapshot"], discard=params["discard"], check_mode=check_mode)
     if params["service"]:
-        Schedule(params["service"], params["config_dir"], run).flush_log()
+        Schedule(params["service"], params["config_dir"], run).flush_wal_archive()
     return temporary_snapshot(module_binaries(params), params["path"], params["cluster"], float(params["moment"]))
 
 
@@ -243,7 +243,7 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
     """
     prefixes = distinct_prefixes(params["prefixes"])
     source = source_snapshot(params, run, check_mode=check_mode)
-    with source as snapshot, open_backup(snapshot, lambda: module_binaries(params)) as (database, note), connected(
+    with source as snapshot, open_backup(snapshot, lambda: module_binaries(params)) as (database, note), open_clients(
         params["endpoints"], connection_from_params(params), params["transport"]
     ) as clients:
         restorer = Restorer(database, clients, overwrite=params["overwrite"], delete=params["delete"])

@@ -108,7 +108,12 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cluster.users.accounts import Accounts, open_accounts
-from ..module_utils._cluster.users.changes import ACCESS, desired_permissions, parse_permissions, show_permissions
+from ..module_utils._cluster.users.changes import (
+    ACCESS,
+    desired_permissions,
+    group_permissions_by_access,
+    parse_permissions,
+)
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
@@ -123,10 +128,10 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
     accounts.change_role(name, observed, desired)
     return {
         "changed": accounts.changed,
-        "permissions": show_permissions(desired),
+        "permissions": group_permissions_by_access(desired),
         "diff": {
-            "before": {} if observed is None else {name: show_permissions(observed)},
-            "after": {} if desired is None else {name: show_permissions(desired)},
+            "before": {} if observed is None else {name: group_permissions_by_access(observed)},
+            "after": {} if desired is None else {name: group_permissions_by_access(desired)},
         },
     }
 

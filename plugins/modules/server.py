@@ -419,21 +419,21 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._core.model import FenceRecord, decode, fill, is_masked
+from ..module_utils._core.model import FenceRecord, dataclass_from_mapping, decode, is_masked
 from ..module_utils._deployment.files import PREVIOUS
 from ..module_utils._deployment.relocation import describe_progress
 from ..module_utils._instance.instance import instance_from_params, stop
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    check_waits,
     connection_from_params,
     connection_spec,
     diff_entry,
     instance_spec,
     run_module,
+    validate_durations,
 )
-from ..module_utils._module_support.background import OPTIONS, in_background
+from ..module_utils._module_support.background import OPTIONS, run_in_background
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ..module_utils._rollout.local import build_context, run_locked, stringify
 from ..module_utils._rollout.operations import (
@@ -512,7 +512,7 @@ def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
     if bootstrap is not None:
         bootstrap = stringify({**bootstrap, **(params["bootstrap_secrets"] or {})})
     environment = stringify(params["environment"])
-    return fill(
+    return dataclass_from_mapping(
         UpdateRequest,
         params,
         action="sync_files" if params["action"] == "settle" else params["action"],
@@ -549,7 +549,7 @@ def _diff_text(value: t.Any) -> str:
     return f"{value}".rstrip("\n") + "\n" if value else ""
 
 
-def update(module: AnsibleModule) -> UpdateResult:
+def update_with_lock(module: AnsibleModule) -> UpdateResult:
     """Protect the instance's paths from other users and bring the server to ``state``, under the instance's lock.
 
     The change is recorded in ``changes.log``.
@@ -559,7 +559,7 @@ def update(module: AnsibleModule) -> UpdateResult:
     def correct_and_update() -> UpdateResult:
         """Protect the instance's paths from other users, bring the server to ``state``, and return all actions."""
         corrections = _correct_paths(module, context)
-        result = _update(module, context)
+        result = _apply_state(module, context)
         result.actions[:0] = corrections
         return result
 
@@ -577,7 +577,7 @@ def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
     return []
 
 
-def _update(module: AnsibleModule, context: Context) -> UpdateResult:
+def _apply_state(module: AnsibleModule, context: Context) -> UpdateResult:
     """Carry out the operation that ``state`` selects, and return its result."""
     params, run, check_mode = module.params, module.run_command, module.check_mode
     instance = instance_from_params(params)
@@ -603,10 +603,10 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
         return change_drain_state(context, params, check_mode=check_mode)
     from ..module_utils._rollout.removal import RemovalRequest, remove_server
 
-    return remove_server(context, instance, fill(RemovalRequest, params), run, check_mode=check_mode)
+    return remove_server(context, instance, dataclass_from_mapping(RemovalRequest, params), run, check_mode=check_mode)
 
 
-def _copies_data(module: AnsibleModule) -> bool:
+def _needs_data_copy(module: AnsibleModule) -> bool:
     """Return whether the requested update has to copy data to another file system."""
     return copies_data(_module_context(module), instance_from_params(module.params), build_request(module.params))
 
@@ -614,11 +614,11 @@ def _copies_data(module: AnsibleModule) -> bool:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Bring the server to the requested state, and return the module's result or the progress of a background job."""
     params = module.params
-    check_waits(params, "gate_timeout", "start_timeout")
+    validate_durations(params, "gate_timeout", "start_timeout")
 
     def work() -> dict[str, t.Any]:
         """Bring the server to the requested state, and build the module's result."""
-        return build_result(update(module))
+        return build_result(update_with_lock(module))
 
     def progress() -> str:
         """Describe how much of its data the member has copied, or return an empty string if no copy is running."""
@@ -626,11 +626,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         return f"{params['environment'].get('ETCD_NAME', '')} has copied {copied} of its data" if copied else ""
 
     may_copy = params["state"] == "started" and params["return_after"] and not module.check_mode
-    if params["job"] or (may_copy and _copies_data(module)):
+    if params["job"] or (may_copy and _needs_data_copy(module)):
         # Ansible deletes the module's code when the module returns, so the background process cannot import this later.
         from ..module_utils._client import grpc  # noqa: F401  # pylint: disable=unused-import
 
-        return in_background(work, progress, params)
+        return run_in_background(work, progress, params)
     return work()
 
 

@@ -1474,8 +1474,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import encode
 from ..module_utils._instance.instance import (
+    build_connect_function,
     build_service,
-    connector,
     host_path_mapper,
     instance_from_params,
     match_running_server,
@@ -1500,7 +1500,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     require_responsive([instance.config_dir, instance.data_dir, params["wal_dir"], instance.release_dir])
     servers = running_servers(instance.service, run) if params["any_service"] else []
     instance = match_running_server(instance, servers)
-    connect = connector(instance, connection_from_params(params), run, transport=params["transport"])
+    connect = build_connect_function(instance, connection_from_params(params), run, transport=params["transport"])
     backup = BackupQuery(
         *(params[name] for name in ("backup_dir", "cluster", "backup_digest", "verify_backup", "moment"))
     )

@@ -222,7 +222,7 @@ from ..module_utils._backup.module_binaries import module_binaries
 from ..module_utils._backup.on_demand import BackupRequest, take_backup, verify_backup_is_possible
 from ..module_utils._core.duration import parse_duration
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, run_module
 
 
@@ -236,7 +236,10 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
         keep_seconds = parse_duration(params["keep"]) if params["keep"] else 0
     except ValueError as error:
         raise InvalidInput(f"keep: {error}.") from error
-    request, programs = fill(BackupRequest, params, keep_seconds=keep_seconds), module_binaries(params)
+    request, programs = (
+        dataclass_from_mapping(BackupRequest, params, keep_seconds=keep_seconds),
+        module_binaries(params),
+    )
     if module.check_mode:
         verify_backup_is_possible(request, programs)
         return {"changed": True, "removed": []}

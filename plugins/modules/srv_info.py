@@ -309,16 +309,16 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._discovery.dns.records import Expected
 from ..module_utils._discovery.dns.srv_query import SrvRequest, query_records
-from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, check_waits, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, run_module, validate_durations
 
 
 def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
     """Convert the option ``expected`` to a list of expected members."""
     return [
-        fill(
+        dataclass_from_mapping(
             Expected,
             member,
             host=member["host"].rstrip("."),
@@ -331,9 +331,9 @@ def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Query the SRV records, compare them with the ``expected`` members, and return the module's result."""
     params = module.params
-    check_waits(params, "wait_timeout")
+    validate_durations(params, "wait_timeout")
     check_timeout(params["timeout"])
-    return query_records(fill(SrvRequest, params, expected=tuple(expected_members(params))))
+    return query_records(dataclass_from_mapping(SrvRequest, params, expected=tuple(expected_members(params))))
 
 
 def main() -> None:

@@ -86,18 +86,18 @@ from ..module_utils._cluster.lock import Lock
 from ..module_utils._cluster.switchover import Switchover
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    check_waits,
     connection_from_params,
     connection_spec,
     parse_id,
     run_module,
+    validate_durations,
 )
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Promote the members in ``coming``, remove the members in ``leaving``, and return ``changed`` and ``changes``."""
     params = module.params
-    check_waits(params, "wait_timeout")
+    validate_durations(params, "wait_timeout")
     require_endpoints(params["endpoints"])
     coming, leaving = ([parse_id(one, "member") for one in params[side]] for side in ("coming", "leaving"))
     with contextlib.closing(create_cluster_client(params, connection_from_params(params))) as cluster_client:

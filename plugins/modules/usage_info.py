@@ -158,7 +158,7 @@ remedy:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.formats.convert import open_backup
-from ..module_utils._client.keys import connected
+from ..module_utils._client.keys import open_clients
 from ..module_utils._cluster.keys.usage import Summary, usage_from_revisions
 from ..module_utils._cluster.keys.usage_report import Result, build_usage_result, usage_of_cluster
 from ..module_utils._data_directory.revisions import revisions, sort_by_key
@@ -175,7 +175,7 @@ def usage_of_snapshot(path: str) -> Result:
     with open_backup(path) as (database, note):
         summary = Summary(usage_from_revisions(sort_by_key(revisions(database))))
         leases = sum(1 for _lease in database.entries(b"lease"))
-        size, free = database.size, database.free()
+        size, free = database.size, database.count_free_bytes()
     result = build_usage_result(summary, leases, size, free, without=())
     return {**result, "msg": f"{result['msg']}\n  note: {note}"} if note else result
 
@@ -185,7 +185,7 @@ def act(module: AnsibleModule) -> Result:
     params = module.params
     if params["snapshot"]:
         return usage_of_snapshot(params["snapshot"])
-    with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
+    with open_clients(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
         return usage_of_cluster(clients)
 
 

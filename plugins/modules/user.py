@@ -126,7 +126,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._client.transport import Connection
 from ..module_utils._cluster.users.accounts import open_accounts
 from ..module_utils._cluster.users.single_user import UserRequest, converge_user
-from ..module_utils._core.model import fill
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, login_spec, run_module
 
 
@@ -144,7 +144,7 @@ def login_connection(params: t.Mapping[str, t.Any]) -> Connection:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Connect to etcd, create, update or remove the user, and return the module's result."""
     with open_accounts(module.params, login_connection(module.params), dry=module.check_mode) as accounts:
-        return converge_user(accounts, fill(UserRequest, module.params))
+        return converge_user(accounts, dataclass_from_mapping(UserRequest, module.params))
 
 
 def main() -> None:

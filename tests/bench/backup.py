@@ -27,10 +27,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
     move_into_place,
-    prepare,
+    stage_restored_data,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 
@@ -55,7 +55,7 @@ def measure(directory: Path, size: int) -> None:
         programs = Binaries(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": cluster.servers["n1"].client_url})
         plain = str(directory / "plain.db")
         saved, _none = timed(lambda: programs.save(plain))
-        proven, found = timed(lambda: take(programs, str(directory / "backups"), "etcd"))
+        proven, found = timed(lambda: take_verified_snapshot(programs, str(directory / "backups"), "etcd"))
         unpacked, _none = timed(lambda: programs.restore(plain, str(directory / "restored")))
         os.unlink(plain)
         shutil.rmtree(directory / "restored")
@@ -63,7 +63,7 @@ def measure(directory: Path, size: int) -> None:
         def new(name: str, *, rehearse: bool = False) -> None:
             server = cluster.servers[name]
             member = NewMember(name, (server.peer_url,), cluster.initial_cluster(), f"restored-{size}", 10**9)
-            prepare(programs, found.path, member, str(server.data), "", Owner.current(), rehearse=rehearse)
+            stage_restored_data(programs, found.path, member, str(server.data), "", Owner.current(), rehearse=rehearse)
 
         rehearsed, _none = timed(lambda: new("n1", rehearse=True))
         with ThreadPoolExecutor() as pool:

@@ -27,14 +27,14 @@ sys.path.insert(0, _CACHE)
 init_plugin_loader([_CACHE])  # the collection reads its own data files
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     ENTRY,
+    as_integer,
     crc32c,
     decode_frame_length,
     encode_message,
-    number,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import cpu_seconds
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
@@ -53,7 +53,7 @@ def extend(log: str, revisions: int) -> None:
     """Add a put for each revision to the log of a member that is stopped, as etcd writes them."""
     path = wal.segments(log)[-1]
     term, last = wal.last_entry(log)
-    checksum = number(list(wal.frames(path))[-1].get(2))
+    checksum = as_integer(list(wal.read_records(path))[-1].get(2))
     start = wal._frame_offsets(path)[-1]
     with open(path, "rb") as written:
         written.seek(start)
@@ -95,7 +95,7 @@ def measure(directory: Path, revisions: int) -> None:
         server.start(ETCD_SNAPSHOT_COUNT="10000")  # as members do
         cluster.wait_healthy()
         own = Binaries(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": server.client_url})
-        taken = take(own, str(archiver.backups), "etcd")
+        taken = take_verified_snapshot(own, str(archiver.backups), "etcd")
         cluster.client().put(b"/app/last", b"")
         archiver.wait()
         find("what is later than a snapshot", archiver, started, since=taken.time)

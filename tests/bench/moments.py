@@ -25,7 +25,7 @@ _CACHE = str(Path(__file__).resolve().parents[2] / ".cache")
 sys.path.insert(0, _CACHE)
 init_plugin_loader([_CACHE])  # the collection reads its own data files
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_from_archive
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import write_snapshot_from_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
@@ -70,7 +70,7 @@ def measure(directory: Path, writes: int) -> None:
         started = seconds(lambda: start(cluster))
         file = str(directory / "moment.db")
         programs = Binaries(str(release(VERSION)))
-        restored = seconds(lambda: snapshot_from_archive(programs, str(archiver.backups), "etcd", file))
+        restored = seconds(lambda: write_snapshot_from_archive(programs, str(archiver.backups), "etcd", file))
         print(f"{writes:,} revisions: restored in {restored:.1f} s; etcd starts with the same log in {started:.1f} s")
     finally:
         if archiver is not None:

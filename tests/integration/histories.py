@@ -42,21 +42,25 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files impo
     Files,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, connector
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_connect_function
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import observe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import reachable
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import find_reachable_urls
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import SupervisorControl
 from ansible_collections.quorum.etcd.plugins.modules.server import build_request, server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, collect_members, peers
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
+    Cluster,
+    collect_members,
+    list_other_voters_client_urls,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -309,11 +313,11 @@ class Site:
                 "unit": f"{host}: set -a; . {config}/etcd.env; if [ -f {config}/bootstrap.env ]; then "
                 f". {config}/bootstrap.env; fi; exec {config}/release/etcd",
             }
-            spec, errors = read(host, "here", variables)
+            spec, errors = parse_member_spec(host, "here", variables)
             if spec is None:
                 raise ValueError(errors)
             found[host] = spec
-        errors = check(tuple(found.values()))
+        errors = check_cluster(tuple(found.values()))
         if errors:
             raise ValueError(errors)
         return found
@@ -332,7 +336,10 @@ class Site:
     def observe(self, hosts: t.Iterable[str]) -> dict[str, ObservedHost]:
         def observe_host(host: str) -> ObservedHost:
             instance = self.instance(host)
-            connect, log = connector(instance, Connection(), run_command), self.data(host) / "member" / "wal"
+            connect, log = (
+                build_connect_function(instance, Connection(), run_command),
+                self.data(host) / "member" / "wal",
+            )
             return observe(instance, run=run_command, connect=connect, wal_dir=str(log))
 
         hosts = list(hosts)
@@ -382,7 +389,9 @@ class Site:
                 Task(
                     step,
                     desired[step.host],
-                    peers(desired[step.host], made, cluster, collect_members(cluster, desired.values())),
+                    list_other_voters_client_urls(
+                        desired[step.host], made, cluster, collect_members(cluster, desired.values())
+                    ),
                     budgets.get(step.host),
                     gate_timeout,
                     turn.is_simultaneous(step),
@@ -441,7 +450,7 @@ class Site:
             data=lambda path, wal_path: _datadir.observe(path, wal_path=wal_path),
             move_aside=lambda path: _datadir.move_aside(path, now=time.time()),
             clock=time,
-            reachable=reachable,
+            reachable=find_reachable_urls,
             programs=ReleaseBinaries(None, run_command),
             lock=lock,
             listeners=_process.listeners,
@@ -453,7 +462,7 @@ class Site:
             tuple(task.peers),
             server={"data_dir": desired.data_dir, "gate_timeout": task.gate_timeout, "start_timeout": 30.0},
         )
-        call = next(take_turn(plan, step, Timing(task.simultaneous, phase)))
+        call = next(generate_step_calls(plan, step, Timing(task.simultaneous, phase)))
         return ServerUpdate(world, build_request({**DEFAULTS, **call.options}), phase=phase)
 
     # --- what must hold ---

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, connector
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_connect_function
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
@@ -172,6 +172,8 @@ def test_a_certificate_without_the_local_address(
     instance = Instance("n1", "procfile", str(tmp_path / "n1"), "data", "releases", procfile_dir=str(tmp_path))
     environment.update(ETCD_CERT_FILE=certificate[0], ETCD_KEY_FILE=certificate[1])
     Files(instance.config_dir).write_environment(environment)
-    with contextlib.closing(connector(instance, Connection(), no_command)(local_url(environment))) as client:
+    with contextlib.closing(
+        build_connect_function(instance, Connection(), no_command)(local_url(environment))
+    ) as client:
         assert client.endpoint == f"https://127.0.0.2:{port}"
         eventually(lambda: check_endpoint(client).members)

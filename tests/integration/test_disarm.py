@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, Servers, UpdateResult
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import disarm
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import disarm_nospace
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
 
 MIB = 2**20
@@ -43,7 +43,7 @@ def test_the_alarm_ends_once_every_member_has_room(clusters: t.Callable[..., Clu
 
     def end() -> UpdateResult:
         result = UpdateResult()
-        disarm(Servers(t.cast("Context", context)), cluster.servers["n2"].client_url, result)
+        disarm_nospace(Servers(t.cast("Context", context)), cluster.servers["n2"].client_url, result)
         return result
 
     for name in ("n1", "n2"):

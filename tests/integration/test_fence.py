@@ -20,8 +20,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import check
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, survey
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import observe_fencing
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, query_peers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
 from ansible_collections.quorum.etcd.tests.unit import peer_pki
@@ -46,12 +46,12 @@ def start_alone(cluster: Cluster, server: Server, token: str = "token") -> None:
 
 def ask(url: str, settings: t.Mapping[str, str], seconds: float = TIMEOUT_SECONDS) -> Answer:
     context = build_context(peer_connection(peer_pki.as_environment(settings), str))
-    return next(survey(LocalMember("1"), [Peer("other", url, is_listed=True)], context, seconds))
+    return next(query_peers(LocalMember("1"), [Peer("other", url, is_listed=True)], context, seconds))
 
 
 def check_member(server: Server) -> ObservedFence:
     places = str(server.data), str(server.data / "member" / "wal")
-    return check("test", *places, server.environment, str, is_running=False, seconds=TIMEOUT_SECONDS)
+    return observe_fencing("test", *places, server.environment, str, is_running=False, seconds=TIMEOUT_SECONDS)
 
 
 @pytest.mark.parametrize(("version", "kind"), list(zip(itertools.cycle(["3.6.16", "3.7.3"]), peer_pki.KINDS)))

@@ -27,17 +27,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.reques
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
     move_into_place,
-    prepare,
+    stage_restored_data,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import locked
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import lock_backup_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import fill
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import dataclass_from_mapping
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import history_info
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import format_history
@@ -57,7 +57,7 @@ def history(archiver: Archiver, version: str, logs: int = 1, **wanted: t.Any) ->
     selection = Wanted(**{"since": 0.0, "until": time.time(), "limit": 100_000, **wanted})
     reader = Reader(lambda _version: Binaries(str(release(version))), str(archiver.backups), selection)
     parts, gaps = choose_parts(kept.chains, kept.snapshots, selection.since, archiver.until())
-    with locked(str(archiver.backups)):  # or a snapshot removes what is left there
+    with lock_backup_directory(str(archiver.backups)):  # or a snapshot removes what is left there
         for part in logs * parts:
             reader.read(part)
     return list(reader.changes), gaps
@@ -334,11 +334,11 @@ def test_a_log_that_begins_late_and_one_after_a_restore(
     cluster.client().put(b"/app/a", b"1")
     archiver.wait()
     own = Binaries(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
-    taken = take(own, str(tmp_path / "backups"), "etcd")
+    taken = take_verified_snapshot(own, str(tmp_path / "backups"), "etcd")
     archiver.stop()
     server.stop()
     member = NewMember("n1", (server.peer_url,), cluster.initial_cluster(), "restored", 10**9, taken.ids)
-    prepare(own, taken.path, member, str(server.data), "", Owner.current(), rehearse=False)
+    stage_restored_data(own, taken.path, member, str(server.data), "", Owner.current(), rehearse=False)
     move_into_place(str(server.data), "", time.time())
     server.start()
     cluster.wait_healthy()
@@ -381,7 +381,7 @@ def test_the_module_filters_orders_and_limits_changes(
 
     def ask(**changed: t.Any) -> tuple[dict[str, t.Any], list[str]]:
         """The result, and what the table says in its third column."""
-        result = read_history(fill(HistoryRequest, {**options, **changed}), unused)
+        result = read_history(dataclass_from_mapping(HistoryRequest, {**options, **changed}), unused)
         lines = format_history(
             result, changed.get("keys", ()), "restore", values=changed.get("values", False)
         ).splitlines()

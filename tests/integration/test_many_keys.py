@@ -63,7 +63,7 @@ def test_a_database_has_every_revision(clusters: Clusters, tmp_path: Path, versi
         assert [revision.lease for revision in kept] == [0, 0, 0, lease]
         status = client.status()
         assert database.size == status.db_size
-        assert abs(database.free() - (status.db_size - status.db_size_in_use)) <= 20 * 4096
+        assert abs(database.count_free_bytes() - (status.db_size - status.db_size_in_use)) <= 20 * 4096
 
 
 @pytest.mark.parametrize("version", [VERSIONS[0], VERSIONS[-1]])

@@ -71,7 +71,7 @@ def test_grow_and_shrink(clusters: Clusters, version: str) -> None:
     kept = run("member", first.client_url, id=gone, state="absent", unless_healthy=True)
     assert f"its server is healthy at {leader.client_url}" in kept["msg"]
     other = Lock("another run", time.monotonic)
-    assert not other.take([cluster.client()])
+    assert not other.try_acquire([cluster.client()])
     busy = run("member", first.client_url, id=gone, state="absent", wait_timeout=1)
     assert "Another run is updating the cluster: another run" in busy["msg"]
     other.release()

@@ -18,7 +18,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    SnapshotError,
+    list_local_snapshots,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.integration import test_modules_client as modules
@@ -216,15 +219,15 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
         "moment": str(moment),
     }
     longest = duration("snapshot", **options)
-    before = {snapshot.path: content(snapshot.path) for snapshot in snapshots(str(archiver.backups))}
+    before = {snapshot.path: content(snapshot.path) for snapshot in list_local_snapshots(str(archiver.backups))}
     for _kill in range(KILLS):
         killed("snapshot", chance.uniform(0, longest), **options)
-        for snapshot in snapshots(str(archiver.backups)):
+        for snapshot in list_local_snapshots(str(archiver.backups)):
             assert content(snapshot.path) == before.get(snapshot.path, values)
     answer = modules.run("snapshot", **options)
     assert content(answer["snapshot"]["path"]) == values
     assert answer["snapshot"]["proven"]
-    assert len(snapshots(str(archiver.backups))) == len(before)
+    assert len(list_local_snapshots(str(archiver.backups))) == len(before)
     assert not list(archiver.backups.glob(".partial-*"))
     # Later moments do not begin with it: the log does not continue where it ends.
     assert restored(archiver, "3.7.3", tmp_path) == moments.values

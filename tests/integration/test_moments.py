@@ -23,15 +23,15 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import etcdctl_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
-    snapshot_from_archive,
-    snapshot_from_repository,
+    write_snapshot_from_archive,
+    write_snapshot_from_repository,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     PARTIAL,
     SnapshotError,
-    snapshots,
+    list_local_snapshots,
     verify,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
@@ -39,9 +39,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.jo
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     archive_directory,
-    chains,
     last_index_at,
-    restorable,
+    list_chains,
+    restorable_spans,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
@@ -147,17 +147,19 @@ class Archiver:
 
     def until(self) -> float:
         """When any moment up to now can be restored: that time."""
-        spans = restorable(chains(str(self.backups), "etcd"), snapshots(str(self.backups), "etcd"))
+        spans = restorable_spans(
+            list_chains(str(self.backups), "etcd"), list_local_snapshots(str(self.backups), "etcd")
+        )
         return spans[-1][1] if spans else 0.0
 
     def reached(self, moment: float) -> int:
         """How much of the log the member had then. A restore takes the one that had most."""
-        return max(last_index_at(chain.pieces, moment) for chain in chains(str(self.backups), "etcd"))
+        return max(last_index_at(chain.pieces, moment) for chain in list_chains(str(self.backups), "etcd"))
 
     def has_read_after(self, moment: float) -> bool:
         """Return whether a piece or the time journal records a read of the WAL after a point in time."""
         directory = archive_directory(str(self.backups), "etcd")
-        found = chains(str(self.backups), "etcd")
+        found = list_chains(str(self.backups), "etcd")
         reads = [chain.pieces[-1].until for chain in found]
         reads += [read.time for chain in found for read in Journal(directory, chain.member_id).read()]
         return max(reads, default=0.0) > moment
@@ -248,7 +250,9 @@ def restored(
 ) -> dict[bytes, bytes]:
     """The keys and values at a moment."""
     file = str(directory / f"{moment}.db")
-    snapshot = snapshot_from_archive(Binaries(str(release(version))), str(archiver.backups), cluster, file, moment)
+    snapshot = write_snapshot_from_archive(
+        Binaries(str(release(version))), str(archiver.backups), cluster, file, moment
+    )
     verify(file)
     assert [path.name for path in directory.iterdir() if path.name.startswith(PARTIAL)] == []
     assert snapshot.revision
@@ -288,7 +292,7 @@ def test_every_key_has_the_value_of_that_moment(
     archiver.stop()
     archiver.configure(cluster="renamed")
     archiver.start()
-    eventually(lambda: chains(str(archiver.backups), "renamed"), why="the log under the new name")
+    eventually(lambda: list_chains(str(archiver.backups), "renamed"), why="the log under the new name")
     moment, values = moments.noted[0]
     assert restored(archiver, version, tmp_path, moment, "renamed") == values
 
@@ -306,7 +310,7 @@ def test_moments_before_between_and_after_two_upgrades(
     moments.write(20)
     archiver = archivers(server, tmp_path / "n1")
     archiver.wait()
-    eventually(lambda: snapshots(str(archiver.backups)), why="the first snapshot")
+    eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
     for version in ("3.6.16", "3.7.3"):
         moments.write(20)
         moments.note()
@@ -317,7 +321,7 @@ def test_moments_before_between_and_after_two_upgrades(
         moments.write(20)
         moments.note()
     archiver.wait()
-    assert {snapshot.version for snapshot in snapshots(str(archiver.backups))} == {"3.5.35"}
+    assert {snapshot.version for snapshot in list_local_snapshots(str(archiver.backups))} == {"3.5.35"}
     assert restored(archiver, "3.7.3", tmp_path) == moments.values
     for moment, values in moments.noted:
         assert restored(archiver, "3.7.3", tmp_path, moment) == values
@@ -343,13 +347,13 @@ def test_a_server_that_the_role_has_not_set_up(clusters: t.Callable[..., Cluster
     )
     with subprocess.Popen(archive, env={"PATH": os.defpath}) as process:
         try:
-            eventually(lambda: snapshots(str(backups), "etcd"), why="the first snapshot")
+            eventually(lambda: list_local_snapshots(str(backups), "etcd"), why="the first snapshot")
             time.sleep(1)  # names of files have whole seconds
         finally:
             process.send_signal(signal.SIGINT)
-    assert restorable(chains(str(backups), "etcd"), snapshots(str(backups), "etcd"))
+    assert restorable_spans(list_chains(str(backups), "etcd"), list_local_snapshots(str(backups), "etcd"))
     subprocess.run(take, env={"PATH": os.defpath}, check=True)
-    assert {snapshot.revision for snapshot in snapshots(str(backups), "etcd")} == {2}
+    assert {snapshot.revision for snapshot in list_local_snapshots(str(backups), "etcd")} == {2}
 
 
 def succeeds(change: t.Callable[[], object]) -> bool:
@@ -439,5 +443,5 @@ def test_the_repository_is_enough(
         directory.mkdir()
         repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
         file = str(directory / "restore.db")
-        snapshot_from_repository(Binaries(str(release(version))), repository, "etcd", file, moment)
+        write_snapshot_from_repository(Binaries(str(release(version))), repository, "etcd", file, moment)
         assert content(file) == values

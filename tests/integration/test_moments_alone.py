@@ -17,8 +17,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
-    snapshot_from_archive,
-    snapshot_from_repository,
+    write_snapshot_from_archive,
+    write_snapshot_from_repository,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.base_snapshot import (
     publish_base_snapshot,
@@ -27,14 +27,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.base_s
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
     move_into_place,
-    prepare,
+    stage_restored_data,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import snapshot_of_data
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import salvage_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import snapshots
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import list_local_snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import chains, read_content
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import list_chains, read_content
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
@@ -68,7 +68,7 @@ def test_a_new_cluster_has_moments_before_its_first_snapshot(
     moments.write(20)
     moments.note()
     archiver.wait()
-    assert not snapshots(str(archiver.backups))
+    assert not list_local_snapshots(str(archiver.backups))
     for moment, values in moments.noted:
         assert restored(archiver, "3.7.3", tmp_path, moment) == values
 
@@ -81,12 +81,12 @@ def test_moments_around_a_downgrade(
     server, moments = cluster.servers["n1"], Moments(cluster, 9)
     moments.write(20)
     archiver = archivers(server, tmp_path / "n1")
-    eventually(lambda: snapshots(str(archiver.backups)), why="the first snapshot")
+    eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
     moments.write(20)
     moments.note()
     programs = Binaries(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
-    programs.ask("downgrade", "enable", "3.6")
-    eventually(lambda: "3.6.0" in str(programs.ask("endpoint", "status")[0]["Status"]["storageVersion"]))
+    programs.run_etcdctl("downgrade", "enable", "3.6")
+    eventually(lambda: "3.6.0" in str(programs.run_etcdctl("endpoint", "status")[0]["Status"]["storageVersion"]))
     server.stop()
     server.version = "3.6.16"
     server.start()
@@ -113,7 +113,7 @@ def test_data_with_which_only_some_settings_let_etcd_start(clusters: t.Callable[
         cluster.client().member_add([f"http://127.0.0.1:{port}"], learner=True)
     server.kill()
     file = str(tmp_path / "snapshot.db")
-    snapshot_of_data(Binaries(str(release("3.6.16"))), str(server.data), "", file)
+    salvage_snapshot(Binaries(str(release("3.6.16"))), str(server.data), "", file)
     assert hash_snapshot(Binaries(str(release("3.6.16"))), file, str(tmp_path)).revision == revision
 
 
@@ -122,19 +122,19 @@ def restore(cluster: Cluster, archiver: Archiver, directory: Path) -> float:
     server = cluster.servers["n1"]
     (directory / "image").symlink_to(release(server.version))  # as in a container, its name is not the version
     programs, file = Binaries(str(directory / "image")), str(directory / "restore.db")
-    snapshot_from_archive(programs, str(archiver.backups), "etcd", file)
-    former = (chains(str(archiver.backups), "etcd")[0].cluster_id,)
+    write_snapshot_from_archive(programs, str(archiver.backups), "etcd", file)
+    former = (list_chains(str(archiver.backups), "etcd")[0].cluster_id,)
     member = NewMember("n1", (server.peer_url,), f"n1={server.peer_url}", "restored", 10**9, former)
     config_dir, data = str(archiver.config_dir), str(server.data)
-    prepare(programs, file, member, data, "", Owner.current(), rehearse=False)
-    before = snapshots(str(archiver.backups))
+    stage_restored_data(programs, file, member, data, "", Owner.current(), rehearse=False)
+    before = list_local_snapshots(str(archiver.backups))
     stage_base_snapshot(programs, config_dir, data, "", member)
-    assert snapshots(str(archiver.backups)) == before, "the restore may still fail"
+    assert list_local_snapshots(str(archiver.backups)) == before, "the restore may still fail"
     server.stop()
     placed = time.time()
     move_into_place(data, "", placed)
     publish_base_snapshot(config_dir, data)
-    assert snapshots(str(archiver.backups))[0].version == server.version
+    assert list_local_snapshots(str(archiver.backups))[0].version == server.version
     server.start()
     cluster.wait_healthy()
     return placed
@@ -168,7 +168,7 @@ def test_the_repository_is_enough_after_a_restore(
     repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
     (tmp_path / "fetched").mkdir()
     file = str(tmp_path / "fetched" / "restored.db")
-    snapshot_from_repository(Binaries(str(release("3.6.16"))), repository, "etcd", file)
+    write_snapshot_from_repository(Binaries(str(release("3.6.16"))), repository, "etcd", file)
     found = content(file)
     found.pop(b"", None)  # etcdutl has added it
     assert found == moments.values
@@ -189,8 +189,8 @@ def test_a_restored_cluster_has_moments_at_once(
     archiver = archivers(server, tmp_path / "n1")
     archiver.wait()
     placed = restore(cluster, archiver, tmp_path)
-    eventually(lambda: len(chains(str(archiver.backups), "etcd")) == 2, why="the new archive")
-    begun = read_content(chains(str(archiver.backups), "etcd")[-1].pieces[0].path).moments[0][0]
+    eventually(lambda: len(list_chains(str(archiver.backups), "etcd")) == 2, why="the new archive")
+    begun = read_content(list_chains(str(archiver.backups), "etcd")[-1].pieces[0].path).moments[0][0]
     assert begun - placed < 3 * measure_slowdown(), "the archiver waited before it began the new archive"
     moments.write(20)
     moments.note()

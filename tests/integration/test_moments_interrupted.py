@@ -15,11 +15,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_from_repository
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import write_snapshot_from_repository
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    SnapshotError,
+    list_local_snapshots,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import chains
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import list_chains
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import parse_log
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import newest_raft_snapshot
@@ -56,7 +59,7 @@ def test_the_time_before_a_power_cut_can_be_restored(
     cluster = clusters(VERSION).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 2)
     archiver = archivers(server, tmp_path / "n1", every=PERIOD_SECONDS)
-    eventually(lambda: snapshots(str(archiver.backups)), why="the first snapshot")
+    eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
     archiver.stop()
     archiver.start()
     archiver.wait()
@@ -86,7 +89,7 @@ def test_a_new_archive_can_be_restored_from_its_first_snapshot_on(
     cluster, moments = cluster_with_raft_snapshot(clusters)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", every=PERIOD_SECONDS)
     eventually(archiver.until, why="a time that can be restored")
-    (snapshot,) = snapshots(str(archiver.backups))
+    (snapshot,) = list_local_snapshots(str(archiver.backups))
     assert restored(archiver, VERSION, tmp_path, math.ceil(snapshot.time)) == moments.values
 
 
@@ -98,7 +101,7 @@ def test_a_new_archive_in_a_repository_reaches_past_its_first_snapshot(
     restic = {**create_repository(tmp_path / "repository", "secret"), "PATH": programs}
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", restic=restic, every=PERIOD_SECONDS)
     eventually(lambda: any(archiver.backups.glob("etcd.log/stored-*")), why="the first upload")
-    (snapshot,), (chain,) = snapshots(str(archiver.backups)), chains(str(archiver.backups), "etcd")
+    (snapshot,), (chain,) = list_local_snapshots(str(archiver.backups)), list_chains(str(archiver.backups), "etcd")
     repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
 
     def stored_until() -> float:
@@ -107,7 +110,7 @@ def test_a_new_archive_in_a_repository_reaches_past_its_first_snapshot(
     eventually(lambda: stored_until() >= snapshot.time, why="an upload that reaches past the snapshot")
     file = tmp_path / "restored" / "restore.db"
     file.parent.mkdir()
-    snapshot_from_repository(Binaries(str(release(VERSION))), repository, "etcd", str(file), stored_until())
+    write_snapshot_from_repository(Binaries(str(release(VERSION))), repository, "etcd", str(file), stored_until())
     assert content(str(file)) == moments.values
 
 

@@ -131,14 +131,14 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     def backups(**cluster: t.Any) -> OwnBackups:
         return OwnBackups(WantedCluster(**cluster), "etcd", where, restic)
 
-    found = backups(**HOSTS).like()
+    found = backups(**HOSTS).list_similar_clusters()
     assert [(each.name, each.identity.ids, each.revision) for each in found] == [
         ("etcd", ("10577",), 53201),
         ("events", ("5a5a",), 3),
     ]
     Restic("etcd", where, restic).store(taken(tmp_path / "new", now, **NEW), 0)
     with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\), 2 days old, revision 53,201.*=restic@ID"):
-        backups(ids=("e3e3e",), **HOSTS).own()
+        backups(ids=("e3e3e",), **HOSTS).find_own_cluster()
     with pytest.raises(SnapshotError, match=r"from before that time. It has snapshots of etcd \(10577, etcd1\)"):
         backups(ids=("e3e3e",)).fetch(str(tmp_path / "x"), now - DAY)
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")
@@ -148,5 +148,5 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     assert "etcd_history_cluster_id" in hint
     assert not other_cluster_warnings(history, [(now - DAY, now - 10)]), "it has nothing from then"
     lost = backups(ids=("10577",))
-    assert [each.identity.ids for each in lost.others()] == [("e3e3e",)]
+    assert [each.identity.ids for each in lost.list_other_clusters()] == [("e3e3e",)]
     assert lost.fetch(str(tmp_path / "fetched")).revision == 53201

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, connector
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_connect_function
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import observe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release
@@ -84,7 +84,7 @@ class Home:
                     "ETCD_INITIAL_CLUSTER_TOKEN": self.token,
                 }
             )
-            files.link_release(str(release(version)))
+            files.select_release(str(release(version)))
             self.service(name).write_unit(
                 f"{name}: set -a; . ./{name}/etcd.env; "
                 f"if [ -f ./{name}/bootstrap.env ]; then . ./{name}/bootstrap.env; fi; exec ./{name}/release/etcd"
@@ -106,7 +106,7 @@ class Home:
 
     def observe(self, name: str) -> ObservedHost:
         instance = self.instance(name)
-        return observe(instance, run=run, connect=connector(instance, Connection(), run))
+        return observe(instance, run=run, connect=build_connect_function(instance, Connection(), run))
 
     def start(self, *names: str) -> None:
         for name in names or self.names:
@@ -253,7 +253,7 @@ def test_a_server_whose_runner_was_killed_is_found_and_stopped(home: t.Callable[
     other = cluster.server("m2")
     os.kill(int((cluster.directory / "run" / "m1.pid").read_text()), signal.SIGKILL)
     service = cluster.service("m1")
-    eventually(lambda: service._find() == (0, server))
+    eventually(lambda: service._find_runner_and_server() == (0, server))
     assert service.observed().main_pid == server
     service.write_unit(None)  # then only the mark in its environment identifies it
     assert service.observed().main_pid == server

@@ -14,7 +14,7 @@ import pytest
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import check_peer_tls, probe
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import check_peer_tls, probe_peers
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
 
@@ -48,9 +48,9 @@ def test_peers_that_would_reject_each_other_after_a_restart(clusters: Clusters, 
     ours, theirs = previous.issue("ours"), new.issue("theirs")
     eventually(lambda: reasons(new.path, ours))  # it answers
     files = {"ETCD_PEER_TRUSTED_CA_FILE": str(both), "ETCD_PEER_CERT_FILE": ours[0], "ETCD_PEER_KEY_FILE": ours[1]}
-    (peer,) = probe([Member("1", "n1", (url,))], files, str)
+    (peer,) = probe_peers([Member("1", "n1", (url,))], files, str)
     assert (peer.id, 0 < peer.round_trip < 1, abs(peer.ahead) < 1) == ("1", True, True)
-    assert probe([Member("1", "n1", (url,))], {}, str) == ()
+    assert probe_peers([Member("1", "n1", (url,))], {}, str) == ()
     assert "has a certificate that is not trusted" in reasons(new.path, ours)["n1"]
     assert "rejects the client certificate" in reasons(both, theirs)["n1"]
     assert reasons(previous.path, ours) == reasons(both, ours) == {}

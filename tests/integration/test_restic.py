@@ -114,7 +114,9 @@ def test_a_trusted_machine_removes_what_members_may_not(
     repository.store_log(str(tmp_path / "0"), "m1", ["c1"], timeline="timeline=2")
     run_manual(where, "$ restic forget --group-by")
     assert sorted(map(stored_numbers, repository.list_logs("m1"))) == [(), (1,)]
-    assert sorted(entry["tags"][0] for entry in json.loads(repository._call("snapshots", "--json"))) == [
+    assert sorted(
+        entry["tags"][0] for entry in json.loads(repository._run_with_lock_retries("snapshots", "--json"))
+    ) == [
         "quorum.etcd",
         "quorum.etcd",
         "quorum.etcd.log",
@@ -132,7 +134,7 @@ def test_the_backups_of_a_destroyed_cluster_are_removed(
         own.store(dataclasses.replace(snapshot, cluster_id=cluster_id), 0)
         own.store_log(str(tmp_path / str(number)), "m1", [cluster_id])
     run_manual(where, "$ restic forget --prune", cluster="c2")
-    left = json.loads(repository._call("snapshots", "--json"))
+    left = json.loads(repository._run_with_lock_retries("snapshots", "--json"))
     assert sorted((entry["hostname"], entry["tags"][-1]) for entry in left) == [
         *[("etcd", "cluster=c1")] * 2,
         *[("events", "cluster=c1")] * 2,
@@ -188,6 +190,6 @@ def test_a_cluster_waits_for_one_that_has_locked_the_repository(
 
 def test_what_a_killed_restic_has_locked_is_free_at_once(tmp_path: Path, repository: OwnBackups) -> None:
     """That of another host with the same name is not, see the test before: restic would take it for its own."""
-    own = lock({"RESTIC_REPOSITORY": repository.place}, lambda: repository._call("check"))
+    own = lock({"RESTIC_REPOSITORY": repository.place}, lambda: repository._run_with_lock_retries("check"))
     repository.store(snapshot_of(tmp_path, "etcd", time.time()), 0)  # fails if it waits for the lock in vain
     assert not own.exists()

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged, snapshot_of_data
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged, salvage_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import open_database
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
@@ -50,7 +50,7 @@ class Member:
         """Recover a data directory, and return the result and the number of keys, which must have no gap."""
         file = str(data.parent / "snapshot.db")
         binaries = Binaries(str(release(self.version)))
-        salvaged = snapshot_of_data(binaries, str(data), "", file, allow_data_loss=allow_data_loss)
+        salvaged = salvage_snapshot(binaries, str(data), "", file, allow_data_loss=allow_data_loss)
         with open_database(file) as database:
             written = [
                 (each.key, each.revision, database.read(each.position, each.size)) for each in revisions(database)

@@ -22,9 +22,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import (
     environment,
+    find_setting,
     gates,
-    names,
-    setting,
+    setting_names,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, role_settings
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
@@ -92,7 +92,7 @@ def start(directory: Path, version: str, settings: Settings) -> Server:
 
 def test_settings_of_the_table_exist(version: str) -> None:
     exact = Version.parse(version)
-    arguments = [f"--{name}={sample(name, exact)}" for name in names(exact)]
+    arguments = [f"--{name}={sample(name, exact)}" for name in setting_names(exact)]
     assert len(arguments) > 80
     answer = flags(version, *arguments)
     assert answer.returncode == 0, answer.stderr
@@ -101,7 +101,7 @@ def test_settings_of_the_table_exist(version: str) -> None:
 
 def test_settings_missing_from_the_table_do_not_exist(version: str) -> None:
     exact = Version.parse(version)
-    absent = sorted(set(_settings_table.SETTINGS) - set(names(exact)))
+    absent = sorted(set(_settings_table.SETTINGS) - set(setting_names(exact)))
     assert absent
     for name in absent:
         answer = flags(version, f"--{name}=x")
@@ -111,7 +111,7 @@ def test_settings_missing_from_the_table_do_not_exist(version: str) -> None:
 
 def test_types_match_the_table(version: str) -> None:
     wrong = {"bool": "yes", "duration": "1", "feature-gates": "x", "int": "1s", "uint": "-1", "urls": "a"}
-    for name in names(Version.parse(version)):
+    for name in setting_names(Version.parse(version)):
         value = wrong.get(_settings_table.SETTINGS[name][0])
         if value is not None:
             assert validate({name: value}, Version.parse(version)), name
@@ -120,7 +120,7 @@ def test_types_match_the_table(version: str) -> None:
 
 def test_names_of_environment_variables(version: str, tmp_path: Path) -> None:
     exact = Version.parse(version)
-    settings = {name: sample(name, exact) for name in names(exact)}
+    settings = {name: sample(name, exact) for name in setting_names(exact)}
     settings.update({"log-outputs": "stderr", "election-timeout": "1", "experimental-unknown": "1"})
     settings.pop("config-file")
     _code, log = outcome(tmp_path, version, settings)
@@ -130,7 +130,7 @@ def test_names_of_environment_variables(version: str, tmp_path: Path) -> None:
 
 def test_the_feature_gates_are_those_of_the_table(version: str) -> None:
     exact = Version.parse(version)
-    if "feature-gates" not in names(exact):
+    if "feature-gates" not in setting_names(exact):
         assert gates(exact) == ()
         return
     known = ",".join(f"{gate}=false" for gate in gates(exact))
@@ -170,8 +170,8 @@ def test_it_starts_with_what_the_role_writes(version: str, clusters: t.Callable[
 def test_it_starts_with_every_default_of_its_own_written_out(version: str, clusters: t.Callable[..., Cluster]) -> None:
     exact = Version.parse(version)
     settings: Settings = {}
-    for name in names(exact):
-        known = setting(name)
+    for name in setting_names(exact):
+        known = find_setting(name)
         assert known is not None
         default = known.default_in(exact)
         ours = (
@@ -180,7 +180,7 @@ def test_it_starts_with_every_default_of_its_own_written_out(version: str, clust
             or "localhost" in default
             or name == "data-dir"
         )
-        twice = known.replaced_by.partition("=")[0] in names(exact) and exact >= (3, 6, 0)
+        twice = known.replaced_by.partition("=")[0] in setting_names(exact) and exact >= (3, 6, 0)
         if default and not ours and not twice:
             settings[name] = default
     assert len(settings) > 30

@@ -21,17 +21,23 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup import salvage
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
     move_into_place,
-    prepare,
+    stage_restored_data,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_cluster
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import snapshot_of_data
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import salvage_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    SnapshotError,
+    list_local_snapshots,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import verify_and_record_store
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_path
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot, take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import (
+    hash_snapshot,
+    take_verified_snapshot,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import apply_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
@@ -62,9 +68,9 @@ def test_a_snapshot_is_proven_and_damage_is_found(
     client = cluster.client("n1")
     revision = max(client.put(b"key%d" % (number % 7), b"v" * number) for number in range(50))
     client.compact(revision - 20)
-    found = take(programs(cluster, version), str(tmp_path / "backups"), "main/one")
+    found = take_verified_snapshot(programs(cluster, version), str(tmp_path / "backups"), "main/one")
     assert (found.revision, found.proven, found.problem, found.version) == (revision, True, "", version)
-    assert snapshots(str(tmp_path / "backups"), "main/one") == (found,)
+    assert list_local_snapshots(str(tmp_path / "backups"), "main/one") == (found,)
     assert len(list((tmp_path / "backups").iterdir())) == 3, "nothing else is left but the lock"
 
     data = Path(found.path).read_bytes()
@@ -84,8 +90,8 @@ def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     client = cluster.client()
     client.compact(max(client.put(b"key%d" % (number % 7), b"v" * number) for number in range(50)) - 20)
     followers = [cluster.servers[name].client_url for name in {"n2", "n3"} - {cluster.leader().name}]
-    assert verification.Cluster(programs(cluster, version)).another() in followers
-    found = take(programs(cluster, version), str(tmp_path / "backups"), "etcd")
+    assert verification.Cluster(programs(cluster, version)).find_other_voter_url() in followers
+    found = take_verified_snapshot(programs(cluster, version), str(tmp_path / "backups"), "etcd")
     assert (found.proven, found.problem) == (True, "")
     assert len(list((tmp_path / "backups").iterdir())) == 3, "the second one is not kept"  # with the lock
 
@@ -93,11 +99,11 @@ def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     other.client().put(b"key", b"other")
     while other.client().put(b"key", b"other") < found.revision:
         pass
-    monkeypatch.setattr(verification.Cluster, "another", lambda _seen: other.servers["n1"].client_url)
+    monkeypatch.setattr(verification.Cluster, "find_other_voter_url", lambda _seen: other.servers["n1"].client_url)
     other.client().compact(client.status().revision - 20)
     with pytest.raises(SnapshotError, match="does not have the same content as"):
-        take(programs(cluster, version), str(tmp_path / "backups"), "etcd")
-    assert snapshots(str(tmp_path / "backups")) == (found,)
+        take_verified_snapshot(programs(cluster, version), str(tmp_path / "backups"), "etcd")
+    assert list_local_snapshots(str(tmp_path / "backups")) == (found,)
 
 
 def test_the_alarm_of_a_full_cluster_does_not_survive_a_restore(
@@ -108,11 +114,13 @@ def test_the_alarm_of_a_full_cluster_does_not_survive_a_restore(
     with contextlib.suppress(NoSpace):
         for number in range(20):
             cluster.client().put(b"%d" % number, b"x" * (1 << 20))
-    found = take(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
+    found = take_verified_snapshot(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
     server = cluster.servers["n1"]
     server.stop()
     member = NewMember("n1", (server.peer_url,), cluster.initial_cluster(), "restored", 10**9)
-    prepare(programs(cluster, "3.6.16"), found.path, member, str(server.data), "", Owner.current(), rehearse=False)
+    stage_restored_data(
+        programs(cluster, "3.6.16"), found.path, member, str(server.data), "", Owner.current(), rehearse=False
+    )
     move_into_place(str(server.data), "", time.time())
     server.start(ETCD_QUOTA_BACKEND_BYTES=str(64 << 20))
     cluster.wait_healthy()
@@ -127,25 +135,27 @@ def test_a_member_without_quorum_gives_no_snapshot(clusters: t.Callable[..., Clu
     cluster.servers["n2"].kill()
     cluster.servers["n3"].kill()
     with pytest.raises(SnapshotError):
-        take(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
-    assert not snapshots(str(tmp_path / "backups"))
+        take_verified_snapshot(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
+    assert not list_local_snapshots(str(tmp_path / "backups"))
 
 
 def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
     cluster = clusters("3.6.16").bootstrap(1)
     cluster.client("n1").put(b"a", b"b")
-    found = take(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
+    found = take_verified_snapshot(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
     program = debian_program("restic")
     where = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "secret"}
     with pytest.raises(SnapshotError, match="restic snapshots failed"):
         OwnBackups(WantedCluster(found.ids), "etcd", where, program).fetch(str(tmp_path / "x"))
     own, new = (note_path(str(tmp_path), "etcd", member) for member in ("own", "new"))
     for _time in range(2):
-        with storing(Restic("etcd", where, program), programs(cluster, "3.6.16"), own):
+        with verify_and_record_store(Restic("etcd", where, program), programs(cluster, "3.6.16"), own):
             Restic("etcd", where, program).store(found, 86400)
     os.rename(where["RESTIC_REPOSITORY"], tmp_path / "share")
     new_member = programs(cluster, "3.6.16"), new
-    with pytest.raises(SnapshotError, match="was not found at"), storing(Restic("etcd", where, program), *new_member):
+    with pytest.raises(SnapshotError, match="was not found at"), verify_and_record_store(
+        Restic("etcd", where, program), *new_member
+    ):
         pass
     os.rename(tmp_path / "share", where["RESTIC_REPOSITORY"])  # nothing was created there
     fetched = OwnBackups(WantedCluster(found.ids), "etcd", where, program).fetch(str(tmp_path / "fetched"))
@@ -198,12 +208,12 @@ def test_one_disk_gives_every_write_that_it_has(
     left, written = cluster.servers[longest], logs[longest]
 
     tools, file = Binaries(str(release(version))), str(tmp_path / "snapshot.db")
-    snapshot_of_data(tools, str(left.data), "", file)
+    salvage_snapshot(tools, str(left.data), "", file)
     initial = ",".join(f"{name}={server.peer_url}" for name, server in cluster.servers.items())
     token = f"restored-{time.time_ns()}"
     for name, server in cluster.servers.items():
         member = NewMember(name, (server.peer_url,), initial, token, 10**9)
-        prepare(tools, file, member, str(server.data), "", Owner.current(), rehearse=name == "n1")
+        stage_restored_data(tools, file, member, str(server.data), "", Owner.current(), rehearse=name == "n1")
         assert "the former data is in" in move_into_place(str(server.data), "", time.time())[0]
         server.start()
     cluster.wait_healthy()
@@ -227,7 +237,7 @@ def test_the_disk_of_a_learner_gives_every_write(
     for server in cluster.servers.values():
         server.kill()
     file, tools = str(tmp_path / "snapshot.db"), Binaries(str(release(version)))
-    snapshot_of_data(tools, str(learner.data), "", file)
+    salvage_snapshot(tools, str(learner.data), "", file)
     assert hash_snapshot(tools, file, str(tmp_path)).revision == revision
 
 
@@ -249,4 +259,4 @@ def test_no_lease_ends_while_a_log_is_applied(
 
     monkeypatch.setattr(salvage, "apply_wal", apply_slowly)
     tools = Binaries(str(release("3.6.16")))
-    assert snapshot_of_data(tools, str(server.data), "", str(tmp_path / "snapshot.db")).revision == revision
+    assert salvage_snapshot(tools, str(server.data), "", str(tmp_path / "snapshot.db")).revision == revision

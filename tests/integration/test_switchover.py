@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import K
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import in_parallel
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import map_in_parallel
 from ansible_collections.quorum.etcd.tests.integration.link import Side
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
 
@@ -199,8 +199,8 @@ def who_serves_alone(cluster: Cluster, link: threading.Event, *sides: dict[str, 
 
     link.clear()
     if able is not None:
-        eventually(lambda: any(in_parallel(accepts_writes, able or ())))
-    assert not any(in_parallel(accepts_writes, [name for side in sides if side is not able for name in side]))
+        eventually(lambda: any(map_in_parallel(accepts_writes, able or ())))
+    assert not any(map_in_parallel(accepts_writes, [name for side in sides if side is not able for name in side]))
     link.set()
     return able
 

@@ -17,8 +17,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
-    snapshot_from_archive,
-    snapshot_from_repository,
+    write_snapshot_from_archive,
+    write_snapshot_from_repository,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
@@ -69,7 +69,9 @@ class Machine:
 
     def store_log(self) -> float:
         """Archive the WAL, store it, and return a moment that has all writes."""
-        self._archive = self._archive or archiver.Archive(str(self.backups), "etcd", *self._config.places, time.time)
+        self._archive = self._archive or archiver.Archive(
+            str(self.backups), "etcd", *self._config.wal_and_snap_directories, time.time
+        )
         self._archive.read()
         moment = time.time()
         eventually(lambda: int(time.time()) > moment, why="the next second, since names of files have whole seconds")
@@ -96,7 +98,7 @@ class Machine:
     def restored(self, moment: float | None = None) -> Values:
         """Return the keys that a new machine gets from the repository."""
         file = os.path.join(tempfile.mkdtemp(dir=self._directory), "restore.db")
-        snapshot_from_repository(self.programs, OwnBackups(WantedCluster(), "etcd", {}), "etcd", file, moment)
+        write_snapshot_from_repository(self.programs, OwnBackups(WantedCluster(), "etcd", {}), "etcd", file, moment)
         return content(file)
 
 
@@ -162,5 +164,5 @@ def test_a_clock_that_was_ahead_hides_no_writes(machine: Machine, tmp_path: Path
     machine.back_up()
     assert machine.restored() == machine.values
     machine.store_log()
-    snapshot_from_archive(machine.programs, str(machine.backups), "etcd", str(tmp_path / "latest.db"))
+    write_snapshot_from_archive(machine.programs, str(machine.backups), "etcd", str(tmp_path / "latest.db"))
     assert content(str(tmp_path / "latest.db")) == machine.values

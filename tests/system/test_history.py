@@ -18,7 +18,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._client.keys import connected
+from ansible_collections.quorum.etcd.plugins.module_utils._client.keys import open_clients
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually, soak
@@ -108,7 +108,7 @@ def writes(cluster: Cluster, user: str, stopping: threading.Event) -> list[Noted
     """Write what others write, too, through all members in turn. What was not answered is not noted."""
     chance, noted = random.Random(user), []
     urls = [cluster.client_url(host) for host in cluster.members]
-    with connected(urls, Connection(user=user, password=PASSWORD, timeout=10), "auto") as clients:
+    with open_clients(urls, Connection(user=user, password=PASSWORD, timeout=10), "auto") as clients:
         while not stopping.wait(0.05):
             key, client, began = b"/app/%d" % chance.randrange(4), chance.choice(clients), time.time()
             with contextlib.suppress(ClientError):

@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 
 V34, V35, V36, V37 = (Version.parse(text) for text in ("3.4.23", "3.5.35", "3.6.16", "3.7.3"))
@@ -60,7 +60,7 @@ def simultaneous(number: int, **changes: t.Any) -> MemberSpec:
 
 
 def errors_of(*specs: MemberSpec) -> list[str]:
-    return [str(error) for error in check(specs)]
+    return [str(error) for error in check_cluster(specs)]
 
 
 def setting_errors_of(settings: t.Mapping[str, object], version: Version = V36, **more: t.Any) -> list[str]:

@@ -11,7 +11,12 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken, make, observe, remove
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import (
+    ObservedToken,
+    ensure_unused_token,
+    observe,
+    remove,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
     Http,
     PublicDiscoveryService,
@@ -93,14 +98,14 @@ def talk_v2(http: Http) -> Talk:
     """Create, use, resize and remove a token on a self-hosted service, with valid and invalid requests."""
     registry = V2DiscoveryService([REGISTRY], http)
     observed = [observe(registry, TOKEN)]
-    made = [make(registry, TOKEN, size) for size in (3, 3, 2)]
+    made = [ensure_unused_token(registry, TOKEN, size) for size in (3, 3, 2)]
     url = registry.observe(TOKEN).url
     previous = observe(registry, TOKEN)
     register(http, url, 0, "c2")
     observed.append(observe(registry, TOKEN))
     register(http, url, 1, "c1")
     observed.append(observe(registry, TOKEN))
-    errors = [_error(lambda: make(registry, TOKEN, 2))]
+    errors = [_error(lambda: ensure_unused_token(registry, TOKEN, 2))]
     register(http, url, 2, "c1")
     observed.append(observe(registry, TOKEN))
     for value in ("many", ""):
@@ -120,16 +125,16 @@ def talk_v2(http: Http) -> Talk:
 def talk_public(http: Http) -> Talk:
     """Create and use a token on a public service, and request tokens that do not exist."""
     registry = PublicDiscoveryService([SERVICE], http)
-    made = make(registry, "", 2)
+    made = ensure_unused_token(registry, "", 2)
     assert made.after is not None
     observed = [made.after]
-    kept = make(registry, made.after.token, 2)
+    kept = ensure_unused_token(registry, made.after.token, 2)
     register(http, made.after.url, 0, "c1")
     observed.append(observe(registry, made.after.token.rpartition("/")[2]))
-    errors = [_error(lambda: make(registry, observed[0].token, 2))]
+    errors = [_error(lambda: ensure_unused_token(registry, observed[0].token, 2))]
     observed.append(observe(registry, "0" * 32))
     errors += [
-        _error(lambda: make(registry, "0" * 32, 2)),
+        _error(lambda: ensure_unused_token(registry, "0" * 32, 2)),
         _error(lambda: observe(registry, "short")),
         _error(lambda: remove(registry, observed[0].token)),
     ]

@@ -152,7 +152,7 @@ class Fencing:
         )
 
     def find_lost(self, record: FenceRecord, members: t.Sequence[Member]) -> list[str]:
-        return [member.label for member in planning.find_lost(record, members)]
+        return [member.label for member in planning.find_lost_in_record(record, members)]
 
 
 class World:
@@ -254,7 +254,7 @@ class World:
         name = self.chance.choice(list(self.new.members))
         record, lost = self.run()
         staying = [member for member in self.new.listing if member.name != name]
-        if staying and (not lost or planning.find_witnesses(record, staying)):
+        if staying and (not lost or planning.find_members_at_recorded_addresses(record, staying)):
             self.run([name])
             del self.new.members[name], self.machines[name]
 

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedService,
     Status,
     Versions,
-    fill,
+    dataclass_from_mapping,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
@@ -270,7 +270,7 @@ class Machine:
             listeners=tuple,
             keepers=unused,
         )
-        request = fill(UpdateRequest, vars(desired), action="start", peers=peers, member_id=member_id)
+        request = dataclass_from_mapping(UpdateRequest, vars(desired), action="start", peers=peers, member_id=member_id)
         return Drain(context, request)
 
 

@@ -24,13 +24,13 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import verify_and_record_store
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_path
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
-    own_directory,
+    find_cluster_directory,
     with_recorded_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
@@ -40,7 +40,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.r
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.tests.unit import simulation
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.fake_restic import FakeRestic, Repository
@@ -283,10 +283,10 @@ class HiddenWorld:
         cluster = site.cluster(observed)
         path = str(site.directory / ".etcd/pki/etcd")
         try:
-            own = with_recorded_ids(cluster, own_directory(path, cluster)[0])
+            own = with_recorded_ids(cluster, find_cluster_directory(path, cluster)[0])
             source = find_source("restic", "etcd", observed, str(site.directory / ".etcd/backups/etcd"), own)
             repository = FakeRestic(self.repositories, self.place, source.wanted)
-            others = repository.others()
+            others = repository.list_other_clusters()
             with tempfile.TemporaryDirectory(dir=self.directory) as directory:
                 taken = repository.fetch(directory)
         except (QuorumError, SnapshotError):
@@ -389,7 +389,7 @@ class HiddenWorld:
             file = Path(directory, "ca.key")
             return bool(site.key) and file.exists() and file.read_text() == site.key
 
-        own, shared = own_directory(
+        own, shared = find_cluster_directory(
             path, cluster, accepts, is_used=lambda directory: Path(directory, "ca.key").exists()
         )
         authority = Path(own, "ca.key")
@@ -425,7 +425,7 @@ class HiddenWorld:
         restic = FakeRestic(share, self.place)
         keys = Keys(None if host.name in machines.silent else self.remembered.setdefault(cluster, {}))
         try:
-            with storing(restic, t.cast("t.Any", keys), note_path(str(directory), "etcd", "/etc/etcd")):
+            with verify_and_record_store(restic, t.cast("t.Any", keys), note_path(str(directory), "etcd", "/etc/etcd")):
                 writes = sum(entry.kind == "write" for entry in data.log)
                 urls = {f"etcd{number}": list(urls) for number, urls in enumerate(data.urls.values(), start=1)}
                 taken = Snapshot(
@@ -449,7 +449,7 @@ class HiddenWorld:
         names = {desired.host: desired.name for desired in site.desired()}
         absent = {host: "is unreachable" for host in names if host not in observed}
         status = cluster_status("etcd", observed, absent, names)
-        text = table(status, self.production.machines.clock)
+        text = format_status(status, self.production.machines.clock)
         answers = [host.local.status for host in observed.values() if host.local is not None]
         clusters = {answer.cluster_id for answer in answers if answer is not None}
         unnamed = sorted(cluster for cluster in clusters if cluster not in text)

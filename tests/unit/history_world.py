@@ -168,7 +168,7 @@ class World:
         self.now += 30.0
         restore = Restore(declared, hosts, cluster_id=new_id, time=self.now)
         assert not restore.overwrites_original(source)
-        former_ids, branches = restore.record(source, Position(source_id))
+        former_ids, branches = restore.build_lineage(source, Position(source_id))
         return Cluster((new_id, *former_ids), address, branches)
 
     def _become_production(self, cluster: Cluster) -> None:

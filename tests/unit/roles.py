@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
     TaskVariables,
     evaluate_spec_fields,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._observation.module_options import (
     OBSERVATION_FIELDS,
@@ -70,7 +70,7 @@ def member_spec(**given: t.Any) -> MemberSpec:
     fields = evaluate_spec_fields(
         TaskVariables(Templar(DataLoader()), known), known["__etcd_spec"], lambda _fields: "3.6.16"
     )
-    spec, errors = read("a", "m", fields)
+    spec, errors = parse_member_spec("a", "m", fields)
     assert spec is not None, errors
     return spec
 

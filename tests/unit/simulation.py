@@ -32,7 +32,7 @@ import typing as t
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing_rules as fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import (
     cluster_id,
-    gate,
+    evaluate_quorum_gate,
     initial_cluster_for_join,
     member_id,
     parse_initial_cluster,
@@ -55,7 +55,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Status,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Result, Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import (
+    Result,
+    Timing,
+    generate_step_calls,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.changes.membership_checks import max_learners
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
@@ -64,7 +68,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     PlanOptions,
     Step,
     Turn,
-    condition,
+    classify_host,
     find_restart_changes,
     plan,
 )
@@ -960,7 +964,7 @@ class Run:
         """
         world = self.world
         healthy = {host.data.member for host in world.hosts if host.data and world.healthy(host)}
-        verdict = gate(
+        verdict = evaluate_quorum_gate(
             world.members(cluster) or (),
             healthy,
             identifier,
@@ -1000,7 +1004,7 @@ class Run:
     def _carry_out(self, step: Step, timing: Timing) -> t.Iterator[None]:
         """Execute the role's module calls for a step, and yield between effects."""
         host = self.world.host(step.host)
-        calls = take_turn(HostPlan(self.desired_hosts[step.host], member={"wait_timeout": 60}), step, timing)
+        calls = generate_step_calls(HostPlan(self.desired_hosts[step.host], member={"wait_timeout": 60}), step, timing)
         result: Result | None = None
         while True:
             try:
@@ -1255,7 +1259,7 @@ class Run:
                 return
         members = world.members(host.data.cluster) if host.data else None
         healthy = {other.data.member for other in world.hosts if other.data and world.healthy(other)}
-        verdict = gate(
+        verdict = evaluate_quorum_gate(
             members or (),
             healthy,
             host.data.member if host.data else "",
@@ -1342,8 +1346,8 @@ __all__ = (
     "Process",
     "Run",
     "World",
+    "classify_host",
     "client_url",
-    "condition",
     "host_name",
     "make_desired",
     "make_system",

@@ -32,7 +32,7 @@ class StoredKeys(Database):
     def size(self) -> int:
         return len(self._content) + self.empty
 
-    def free(self) -> int:
+    def count_free_bytes(self) -> int:
         return self.empty
 
     def put(self, key: bytes, value: bytes, lease: int = 0) -> None:

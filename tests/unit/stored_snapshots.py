@@ -39,7 +39,7 @@ class FakePrograms(Binaries):
         self.hashed = 0  # how often the members were asked for the hash of all keys
         self.compacted = 0
 
-    def ask(self, *words: str, **_more: str) -> t.Any:
+    def run_etcdctl(self, *words: str, **_more: str) -> t.Any:
         if words[:2] == ("endpoint", "status"):
             return [{"Status": {"version": "3.6.16", "dbSize": 5, "header": {"member_id": self._own}}}]
         if words[:2] == ("endpoint", "hashkv"):

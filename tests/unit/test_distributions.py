@@ -13,9 +13,9 @@ import pytest
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import system
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit, template
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import read_template, render_unit
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.desired import VARIABLES
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_plan import in_checkout, played
@@ -53,9 +53,9 @@ def packages(tmp_path: Path, release: str) -> dict[str, list[str]]:
 
 def refused(known: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any]) -> list[str]:
     """The variables that a plan refuses on a host with these packages."""
-    found, errors = read("etcd1", "m1", {**VARIABLES, "packages": known, **given})
+    found, errors = parse_member_spec("etcd1", "m1", {**VARIABLES, "packages": known, **given})
     assert found is not None, errors
-    return [error.subject for error in check([found])]
+    return [error.subject for error in check_cluster([found])]
 
 
 @pytest.mark.parametrize("release", DEBIAN.values(), ids=list(DEBIAN))
@@ -117,7 +117,7 @@ def test_units_have_nothing_new_that_an_older_systemd_would_need() -> None:
     needing = {"etcd_shutdown_wait": 60, "etcd_client_port": 379, "etcd_settings": {"memory-mlock": True}}
     deployments = ("systemd", "docker", "podman")
     units = [render_unit(roles.member_spec(etcd_deployment=deployment, **needing)) for deployment in deployments]
-    units += map(template, ("backup.service", "backup.timer", "log.service"))
+    units += map(read_template, ("backup.service", "backup.timer", "log.service"))
     units += [(roles.ROOT / "roles" / path).read_text() for path in TEMPLATES]
     used = {name for unit in units for name in re.findall(r"(?m)^([A-Z]\w+)=", unit)}
     used |= {value for unit in units for value in re.findall(r"(?m)^Type=\w+", unit)}

@@ -18,7 +18,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, prune
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_metrics
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import verify_and_record_store
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
     StoreOutcome,
@@ -36,12 +36,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import refuse_lost_members
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import refuse_removing_live_records
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.dns_group import marker_path
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
-    claim_copies,
-    own_directory,
+    claim_snapshot_directory,
+    find_cluster_directory,
     snapshot_copy_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
@@ -60,7 +60,7 @@ def authorities(place: Path) -> None:
     directories = []
     for cluster in BOTH:
         (place / cluster.inventories[0]).touch()
-        directories.append(own_directory(f"{place}/.etcd/pki/etcd", cluster)[0])
+        directories.append(find_cluster_directory(f"{place}/.etcd/pki/etcd", cluster)[0])
         claim(directories[-1], cluster)
     assert len(set(directories)) == 2
 
@@ -70,7 +70,7 @@ def copies(place: Path) -> None:
     for cluster, own in zip(BOTH, ("etcd", "etcd-2")):
         (place / cluster.inventories[0]).touch()
         directories.append(snapshot_copy_directory(f"{place}/.etcd/backups/etcd", cluster, f"{place}/.etcd/pki/{own}"))
-        claim_copies(directories[-1], cluster)
+        claim_snapshot_directory(directories[-1], cluster)
     assert len(set(directories)) == 2
 
 
@@ -145,7 +145,7 @@ def schedules(place: Path) -> None:
 def notes(place: Path) -> None:
     first, second = (note_path(str(place), "etcd", f"/etc/{service}") for service in ("etcd", "etcd-events"))
     missing = Restic("etcd", {"RESTIC_REPOSITORY": str(place / "share")}, str(place / "no-restic"))
-    with pytest.raises(SnapshotError), storing(missing, Binaries(str(place)), first):
+    with pytest.raises(SnapshotError), verify_and_record_store(missing, Binaries(str(place)), first):
         pass
     assert read_store_outcome(first).problem
     assert read_store_outcome(second) == StoreOutcome()
@@ -166,9 +166,13 @@ def names(_place: Path) -> None:
         service = f"srv-host=_etcd-server-ssl._tcp.a.example.com,n1.a.example.com,{member.getsockname()[1]}\n"
         before = f"{service}host-record=n1.a.example.com,127.0.0.1\n"
         with pytest.raises(Refused, match=r"removed from this host: n1\.a\.example\.com"):
-            refuse_lost_members(before, before.replace("a.example", "b.example").replace("127.0.0.1", "127.0.0.10"), "")
-        refuse_lost_members(before, before.replace("a.example", "b.example"), "")  # the same cluster in another domain
-    refuse_lost_members(before, "", "")
+            refuse_removing_live_records(
+                before, before.replace("a.example", "b.example").replace("127.0.0.1", "127.0.0.10"), ""
+            )
+        refuse_removing_live_records(
+            before, before.replace("a.example", "b.example"), ""
+        )  # the same cluster in another domain
+    refuse_removing_live_records(before, "", "")
 
 
 PLACES = {

@@ -105,7 +105,9 @@ def test_members_and_the_run_use_the_client_certificate_of_the_registry() -> Non
     )
     assert {name: options[name] for name in files} == files
     connection = Connection(**{name: options[name] for name in files})
-    environment = protocols.environment(ObservedToken("token", "registry"), "v3", options["endpoints"], connection)
+    environment = protocols.bootstrap_environment(
+        ObservedToken("token", "registry"), "v3", options["endpoints"], connection
+    )
     assert [environment[f"ETCD_DISCOVERY_{name}"] for name in ("CACERT", "CERT", "KEY")] == list(files.values())
 
 

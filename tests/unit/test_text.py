@@ -48,9 +48,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.etcdctl
     render_command,
     render_environment,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.text import aligned, printable, variable_option
+from ansible_collections.quorum.etcd.plugins.module_utils._core.text import (
+    escape_unprintable,
+    format_extra_vars_option,
+    format_table,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import note_change, past_changes
-from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ClusterGroup, inventory_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ClusterGroup, render_inventory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import (
@@ -215,7 +219,7 @@ def test_inventories_of_running_clusters(names: list[str], value: str, remark: s
         ClusterGroup(name, {f"h{name}": {"ansible_a": value}}, {"etcd_b": {"c": value}, "d": [value]}, (remark,))
         for name in dict.fromkeys(["other", *names])
     ]
-    text = inventory_text(groups)
+    text = render_inventory(groups)
     read = yaml.load(text, _YamlLoader)["etcd"]["children"]
     assert read == {group.name: {"hosts": dict(group.hosts), "vars": dict(group.variables)} for group in groups}
 
@@ -223,10 +227,10 @@ def test_inventories_of_running_clusters(names: list[str], value: str, remark: s
 @FEW
 @given(st.lists(VALUE.filter(bool), min_size=5))
 def test_options_that_people_copy(texts: list[str]) -> None:
-    assert _variable(variable_option("x", texts)) in (texts, ",".join(texts))
+    assert _variable(format_extra_vars_option("x", texts)) in (texts, ",".join(texts))
     for text in texts:
-        assert _variable(variable_option("x", text)) == text
-        assert _variable(variable_option("x", [text])) in ([text], text)
+        assert _variable(format_extra_vars_option("x", text)) == text
+        assert _variable(format_extra_vars_option("x", [text])) in ([text], text)
 
 
 def _variable(option: str) -> t.Any:
@@ -251,7 +255,7 @@ def test_the_record_of_past_changes(text: str) -> None:
 
 @given(st.lists(st.tuples(ANY_TEXT, ANY_TEXT, st.just("end")), min_size=1, max_size=4))
 def test_text_on_a_terminal(rows: list[tuple[str, str, str]]) -> None:
-    assert all(line.isprintable() for row in rows for cell in row for line in printable(cell).split("\n"))
+    assert all(line.isprintable() for row in rows for cell in row for line in escape_unprintable(cell).split("\n"))
 
 
 @given(st.lists(st.text("ab ä中日本한é\u0301👍", max_size=8).map(lambda text: f"a{text}"), min_size=2, max_size=5))
@@ -259,14 +263,14 @@ def test_columns_of_a_table_begin_below_each_other(cells: list[str]) -> None:
     former = locale.setlocale(locale.LC_CTYPE)
     locale.setlocale(locale.LC_CTYPE, "C.UTF-8")
     try:
-        assert len({get_text_width(line) for line in aligned([(cell, "end") for cell in cells])}) == 1
+        assert len({get_text_width(line) for line in format_table([(cell, "end") for cell in cells])}) == 1
     finally:
         locale.setlocale(locale.LC_CTYPE, former)
 
 
 def test_unprintable_text_is_shown_as_in_code() -> None:
-    assert printable("a\x1b[31m\u202e\r\nb") == "a\\x1b[31m\\u202e\\r\nb"
-    assert aligned([("\t", "b"), ("中", "b")]) == ["  \\t  b", "  中  b"]
+    assert escape_unprintable("a\x1b[31m\u202e\r\nb") == "a\\x1b[31m\\u202e\\r\nb"
+    assert format_table([("\t", "b"), ("中", "b")]) == ["  \\t  b", "  中  b"]
 
 
 @FEW

@@ -14,8 +14,8 @@ import typing as t
 from .._core.errors import DataError, InvalidInput
 from .formats.convert import open_backup
 from .formats.recognize import list_member_files
-from .snapshot.files import DamagedBackup, SnapshotError, is_intact, snapshots
-from .wal_archive.pieces import restorable
+from .snapshot.files import DamagedBackup, SnapshotError, is_intact, list_local_snapshots
+from .wal_archive.pieces import restorable_spans
 from .wal_archive.stored import list_cluster_backups
 
 
@@ -25,13 +25,15 @@ def list_snapshots(path: str, cluster: str) -> list[dict[str, t.Any]]:
     For a data directory or a single file without metadata, only the path, size and modification time are returned.
     """
     if is_backup_directory(path):
-        return [dataclasses.asdict(snapshot) for snapshot in snapshots(path, cluster)]
+        return [dataclasses.asdict(snapshot) for snapshot in list_local_snapshots(path, cluster)]
     try:
         status = os.stat(path)
     except OSError as error:
         raise InvalidInput(f"{path} cannot be read: {error.strerror}.") from error
     described = [
-        snapshot for snapshot in snapshots(os.path.dirname(path) or ".") if os.path.samefile(snapshot.path, path)
+        snapshot
+        for snapshot in list_local_snapshots(os.path.dirname(path) or ".")
+        if os.path.samefile(snapshot.path, path)
     ]
     return [dataclasses.asdict(snapshot) for snapshot in described] or [
         {"path": path, "size": status.st_size, "time": status.st_mtime}
@@ -42,7 +44,7 @@ def is_backup_directory(path: str) -> bool:
     """Return whether ``path`` is a directory for snapshots, as opposed to a single file or a data directory."""
     with contextlib.suppress(SnapshotError):  # an unreadable directory has no snapshots to list
         if os.path.isdir(path) and list_member_files(path):
-            return bool(snapshots(path))
+            return bool(list_local_snapshots(path))
     return os.path.isdir(path)
 
 
@@ -54,7 +56,7 @@ def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
     return [
         {"since": since, "until": until, "cluster_id": kept.ids[0]}
         for kept in (list_cluster_backups(path, cluster) if cluster and os.path.isdir(path) else ())
-        for since, until in restorable(*kept)
+        for since, until in restorable_spans(*kept)
     ]
 
 

@@ -58,7 +58,7 @@ def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     return Binaries(directory, variables)
 
 
-def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Binaries:
+def load_release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Binaries:
     """Return the etcd binaries of a release, which is either an absolute directory or a container image.
 
     The binaries of an image are copied into ``config_dir``, by the image ID from the first container engine that has

@@ -13,12 +13,12 @@ import time
 import typing as t
 
 from .fetch import copy_for_fetch
-from .point_in_time import plan_replay, snapshot_from_archive
-from .schedule import report
+from .point_in_time import plan_replay, write_snapshot_from_archive
+from .schedule import write_snapshot_metrics
 from .snapshot.binaries import Binaries
-from .snapshot.directory import locked, require_mounted, service_user_name, verify_directory
-from .snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
-from .snapshot.repository import storing
+from .snapshot.directory import lock_backup_directory, require_mounted, service_user_name, verify_directory
+from .snapshot.files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, prune, safe_file_name
+from .snapshot.repository import verify_and_record_store
 from .snapshot.restic import Restic
 from .snapshot.scheduled import take_and_prune
 from .snapshot.stored_note import note_path
@@ -48,13 +48,17 @@ def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: st
     :param moment: the point in time, in seconds since the epoch.
     :raises SnapshotError: the point in time cannot be restored.
     """
-    name = f"{plain_name(cluster)}-{format_timestamp(moment)}-moment.db"
+    name = f"{safe_file_name(cluster)}-{format_timestamp(moment)}-moment.db"
     service_user = service_user_name(programs.owner)
-    with locked(directory, service_user), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
+    with lock_backup_directory(directory, service_user), tempfile.TemporaryDirectory(
+        prefix=PARTIAL, dir=directory
+    ) as temporary:
         file = os.path.join(temporary, name)
         ids = Cluster.known_ids(programs)
-        snapshot = snapshot_from_archive(programs, directory, cluster, file, moment, lambda: Cluster(programs), ids)
-        return keep_snapshot(snapshot, directory)
+        snapshot = write_snapshot_from_archive(
+            programs, directory, cluster, file, moment, lambda: Cluster(programs), ids
+        )
+        return move_snapshot_into(snapshot, directory)
 
 
 def take_backup(request: BackupRequest, programs: Binaries, warn: t.Callable[[str], None]) -> dict[str, t.Any]:
@@ -71,7 +75,7 @@ def take_backup(request: BackupRequest, programs: Binaries, warn: t.Callable[[st
     problem = _store_in_repository(request, programs, snapshot, warn) if request.restic else ""
     if request.config_dir and not request.moment and not problem:
         try:
-            report(snapshot, request.config_dir)
+            write_snapshot_metrics(snapshot, request.config_dir)
         except OSError as error:
             warn(f"The metrics of the snapshot cannot be written: {error}.")
     copied = copy_for_fetch([snapshot.path, f"{snapshot.path}.json"], request.fetch) if request.fetch else []
@@ -88,7 +92,7 @@ def _store_in_repository(
     repository = Restic(request.cluster, request.restic)
     try:
         note = note_path(request.path, request.cluster, request.config_dir)
-        with storing(repository, programs, note, new=request.new_repository):
+        with verify_and_record_store(repository, programs, note, new=request.new_repository):
             unpruned = repository.store(snapshot, request.keep_seconds)
     except SnapshotError as error:
         return str(error)

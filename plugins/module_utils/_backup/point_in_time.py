@@ -29,7 +29,7 @@ from .snapshot.files import Snapshot, SnapshotError, is_intact, pack_snapshot
 from .snapshot.order import read_position
 from .snapshot.server import Hash
 from .snapshot.unprivileged import scratch_directory
-from .snapshot.verification import Cluster, compare_with
+from .snapshot.verification import Cluster, compare_with_cluster
 from .wal_archive.own_backups import Listed, OwnBackups
 from .wal_archive.pieces import (
     Chain,
@@ -37,8 +37,8 @@ from .wal_archive.pieces import (
     find_raft_snapshot_piece,
     last_index_at,
     pieces_to_replay,
-    raft_index,
-    restorable,
+    read_applied_index,
+    restorable_spans,
     restorable_text,
 )
 from .wal_archive.replay import replay_archive
@@ -65,7 +65,7 @@ class Replay:
     time: float
 
 
-def snapshot_from_archive(
+def write_snapshot_from_archive(
     programs: Binaries,
     backups: str,
     cluster: str,
@@ -82,7 +82,7 @@ def snapshot_from_archive(
     :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
     :raises SnapshotError: the point in time cannot be restored, a file is damaged, or at least half of the compared
         members have different data.
-    :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
+    :raises Refused: the backup needs another release of etcd, see ``find_compatible_binaries``.
     """
     return _write_snapshot(programs, plan_replay(backups, cluster, moment, ids), cluster, file, members)
 
@@ -97,7 +97,7 @@ def _write_snapshot(
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
         content = replay_archive(
-            compatible_binaries(programs, replay.base.version),
+            find_compatible_binaries(programs, replay.base.version),
             replay.base.path,
             replay.raft,
             replay.pieces,
@@ -121,7 +121,7 @@ def _write_snapshot(
     )
 
 
-def compatible_binaries(programs: Binaries, version: str) -> Binaries:
+def find_compatible_binaries(programs: Binaries, version: str) -> Binaries:
     """Return etcd binaries that can read a snapshot taken by etcd ``version``.
 
     After a downgrade, ``programs`` may be too old for that snapshot.
@@ -166,12 +166,12 @@ def plan_replay(backups: str, cluster: str, moment: float | None, ids: t.Sequenc
     replay = choose_intact_replay(all_chains, taken, moment)
     if replay is None:
         when = "any point in time" if moment is None else time_text(moment)
-        kept = restorable_text(restorable(all_chains, taken))
+        kept = restorable_text(restorable_spans(all_chains, taken))
         raise SnapshotError(f"{backups} has no snapshot and WAL archive from which {when} can be restored. {kept}")
     return replay
 
 
-def snapshot_from_repository(
+def write_snapshot_from_repository(
     programs: Binaries, repository: OwnBackups, cluster: str, file: str, moment: float | None = None
 ) -> Snapshot:
     """Write a snapshot of a point in time to ``file`` from a restic repository, and return its description.
@@ -192,9 +192,9 @@ def snapshot_from_repository(
         for backups in repository.fetch_logs(directory, snapshot.trace.cluster_id, moment):
             chains = find_cluster_backups(backups, cluster, snapshot.ids[:1]).chains
             try:
-                replay = _stored_replay(repository, chains, snapshot, moment, backups)
+                replay = _plan_replay_from_repository(repository, chains, snapshot, moment, backups)
                 if replay is None:
-                    spans += restorable(chains, [snapshot])
+                    spans += restorable_spans(chains, [snapshot])
                     problem = restorable_text(spans) if moment is not None else _ENDS_EARLIER
                 else:
                     made = _write_snapshot(programs, replay, cluster, file)
@@ -215,7 +215,7 @@ def snapshot_from_repository(
     return dataclasses.replace(snapshot, path=file, problem=problem)
 
 
-def _stored_replay(
+def _plan_replay_from_repository(
     repository: OwnBackups, chains: t.Sequence[Chain], snapshot: Snapshot, moment: float | None, directory: str
 ) -> Replay | None:
     """Plan the replay of a stored WAL archive to ``moment``, or return ``None`` if no base snapshot fits.
@@ -270,7 +270,7 @@ def _compare_with_members(content: Hash, members: t.Callable[[], Cluster] | None
         seen = members()
     except SnapshotError:
         return "not compared with the members, which have no quorum"
-    return compare_with(seen, content)
+    return compare_with_cluster(seen, content)
 
 
 def choose_intact_replay(
@@ -310,7 +310,7 @@ def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], mo
         for base in (*newest_first, *([beginning] if chain.is_whole else ())):
             if base.cluster_id != chain.cluster_id or (moment is not None and base.time > moment):
                 continue
-            base_index = raft_index(base.path) if base.path else 0
+            base_index = read_applied_index(base.path) if base.path else 0
             raft = find_raft_snapshot_piece(chain.pieces, base_index)
             last = max(index, base_index)
             pieces = _pieces_up_to(

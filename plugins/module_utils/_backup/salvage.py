@@ -28,19 +28,19 @@ from .._data_directory.wal_record import (
     SNAPSHOT,
     STATE,
     Fields,
+    as_integer,
+    bytes_field,
+    decode_fields,
+    encode_frame,
     encode_message,
-    fields,
-    frame,
-    message,
-    number,
 )
 from .._data_directory.wal_scan import read_entries
-from .._machine.files import verify_free
+from .._machine.files import require_free_space
 from .._machine.owner_files import copy_files
 from .._machine.waiting import attempts
 from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError, pack_snapshot
-from .snapshot.server import serving
+from .snapshot.server import run_temporary_server
 from .snapshot.unprivileged import scratch_directory
 from .wal_archive.replay import apply_wal
 
@@ -63,7 +63,7 @@ class Salvaged:
     loss: str
 
 
-def snapshot_of_data(
+def salvage_snapshot(
     programs: Binaries, data_dir: str, wal_dir: str, file: str, *, allow_data_loss: bool = False
 ) -> Salvaged:
     """Write a snapshot to ``file`` with the newest state that a copy of a member's data yields.
@@ -125,7 +125,7 @@ def _replay(programs: Binaries, recovery: Recovery, directory: str) -> int:
     """
     os.mkdir(directory, 0o700)
     database = recovery.database.path if recovery.database else _create_empty_database(programs, directory)
-    verify_free(directory, os.path.getsize(database) + _RESERVE_BYTES, "recovering a copy of the data")
+    require_free_space(directory, os.path.getsize(database) + _RESERVE_BYTES, "recovering a copy of the data")
     data_dir = os.path.join(directory, "data")
     programs.restore(database, data_dir, "--skip-hash-check")
     entries = read_entries(recovery.scan, recovery.stretch, recovery.base_index) if recovery.stretch else ()
@@ -139,7 +139,7 @@ def _create_empty_database(programs: Binaries, directory: str) -> str:
     """Let etcd create the database of a new cluster below ``directory``, and return the path of the database."""
     data_dir = os.path.join(directory, "empty")
     os.mkdir(data_dir, 0o700)
-    with serving(programs, data_dir):
+    with run_temporary_server(programs, data_dir):
         pass
     shutil.rmtree(os.path.join(data_dir, "member", "wal"))
     return os.path.join(data_dir, "member", "snap", "db")
@@ -147,9 +147,9 @@ def _create_empty_database(programs: Binaries, directory: str) -> str:
 
 def _client_request(entry: Fields) -> bytes:
     """Return the request in a raft entry, or ``b""`` if it concerns the members, which a restore replaces."""
-    is_membership_change = bool(number(entry.get(1)))
-    request = message(entry, 4)
-    return b"" if is_membership_change or not _MEMBERSHIP_FIELDS.isdisjoint(fields(request)) else request
+    is_membership_change = bool(as_integer(entry.get(1)))
+    request = bytes_field(entry, 4)
+    return b"" if is_membership_change or not _MEMBERSHIP_FIELDS.isdisjoint(decode_fields(request)) else request
 
 
 def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
@@ -158,17 +158,17 @@ def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
     The requests get new raft indexes, which follow the raft snapshot of the restored data.
     """
     (path,) = wal.segments(directory)
-    snapshot = message(list(wal.frames(path, SNAPSHOT))[-1], 3)
-    index = number(fields(snapshot).get(1))
+    snapshot = bytes_field(list(wal.read_records(path, SNAPSHOT))[-1], 3)
+    index = as_integer(decode_fields(snapshot).get(1))
     checksum = 0
     with open(path, "wb") as stream:
 
         def write(kind: int, data: bytes) -> None:
             """Append a record that continues the checksum."""
             nonlocal checksum
-            encoded = frame(kind, data, checksum)
+            encoded = encode_frame(kind, data, checksum)
             stream.write(encoded)
-            checksum = number(fields(encoded[8:24]).get(2))
+            checksum = as_integer(decode_fields(encoded[8:24]).get(2))
 
         write(CHECKSUM, b"")
         write(METADATA, encode_message({1: _UNKNOWN_ID, 2: _UNKNOWN_ID}))

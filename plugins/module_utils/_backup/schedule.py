@@ -41,7 +41,7 @@ def _reporting_settings(config: str) -> dict[str, str]:
     return dict.fromkeys(_REPORTING_SETTINGS, "")
 
 
-def report(snapshot: Snapshot, config_dir: str) -> None:
+def write_snapshot_metrics(snapshot: Snapshot, config_dir: str) -> None:
     """Write the metrics for an unscheduled snapshot, if the instance has a backup timer for the snapshot's cluster.
 
     :raises OSError: the metrics cannot be written.
@@ -51,7 +51,7 @@ def report(snapshot: Snapshot, config_dir: str) -> None:
         write_metrics(config, snapshot, strict=True)
 
 
-def report_certificates(config_dir: str) -> None:
+def update_certificate_metrics(config_dir: str) -> None:
     """Update the certificate metrics after a renewal, if the instance has a backup timer.
 
     :raises OSError: the metrics cannot be written.
@@ -83,7 +83,7 @@ def read_backup_config(config_dir: str) -> dict[str, t.Any]:
 class Schedule(InstalledSchedule):
     """The backup schedule of one instance, with the operations that change it."""
 
-    def text(self) -> str:
+    def read_diff_text(self) -> str:
         """Return the text of the installed timer unit and configuration for a diff. Secrets are left out."""
         return diff_text({name: read_text(self._paths[name]) for name in _DIFF_FILES})
 
@@ -134,7 +134,7 @@ class Schedule(InstalledSchedule):
                 remove_file(self._python)
                 os.symlink(stable_interpreter_path(sys.executable), self._python)
             if self._paths["log_service"] in unused:
-                self._stop_log()
+                self._disable_archiver()
             for path in unused:
                 os.unlink(path)
             if _reporting_settings(files.get("config", "")) != _reporting_settings(read_text(self._paths["config"])):
@@ -167,14 +167,14 @@ class Schedule(InstalledSchedule):
             if self.exists:
                 self._systemctl("disable", "--now", f"{self._unit}.timer")
             if self._paths["log_service"] in units:
-                self._stop_log()
+                self._disable_archiver()
             self._remove_metrics("backup", "certificate", "repository", "repository_pruning")
             for path in (*units, *files):
                 remove_file(path)
             self._systemctl("daemon-reload")
         return [f"remove the schedule {self._unit}"]
 
-    def flush_log(self) -> None:
+    def flush_wal_archive(self) -> None:
         """Archive the WAL up to now by restarting the running archiver, which writes its buffer when it stops.
 
         Nothing happens if the archiver is not installed or not running, and failures are ignored.
@@ -192,7 +192,7 @@ class Schedule(InstalledSchedule):
         """Restart a unit, or only queue the restart if it is ordered after other jobs, which may never end."""
         self._systemctl("restart", *(["--no-block"] if blocking_units(unit, self._run) else []), unit)
 
-    def _stop_log(self) -> None:
+    def _disable_archiver(self) -> None:
         """Stop and disable the WAL archiver, and remove its metrics."""
         self._systemctl("disable", "--now", self._log_unit)
         self._remove_metrics("log_archive")

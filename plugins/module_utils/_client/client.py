@@ -17,7 +17,7 @@ import typing as t
 from .._core.errors import InvalidInput, OtherCluster, Rejected
 from .._core.model import Alarm, Member, Space, Status, Versions
 from .auto import AutoTransport, grpc_transport
-from .gateway import GatewayTransport, json_object, not_etcd_error
+from .gateway import GatewayTransport, not_etcd_error, parse_json_object
 from .key_range import KeyRange
 from .transport import Connection, Transport
 
@@ -131,7 +131,7 @@ class Client:
         :raises ClientError: the server does not answer, or its answer to ``/version`` is not that of etcd.
         """
         status, text = self._transport.get("/version", timeout=timeout)
-        answer = json_object(text) or {}
+        answer = parse_json_object(text) or {}
         if status != _OK or "etcdserver" not in answer:
             raise not_etcd_error(self.endpoint, "/version")
         cluster = str(answer.get("etcdcluster", ""))
@@ -148,7 +148,7 @@ class Client:
         """
         path = "/health?exclude=NOSPACE" + ("" if strict else "&exclude=CORRUPT")
         status, text = self._transport.get(path, timeout=timeout)
-        answer = json_object(text) or {}
+        answer = parse_json_object(text) or {}
         if "health" not in answer:
             raise not_etcd_error(self.endpoint, "/health")
         if status == _OK and str(answer["health"]).lower() == "true":
@@ -425,7 +425,7 @@ class Client:
         """
         self._change("Lease/LeaseRevoke", {"ID": str(lease)}, timeout)
 
-    def leases(self, *, timeout: float | None = None) -> int:
+    def count_leases(self, *, timeout: float | None = None) -> int:
         """Return the number of leases in the cluster."""
         return len(self._read("Lease/LeaseLeases", {}, timeout).get("leases", ()))
 

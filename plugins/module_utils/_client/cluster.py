@@ -20,7 +20,7 @@ from .._core.errors import (
     Unreachable,
 )
 from .._core.model import Alarm, Member, ObservedEndpoint
-from .._machine.waiting import in_parallel
+from .._machine.waiting import map_in_parallel
 from .client import Client, connect
 from .gateway import not_etcd_error
 from .transport import Connection
@@ -129,7 +129,7 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
 
 def check_endpoints(clients: t.Iterable[Client], *, timeout: float = 1.5) -> tuple[ObservedEndpoint, ...]:
     """Run ``check_endpoint`` for all clients in parallel, and return the results in the order of the clients."""
-    return tuple(in_parallel(lambda client: check_endpoint(client, timeout=timeout), clients))
+    return tuple(map_in_parallel(lambda client: check_endpoint(client, timeout=timeout), clients))
 
 
 class ObservedCluster(t.NamedTuple):

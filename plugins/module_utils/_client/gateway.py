@@ -215,7 +215,7 @@ def not_etcd_error(endpoint: str, what: str, **details: str) -> NotFound:
 
 def _code_and_reason(body: str) -> tuple[int, str]:
     """Return the gRPC code (0 if unknown) and the message in the body of an error response."""
-    answer = json_object(body)
+    answer = parse_json_object(body)
     if answer is None:
         return 0, " ".join(body.split())[:300]
     nested = answer.get("error")
@@ -226,7 +226,7 @@ def _code_and_reason(body: str) -> tuple[int, str]:
     return code if isinstance(code, int) else 0, str(reason)
 
 
-def json_object(body: str) -> dict[str, t.Any] | None:
+def parse_json_object(body: str) -> dict[str, t.Any] | None:
     """Parse ``body`` as a JSON object. Return ``None`` if it is not valid JSON or not an object."""
     try:
         answer = json.loads(body)
@@ -277,7 +277,7 @@ class GatewayTransport:
 
         :raises ClientError: the login or the call failed.
         """
-        limit = self._limit(timeout)
+        limit = self._start_deadline(timeout)
         if self._connection.user is None:
             return self._post(rpc, request, limit)
         for _login in range(_MAX_LOGIN_RETRIES):
@@ -298,13 +298,13 @@ class GatewayTransport:
 
         :raises ClientError: no response arrived.
         """
-        return self._exchange("GET", path, None, {}, self._limit(timeout))
+        return self._exchange("GET", path, None, {}, self._start_deadline(timeout))
 
     def close(self) -> None:
         """Close the HTTP connection."""
         self._http.close()
 
-    def _limit(self, timeout: float | None) -> Deadline:
+    def _start_deadline(self, timeout: float | None) -> Deadline:
         """Start the deadline for a call, by default with the timeout of the connection."""
         return Deadline(self._connection.timeout if timeout is None else timeout)
 
@@ -339,7 +339,7 @@ class GatewayTransport:
         status, text = self._exchange("POST", gateway_path(rpc), body, headers, limit)
         if status != http.client.OK:
             raise response_error(self.endpoint, rpc, status, text)
-        answer = json_object(text)
+        answer = parse_json_object(text)
         if answer is None:
             raise not_etcd_error(self.endpoint, rpc, reason="not JSON")
         return answer

@@ -21,7 +21,7 @@ FORMATS = ("text", "json", "base64")
 
 
 @contextlib.contextmanager
-def connected(endpoints: t.Sequence[str], connection: Connection, transport: str) -> t.Iterator[list[Client]]:
+def open_clients(endpoints: t.Sequence[str], connection: Connection, transport: str) -> t.Iterator[list[Client]]:
     """Provide a client for each endpoint, and close all clients at the end of the ``with`` block.
 
     :raises InvalidInput: there are no endpoints, or an endpoint or a certificate file is not valid.

@@ -10,7 +10,7 @@ import dataclasses
 import ssl
 import typing as t
 
-from .._core.address import http_parts, is_loopback, parse_url
+from .._core.address import is_loopback, parse_url, split_http_url
 from .._core.errors import InvalidInput
 
 
@@ -89,7 +89,7 @@ def _url_preference(url: str) -> int:
 
 def _connectable_url(url: str) -> str:
     """Convert a listen URL to a URL to connect to. Return an empty string if it is not an HTTP or HTTPS URL."""
-    parts = http_parts(url)
+    parts = split_http_url(url)
     if parts is None:
         return ""
     host = {"0.0.0.0": "127.0.0.1", "::": "[::1]", "localhost": "127.0.0.1"}.get(parts.hostname or "")

@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from .._core.errors import InvalidInput, Refused
-from .._core.model import Alarm, Member, ObservedEndpoint, fill, reported_leader_id
+from .._core.model import Alarm, Member, ObservedEndpoint, dataclass_from_mapping, reported_leader_id
 from .._core.version import Version
 from .quorum import MAX_PROMOTION_LAG_ENTRIES, quorum
 
@@ -242,7 +242,7 @@ def member_health(member: Member, endpoint: ObservedEndpoint | None, view: Serve
     lag = None
     if status is not None and view.leader_index is not None:
         lag = max(view.leader_index - status.raft_index, 0)
-    return fill(
+    return dataclass_from_mapping(
         MemberHealth,
         {**(vars(status) if status is not None else {}), **vars(member)},
         role=_role(member, endpoint, view.leader_id),

@@ -51,13 +51,13 @@ class Lock:
         return self._revision > 0 and self._monotonic() - self._kept < TTL_SECONDS - CALL_TIMEOUT_SECONDS
 
     def __enter__(self) -> None:
-        """Do nothing. Call ``take`` inside the block to acquire the lock."""
+        """Do nothing. Call ``try_acquire`` inside the block to acquire the lock."""
 
     def __exit__(self, *_error: object) -> None:
         """Release the lock if this run has acquired it."""
         self.release()
 
-    def take(self, clients: t.Sequence[Client]) -> str:
+    def try_acquire(self, clients: t.Sequence[Client]) -> str:
         """Try to acquire the lock, without waiting. Return an empty string on success, otherwise the current holder.
 
         Later renewals and the release use ``clients``.

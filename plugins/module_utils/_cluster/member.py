@@ -33,7 +33,15 @@ from .._core.model import Member
 from .._machine.waiting import Waiting
 from .health import ClusterHealth, MemberHealth, assess_health
 from .lock import LOCK_HELD_REMEDY, Lock
-from .member_step import DesiredMember, MemberChange, decide, explain, find, too_old_to_promote, versions_text
+from .member_step import (
+    DesiredMember,
+    MemberChange,
+    decide,
+    explain_temporary_rejection,
+    find_desired_member,
+    too_old_to_promote,
+    versions_text,
+)
 
 CHECK_TIMEOUT_SECONDS = 1.5  # for one request of a check
 CALL_TIMEOUT_SECONDS = 5.0  # for one change; after a timeout, another server is tried
@@ -161,7 +169,7 @@ class _Reconciler:
                 REQUESTS[step.kind](client, step.member_id, timeout=call_timeout)
         except (NotFound, Rejected, Unavailable, Unreachable) as error:
             self._failures += 1
-            return self._obstacle(error, now)
+            return self._to_obstacle_or_raise(error, now)
         self._failures = 0
         return None
 
@@ -171,7 +179,7 @@ class _Reconciler:
         Return ``None`` to proceed, or else the obstacle.
         """
         try:
-            holder = lock.take([self._cluster.client(row.endpoint) for row in _healthy_voters(now)])
+            holder = lock.try_acquire([self._cluster.client(row.endpoint) for row in _healthy_voters(now)])
         except (PermissionDenied, Unauthenticated, NoSpace):
             self._lock = None
             return None
@@ -224,7 +232,7 @@ class _Reconciler:
 
     def _is_confirmed(self, now: ClusterHealth) -> bool:
         """Return whether the desired member is a learner whose server is healthy and reports the member's ID."""
-        row = find(self._desired, now.rows)
+        row = find_desired_member(self._desired, now.rows)
         if row is None or not row.is_learner or not row.healthy or not row.endpoint:
             return False
         if row.role == "learner":
@@ -245,9 +253,9 @@ class _Reconciler:
         voters.sort(key=lambda row: row.id != leader)
         return voters[self._failures % len(voters)]
 
-    def _obstacle(self, error: ClientError, now: ClusterHealth) -> QuorumError:
+    def _to_obstacle_or_raise(self, error: ClientError, now: ClusterHealth) -> QuorumError:
         """Return the error to report if a temporary failure outlasts the timeout, or raise a permanent failure."""
-        explanation = explain(str(error.details.get("reason", "")), self._desired, now)
+        explanation = explain_temporary_rejection(str(error.details.get("reason", "")), self._desired, now)
         if explanation is not None:
             return Refused(explanation[0], remedy=explanation[1], **error.details)
         if isinstance(error, (Unavailable, Unreachable)):
@@ -256,12 +264,12 @@ class _Reconciler:
 
     def _result(self, now: ClusterHealth, before: tuple[Member, ...], after: tuple[Member, ...]) -> MemberResult:
         """Build the result, which is ``changed`` only if this call has requested a change and the member differs."""
-        member = find(self._desired, after)
+        member = find_desired_member(self._desired, after)
         return MemberResult(
             before=before,
             after=after,
             member=member,
-            changed=self._requested and _identity(find(self._desired, before)) != _identity(member),
+            changed=self._requested and _identity(find_desired_member(self._desired, before)) != _identity(member),
             warnings=tuple(_warnings(self._desired, now, member)),
         )
 
@@ -297,7 +305,7 @@ def _predict(
         member = Member(id="", name="", peer_urls=desired.peer_urls, is_learner=desired.state == "learner")
         after = (*members, member)
     else:
-        listed = t.cast("Member", find(desired, members))
+        listed = t.cast("Member", find_desired_member(desired, members))
         if desired.state != "absent":
             learner = listed.is_learner and desired.state == "learner"
             member = dataclasses.replace(listed, peer_urls=desired.peer_urls or listed.peer_urls, is_learner=learner)

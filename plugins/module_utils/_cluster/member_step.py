@@ -14,11 +14,11 @@ import dataclasses
 import typing as t
 
 from .._core.errors import InvalidInput, Refused
-from .._core.model import Member, fill
+from .._core.model import Member, dataclass_from_mapping
 from .._core.version import MIN_VERSION_FOR_PROMOTION, Version, keeps_promotions
 from .._module_support.argspec import parse_id
 from .health import ClusterHealth, MemberHealth, choose_leader
-from .quorum import gate, quorum
+from .quorum import evaluate_quorum_gate, quorum
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,13 +77,15 @@ def parse_desired_member(params: t.Mapping[str, t.Any]) -> DesiredMember:
     for url in urls:
         if not url.startswith(("http://", "https://")):
             raise InvalidInput(f"{url!r} is not a valid peer URL.", remedy="Use http://HOST:PORT or https://HOST:PORT.")
-    return fill(DesiredMember, params, peer_urls=urls, id=parse_id(params["id"], "member") if params["id"] else "")
+    return dataclass_from_mapping(
+        DesiredMember, params, peer_urls=urls, id=parse_id(params["id"], "member") if params["id"] else ""
+    )
 
 
 Entry = t.TypeVar("Entry", Member, MemberHealth)
 
 
-def find(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
+def find_desired_member(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
     """Return the member with the desired ID or, if no ID is set, with exactly the desired peer URLs, or ``None``.
 
     :raises Refused: no ID is set and no member matches exactly, but a member has some of the peer URLs.
@@ -111,20 +113,20 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
     :raises Refused: the desired state cannot be reached, and waiting would not help. For example, a voter cannot be
         demoted, and ``unless_healthy`` forbids the removal of a healthy member.
     """
-    member = find(desired, now.rows)
+    member = find_desired_member(desired, now.rows)
     if desired.state == "absent":
         if member is not None and member.healthy and desired.unless_healthy:
             raise Refused(
                 f"{member.label} ({member.id}) was not removed, since its server is healthy at {member.endpoint}.",
                 remedy="Stop that server if it is no longer needed, or name the member in etcd_replace_members.",
             )
-        return DONE if member is None else _remove(now, member)
+        return DONE if member is None else _decide_removal(now, member)
     if member is None:
-        return _add(desired, now)
+        return _decide_addition(desired, now)
     if desired.peer_urls and set(desired.peer_urls) != set(member.peer_urls):
-        return _update(desired, now, member)
+        return _decide_update(desired, now, member)
     if desired.state == "voter":
-        return _promote(now, member, confirmed=confirmed)
+        return _decide_promotion(now, member, confirmed=confirmed)
     # A repeated run may find the learner already promoted, which is not an error.
     if member.is_learner or desired.peer_urls:
         return DONE
@@ -140,7 +142,7 @@ def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ..
     return tuple(row for row, version in versions if version is not None and not keeps_promotions(version))
 
 
-def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
+def _decide_addition(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
     """Return ``add`` for a missing member, or ``wait`` if too few voters are healthy for another voter.
 
     A voter is only added directly if a member's version is too old to promote learners safely.
@@ -171,7 +173,7 @@ def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
     return MemberChange("add")
 
 
-def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> MemberChange:
+def _decide_promotion(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> MemberChange:
     """Return ``done`` for a voter, ``promote`` for a ``confirmed`` learner, and ``wait`` for any other learner."""
     if not row.is_learner:
         return DONE
@@ -202,7 +204,7 @@ def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> Membe
     )
 
 
-def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) -> MemberChange:
+def _decide_update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) -> MemberChange:
     """Return ``update`` to change the peer URLs, or ``wait`` until the cluster keeps its quorum without the member."""
     for row in now.rows:
         shared = set(desired.peer_urls) & set(row.peer_urls)
@@ -210,15 +212,15 @@ def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) ->
             raise Refused(
                 f"{row.label} already has the peer URL {min(shared)}.", remedy="Use a different URL for each member."
             )
-    if member.is_learner and any(_update_promotes(row) for row in now.rows):
+    if member.is_learner and any(_has_update_promotion_bug(row) for row in now.rows):
         raise Refused(
             f"A change of the peer URLs of the learner {member.label} would make it a voter, because of a bug in these "
             f"versions: {versions_text(now.rows)}.",
             remedy="Change them after it has been promoted, or upgrade to 3.5.31 or 3.6.12 first.",
         )
     healthy = frozenset(row.id for row in now.rows if row.healthy)
-    verdict = gate(
-        [fill(Member, vars(row)) for row in now.rows],
+    verdict = evaluate_quorum_gate(
+        [dataclass_from_mapping(Member, vars(row)) for row in now.rows],
         healthy,
         member.id,
         self_healthy=member.healthy,
@@ -238,7 +240,7 @@ def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) ->
     )
 
 
-def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
+def _decide_removal(now: ClusterHealth, member: MemberHealth) -> MemberChange:
     """Return the next step to remove a member: ``remove``, ``lead`` or ``wait``."""
     if member.is_learner:
         return MemberChange("remove", member.id)
@@ -269,7 +271,7 @@ def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
     return MemberChange("lead", target.id, server_id=member.id)
 
 
-def explain(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[str, str] | None:
+def explain_temporary_rejection(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[str, str] | None:
     """Return an explanation and a remedy for a temporary rejection by etcd, or ``None`` for a permanent rejection.
 
     :param reason: etcd's own message.
@@ -306,7 +308,7 @@ _STALE_VIEW_ERRORS = (
 )
 
 
-def _update_promotes(row: MemberHealth) -> bool:
+def _has_update_promotion_bug(row: MemberHealth) -> bool:
     """Return whether the member's etcd version has the bug that promotes a learner whose peer URLs change."""
     version = Version.parse_or_none(row.version)
     if version is None:

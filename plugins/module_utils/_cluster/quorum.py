@@ -59,7 +59,7 @@ def cluster_id(member_ids: t.Iterable[str]) -> str:
     return _first_8_bytes(b"".join(number.to_bytes(8, "big") for number in numbers))
 
 
-def gate(
+def evaluate_quorum_gate(
     members: t.Sequence[Member],
     healthy: t.AbstractSet[str],
     member_id: str,  # pylint: disable=redefined-outer-name
@@ -118,7 +118,7 @@ def tolerates_restart(members: t.Sequence[Member], member_id: str) -> bool:  # p
     This is false only for a voter in a cluster of one or two voters. Waiting at the quorum gate is then pointless.
     """
     everyone = frozenset(member.id for member in members)
-    verdict = gate(members, everyone, member_id, self_healthy=True)
+    verdict = evaluate_quorum_gate(members, everyone, member_id, self_healthy=True)
     return verdict.passes and not verdict.downtime
 
 

@@ -83,7 +83,7 @@ class Switchover:
 
         :raises Refused: the switchover cannot start, or has not finished in time. Completed changes are kept.
         """
-        members, leader, clients = self._begin(timeout, dry=dry)
+        members, leader, clients = self._wait_and_lock(timeout, dry=dry)
         waiting = Waiting("the change of the voters", time.monotonic(), timeout)
         changes: list[str] = []
         problem: ClientError | None = None
@@ -111,7 +111,7 @@ class Switchover:
                 elif change.kind == "lead":
                     self.coming = (*self.coming[1:], self.coming[0])  # try another member as the new leader
 
-    def _begin(self, timeout: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
+    def _wait_and_lock(self, timeout: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
         """Wait until the switchover can start, and acquire the cluster lock.
 
         Return the member list, the leader's ID, and a client for each member with a known endpoint, by ID. With
@@ -129,7 +129,7 @@ class Switchover:
             clients = {row.id: self.cluster.client(row.endpoint) for row in now.rows if row.endpoint}
             if not reasons and not dry:
                 try:
-                    holder = self.lock.take([clients[row.id] for row in now.rows if row.id in clients])
+                    holder = self.lock.try_acquire([clients[row.id] for row in now.rows if row.id in clients])
                     reasons = [f"another run is updating the cluster: {holder}"] if holder else []
                 except (Unavailable, Unreachable) as error:
                     reasons = [error.message.rstrip(".")]
@@ -162,7 +162,7 @@ class Switchover:
 
         The lock stays held, and is later released through ``servers``.
         """
-        holder = self.lock.take(servers)
+        holder = self.lock.try_acquire(servers)
         if holder:
             raise Unavailable(f"Another run is updating the cluster: {holder}.")
         request_from_any(

@@ -175,7 +175,7 @@ def url_host(url: str) -> str:
         return ""
 
 
-def http_parts(url: str) -> SplitResult | None:
+def split_http_url(url: str) -> SplitResult | None:
     """Split an http or https URL. Return ``None`` if it has another scheme, no host, or an invalid port or syntax."""
     with contextlib.suppress(ValueError):
         parts = urlsplit(url)
@@ -197,7 +197,7 @@ def check_token(token: str) -> str:
 def check_url(url: str) -> str:
     """Validate the URL of a discovery token, and return it without trailing slashes."""
     url = url.rstrip("/")
-    parts = http_parts(url)
+    parts = split_http_url(url)
     if parts is None or not parts.path.strip("/") or parts.query or parts.fragment or "@" in parts.netloc or " " in url:
         raise InvalidInput(
             f"{without_credentials(url)!r} is not a valid URL of a discovery service or token.",

@@ -123,12 +123,12 @@ def slow_writes_text(count: float, writes: str, seconds: float, limit: float) ->
     """
     share = "99 % of " if count >= 100 else ""
     return (
-        f"{share}{count:,.0f} {writes} took up to {milliseconds(seconds)}, and etcd needs less than "
-        f"{milliseconds(limit)}"
+        f"{share}{count:,.0f} {writes} took up to {format_milliseconds(seconds)}, and etcd needs less than "
+        f"{format_milliseconds(limit)}"
     )
 
 
-def milliseconds(seconds: float) -> str:
+def format_milliseconds(seconds: float) -> str:
     """Format a number of seconds as whole milliseconds, such as ``25 ms``."""
     return f"{1000 * seconds:,.0f} ms"
 

@@ -139,16 +139,18 @@ class History:
 
     def ancestors(self, cluster_id: str) -> set[str]:
         """Return the clusters that a cluster descends from, through branches of any kind."""
-        return _reach([cluster_id], lambda child: [branch.parent_id for branch in self._to(child)]) - {cluster_id}
+        return _find_reachable(
+            [cluster_id], lambda child: [branch.parent_id for branch in self._branches_to(child)]
+        ) - {cluster_id}
 
     def family(self, cluster_ids: t.Iterable[str]) -> set[str]:
         """Return these clusters, and all clusters that branches of any kind connect with them."""
 
         def neighbours(cluster_id: str) -> list[str]:
-            parents = [branch.parent_id for branch in self._to(cluster_id)]
-            return [*parents, *(branch.cluster_id for branch in self._from(cluster_id))]
+            parents = [branch.parent_id for branch in self._branches_to(cluster_id)]
+            return [*parents, *(branch.cluster_id for branch in self._branches_from(cluster_id))]
 
-        return _reach(cluster_ids, neighbours)
+        return _find_reachable(cluster_ids, neighbours)
 
     def is_newer(self, cluster_id: str, other_id: str) -> bool | None:
         """Return whether a cluster descends from, or has fenced, another cluster. ``None`` means they have no order."""
@@ -178,22 +180,22 @@ class History:
         """
 
         def previous(child: str) -> list[str]:
-            superseded = [branch.parent_id for branch in self._to(child) if self._supersedes(branch)]
+            superseded = [branch.parent_id for branch in self._branches_to(child) if self._supersedes(branch)]
             return [*self._listed_ids.get(child, ()), *superseded]
 
-        own = _reach([cluster_id], previous)
+        own = _find_reachable([cluster_id], previous)
         periods = {}
         for each in self.newest_first({each: self._last_backup(each) for each in sorted(own)}):
-            ends = [self._end_of_parent(branch) for branch in self._from(each) if branch.cluster_id in own]
+            ends = [self._end_of_parent(branch) for branch in self._branches_from(each) if branch.cluster_id in own]
             periods[each] = math.inf if each == cluster_id else max(ends, default=math.inf)
         return periods
 
     def _end_of_parent(self, branch: Branch) -> float:
         """Return the time until which the parent's backups belong to the history of the restored cluster."""
-        replaced = [other.parent_id for other in self._to(branch.cluster_id) if other.kind == REPLACEMENT]
+        replaced = [other.parent_id for other in self._branches_to(branch.cluster_id) if other.kind == REPLACEMENT]
         if branch.kind == REPLACEMENT or not replaced:
             return branch.time
-        hosts_past = _reach(replaced, self.ancestors) - {branch.parent_id} - self.ancestors(branch.parent_id)
+        hosts_past = _find_reachable(replaced, self.ancestors) - {branch.parent_id} - self.ancestors(branch.parent_id)
         starts = [trace.first for each in hosts_past for trace in self._traces.get(each, ()) if trace.last]
         return min([branch.time, *starts])
 
@@ -212,7 +214,9 @@ class History:
             rivals = self._heads(branch.parent_id) - self._heads(branch.cluster_id)
             return is_abandoned and self._supersedes(branch) and not rivals
 
-        return _reach([cluster_id], lambda child: [branch.parent_id for branch in self._to(child) if is_gone(branch)])
+        return _find_reachable(
+            [cluster_id], lambda child: [branch.parent_id for branch in self._branches_to(child) if is_gone(branch)]
+        )
 
     # --- Which cluster does the user mean? ---
 
@@ -236,7 +240,7 @@ class History:
         rivals = {
             rival
             for head in chosen
-            for branch in self._from(head)
+            for branch in self._branches_from(head)
             if branch.kind == REPLACEMENT
             for rival in self._heads(branch.cluster_id, only_certain=True)
             if self._last_backup(head) - self._last_backup(rival) < _DECISIVE_LEAD_SECONDS
@@ -274,13 +278,13 @@ class History:
         """Return the current successors of the clusters that a cluster is a copy of, if they have backups."""
 
         def continued(child: str) -> list[str]:
-            branches = self._to(child)
+            branches = self._branches_to(child)
             return [branch.parent_id for branch in branches if branch.kind == REPLACEMENT or self._supersedes(branch)]
 
         copies = [
             branch
-            for each in _reach([cluster_id], continued)
-            for branch in self._to(each)
+            for each in _find_reachable([cluster_id], continued)
+            for branch in self._branches_to(each)
             if branch.kind == COPY or (branch.kind == UNKNOWN and not only_declared and not self._supersedes(branch))
         ]
         heads = {head for branch in copies for head in self._heads(branch.parent_id)} - {cluster_id}
@@ -326,10 +330,10 @@ class History:
 
     # --- Single branches ---
 
-    def _to(self, cluster_id: str) -> list[Branch]:
+    def _branches_to(self, cluster_id: str) -> list[Branch]:
         return [branch for branch in self._branches if branch.cluster_id == cluster_id]
 
-    def _from(self, parent_id: str) -> list[Branch]:
+    def _branches_from(self, parent_id: str) -> list[Branch]:
         return [branch for branch in self._branches if branch.parent_id == parent_id]
 
     def _has_backups(self, cluster_id: str) -> bool:
@@ -353,8 +357,9 @@ class History:
         # A lost data center keeps making backups until it learns of the failover.
         if branch.kind != REPLACEMENT or not has_successor_id(branch.parent_id, branch.cluster_id):
             return False
-        later = _reach(
-            [branch.cluster_id], lambda each: [other.cluster_id for other in self._from(each) if other.kind != COPY]
+        later = _find_reachable(
+            [branch.cluster_id],
+            lambda each: [other.cluster_id for other in self._branches_from(each) if other.kind != COPY],
         )
         return max(map(self._last_backup, later)) >= self._last_backup(branch.parent_id)
 
@@ -362,10 +367,12 @@ class History:
         """Return the clusters that have superseded a cluster, directly or not."""
 
         def superseding(parent_id: str) -> list[str]:
-            branches = [branch for branch in self._from(parent_id) if branch.kind == REPLACEMENT or not only_certain]
+            branches = [
+                branch for branch in self._branches_from(parent_id) if branch.kind == REPLACEMENT or not only_certain
+            ]
             return [branch.cluster_id for branch in branches if self._supersedes(branch)]
 
-        return _reach([cluster_id], superseding) - {cluster_id}
+        return _find_reachable([cluster_id], superseding) - {cluster_id}
 
     def _heads(self, cluster_id: str, *, only_certain: bool = False) -> set[str]:
         """Return the last successors of a cluster, or the cluster itself if nothing has superseded it."""
@@ -380,7 +387,7 @@ def _merge_identities(ids: tuple[str, ...], traces: t.Sequence[Trace]) -> Identi
     return Identity(ids, tuple(addresses), tuple(members))
 
 
-def _reach(starts: t.Iterable[str], neighbours: t.Callable[[str], t.Iterable[str]]) -> set[str]:
+def _find_reachable(starts: t.Iterable[str], neighbours: t.Callable[[str], t.Iterable[str]]) -> set[str]:
     """Return the starts and everything that can be reached from them. Damaged records may contain cycles."""
     reached = set(starts)
     waiting = list(reached)
@@ -414,7 +421,7 @@ class Restore:
         """Return whether this is a copy that would overwrite the data of its own original."""
         return self.declared == COPY and bool(self.hosts.cluster_id) and self.hosts.cluster_id in source.identity.ids
 
-    def record(self, source: Trace, origin: Position) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    def build_lineage(self, source: Trace, origin: Position) -> tuple[tuple[str, ...], tuple[str, ...]]:
         """Return the previous IDs and the branches that the cluster keeps after it is restored from ``source``."""
         replaced_ids = (*self.hosts.identity.ids[:1], *self.rival_ids)
         branches = [Branch(self.cluster_id, parent_id, REPLACEMENT, self.time, origin) for parent_id in replaced_ids]

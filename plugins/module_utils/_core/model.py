@@ -155,7 +155,7 @@ class Space:
 
     def __str__(self) -> str:
         """Format the size and ``limit``, such as ``1.5 GiB of 2.0 GiB``, even if the quota is negative (no limit)."""
-        return f"{size_text(self.size)} of {size_text(self.limit)}"
+        return f"{format_size(self.size)} of {format_size(self.limit)}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -169,7 +169,7 @@ class Versions:
 _UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
 
 
-def size_text(size: int) -> str:
+def format_size(size: int) -> str:
     """Format a number of bytes, such as ``2.0 GiB``."""
     value, unit = float(size), 0
     while value >= 1024 and unit < len(_UNITS) - 1:
@@ -344,7 +344,7 @@ class DataMove:
 
     def __str__(self) -> str:
         """Format the move as ``PATH to TARGET``, followed by the size if the data is copied."""
-        how = f" (copies {size_text(self.size)})" if self.copied else ""
+        how = f" (copies {format_size(self.size)})" if self.copied else ""
         return f"{self.path} to {self.target}{how}"
 
 
@@ -699,7 +699,7 @@ def is_masked(text: str) -> bool:
     return "********" in text or "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER" in text
 
 
-def fill(kind: t.Type[Instance], values: t.Mapping[str, t.Any], **others: t.Any) -> Instance:
+def dataclass_from_mapping(kind: t.Type[Instance], values: t.Mapping[str, t.Any], **others: t.Any) -> Instance:
     """Build an instance of the dataclass ``kind`` from the matching keys of ``values``.
 
     Unknown keys and ``None`` values are ignored, and lists become tuples. ``others`` take precedence over ``values``,
@@ -712,15 +712,15 @@ def fill(kind: t.Type[Instance], values: t.Mapping[str, t.Any], **others: t.Any)
 
 def encode(words: t.Any) -> t.Dict[str, t.Any]:
     """Convert a dataclass instance to plain data, with lists for tuples as in JSON."""
-    plain: t.Dict[str, t.Any] = _plain(dataclasses.asdict(words))
+    plain: t.Dict[str, t.Any] = _tuples_to_lists(dataclasses.asdict(words))
     return plain
 
 
-def _plain(value: t.Any) -> t.Any:
+def _tuples_to_lists(value: t.Any) -> t.Any:
     """Convert tuples to lists, recursively."""
     if isinstance(value, dict):
-        return {key: _plain(item) for key, item in value.items()}
-    return [_plain(item) for item in value] if isinstance(value, (list, tuple)) else value
+        return {key: _tuples_to_lists(item) for key, item in value.items()}
+    return [_tuples_to_lists(item) for item in value] if isinstance(value, (list, tuple)) else value
 
 
 def decode(kind: t.Type[Instance], data: t.Mapping[str, t.Any]) -> Instance:

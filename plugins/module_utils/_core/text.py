@@ -17,13 +17,13 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 _PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # values that need no quotes for a shell or for Ansible
 
 
-def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
+def format_table(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
     """Format rows as the lines of a table with left-aligned columns.
 
     Unprintable characters are escaped, and widths are measured in terminal columns. Every row is cut to the number of
     cells in the shortest row.
     """
-    cells = [[printable(cell) for cell in line] for line in lines]
+    cells = [[escape_unprintable(cell) for cell in line] for line in lines]
     widths = [max(map(_width, column)) for column in zip(*cells)]
     return [
         "  " + "  ".join(cell + " " * (width - _width(cell)) for cell, width in zip(line, widths)).rstrip()
@@ -31,7 +31,7 @@ def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
     ]
 
 
-def printable(text: str) -> str:
+def escape_unprintable(text: str) -> str:
     """Escape all unprintable characters except newlines, so that the string cannot control a terminal."""
     return "".join(
         character if character == "\n" or character.isprintable() else character.encode("unicode_escape").decode()
@@ -40,35 +40,35 @@ def printable(text: str) -> str:
 
 
 def without_control_characters(text: str) -> str:
-    """Escape control characters other than tabs and newlines. Unlike ``printable``, keep all other Unicode."""
+    """Escape control characters other than tabs and newlines. Unlike ``escape_unprintable``, keep all other Unicode."""
     # Return the original object if possible, because it carries ansible-core's data tags or unsafe marker.
     if not _CONTROL.search(text):
         return text
     return _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
 
 
-def quoted(text: str) -> str:
+def quote_yaml(text: str) -> str:
     """Return a string as a double-quoted YAML scalar, with unprintable characters escaped."""
-    return printable(json.dumps(text, ensure_ascii=False))
+    return escape_unprintable(json.dumps(text, ensure_ascii=False))
 
 
-def literal(text: str) -> str:
+def quote_yaml_literal(text: str) -> str:
     """Return a string as a double-quoted YAML scalar, tagged ``!unsafe`` if Ansible would treat it as a template."""
-    return f"!unsafe {quoted(text)}" if _TEMPLATE.search(text) else quoted(text)
+    return f"!unsafe {quote_yaml(text)}" if _TEMPLATE.search(text) else quote_yaml(text)
 
 
-def variable_option(name: str, value: str | t.Sequence[str]) -> str:
+def format_extra_vars_option(name: str, value: str | t.Sequence[str]) -> str:
     """Return the ``-e`` option that passes a string or list to a playbook."""
     texts = [value] if isinstance(value, str) else value
     if all(map(_PLAIN.match, texts)):
         return f"-e {name}={','.join(texts)}"
-    content = literal(value) if isinstance(value, str) else f"[{', '.join(map(literal, texts))}]"
+    content = quote_yaml_literal(value) if isinstance(value, str) else f"[{', '.join(map(quote_yaml_literal, texts))}]"
     return f"-e {shlex.quote(f'{{{name}: {content}}}')}"
 
 
 def key_text(key: bytes) -> str:
     """Decode an etcd key to a printable string on one line, escaping invalid UTF-8 and control characters."""
-    return printable(key.decode("utf-8", "backslashreplace")).replace("\n", "\\n")
+    return escape_unprintable(key.decode("utf-8", "backslashreplace")).replace("\n", "\\n")
 
 
 def shortened(text: str, width: int = 80) -> str:

@@ -22,7 +22,7 @@ from .._core.model import ObservedData, ObservedSalvage
 from .._machine.files import list_directory_strict
 from .._machine.owner_files import open_file
 from .bolt import Database
-from .wal import identity, segments
+from .wal import read_member_and_cluster_id, segments
 from .wal_scan import Scan, Stretch, scan_wal
 
 _READ_ATTEMPTS = 3
@@ -167,7 +167,7 @@ def _read_database(path: str, size: int, *, verifies: bool) -> DatabaseState:
             is_truncated = size < database.size
             if verifies or is_truncated:
                 database.verify()
-            index, revision = database.applied()
+            index, revision = database.read_index_and_revision()
             meta = {entry.key: entry.value for entry in database.entries(b"meta")}
             members = {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
             urls = {member_id: tuple(member["peerURLs"]) for member_id, member in members.items()}
@@ -205,7 +205,7 @@ def _find_fault(data: ObservedData, database: DatabaseState, *, is_thorough: boo
 def _has_damaged_header(wal: str) -> bool:
     """Return whether a WAL file is empty, or the first file does not name its member."""
     try:
-        identity(wal)
+        read_member_and_cluster_id(wal)
     except DataError:
         return True
     return False
@@ -246,6 +246,6 @@ def _describe_loss(scan: Scan, stretch: Stretch | None, wal: str) -> str:
 def _is_of_another_member(database: DatabaseState, wal: str) -> bool:
     """Return whether the WAL names a member that the database does not list, as after a restore in between."""
     try:
-        return bool(database.peer_urls) and identity(wal)[0] not in database.peer_urls
+        return bool(database.peer_urls) and read_member_and_cluster_id(wal)[0] not in database.peer_urls
     except (DataError, IndexError):
         return False

@@ -68,8 +68,8 @@ class Database:
             self._file = open_descriptor(path)
         except OSError as error:
             raise DataError(f"{path} cannot be read: {error.strerror}.") from error
-        first = self._meta(0)
-        metas = [meta for meta in (first, *map(self._meta, [first[2]] if first else _PAGE_SIZES)) if meta]
+        first = self._read_meta_page(0)
+        metas = [meta for meta in (first, *map(self._read_meta_page, [first[2]] if first else _PAGE_SIZES)) if meta]
         if not metas:
             self.close()
             raise DataError(f"{path} is not a database of etcd, or is incomplete.")
@@ -100,17 +100,17 @@ class Database:
         found = self._entries_below(root, since) if root else _leaf_entries(inline) if inline is not None else iter(())
         yield from itertools.dropwhile(lambda entry: entry.key < since, found)
 
-    def applied(self) -> tuple[int, int]:
+    def read_index_and_revision(self) -> tuple[int, int]:
         """Return the raft index of the last applied entry (etcd's consistent index) and the revision of the last write.
 
         :raises DataError: the database is damaged.
         """
         try:
-            return self._applied()
+            return self._read_index_and_revision()
         except (struct.error, IndexError) as error:
             raise DataError(f"{self._path} is damaged: {error}.") from error
 
-    def _applied(self) -> tuple[int, int]:
+    def _read_index_and_revision(self) -> tuple[int, int]:
         """Read the applied raft index and the revision of the last write, without converting parse errors."""
         meta = {entry.key: entry.value for entry in self.entries(b"meta")}
         # If the last write deleted a key, a compaction may have removed its tombstone.
@@ -132,10 +132,12 @@ class Database:
                 return _BUCKET.unpack_from(entry.value)[0], inline
         return 0, None
 
-    def free(self) -> int:
+    def count_free_bytes(self) -> int:
         """Return the number of bytes in unused pages."""
         roots = [_BUCKET.unpack_from(entry.value)[0] for entry in self._entries_below(self._root)]
-        used = 2 + sum(size for root in (self._root, *filter(None, roots)) for _number, _kind, size in self._tree(root))
+        used = 2 + sum(
+            size for root in (self._root, *filter(None, roots)) for _number, _kind, size in self._walk_tree(root)
+        )
         return (self._pages - used) * self._page_size
 
     def verify(self) -> None:
@@ -147,12 +149,12 @@ class Database:
         is_used = bytearray(file_pages)
         roots = [_BUCKET.unpack_from(entry.value)[0] for entry in self._entries_below(self._root)]
         for root in (self._root, *filter(None, roots)):
-            for page, _kind, size in self._tree(root):
+            for page, _kind, size in self._walk_tree(root):
                 if page + size > file_pages or is_used[page]:
                     raise DataError(f"{self._path} is damaged: page {page} is not valid.")
                 is_used[page] = True
 
-    def _meta(self, position: int) -> tuple[int, ...]:
+    def _read_meta_page(self, position: int) -> tuple[int, ...]:
         """Return the fields of the meta page at a file offset, or an empty tuple if no intact meta page is there."""
         data = os.pread(self._file, _META.size + _META_CHECKSUM.size, position + _PAGE.size)
         if data[_META.size :] != _META_CHECKSUM.pack(meta_checksum(data[: _META.size])):
@@ -160,13 +162,13 @@ class Database:
         meta = _META.unpack_from(data)
         return meta if meta[:2] == (_MAGIC, _VERSION) else ()
 
-    def _tree(self, root: int) -> t.Iterator[tuple[int, int, int]]:
+    def _walk_tree(self, root: int) -> t.Iterator[tuple[int, int, int]]:
         """Yield the page number, type and size in pages of ``root`` and of all its descendants, in key order."""
         kind, size = self._kind_and_size(root)
         yield root, kind, size
         if kind == _BRANCH:
             for child in self._children(root, size):
-                yield from self._tree(child.page)
+                yield from self._walk_tree(child.page)
 
     def _kind_and_size(self, page: int) -> tuple[int, int]:
         """Return the type of a page (branch or leaf) and its size in pages."""

@@ -19,8 +19,8 @@ from .._core.errors import DataError
 from .._core.model import ObservedData, ObservedEndpoint
 from .._machine.files import list_directory
 from .._machine.progress import cpu_seconds, cpu_times, io_counters
-from .wal import frames, last_entry, segments
-from .wal_record import STATE, fields, message, number
+from .wal import last_entry, read_records, segments
+from .wal_record import STATE, as_integer, bytes_field, decode_fields
 
 # A server reads its data once when it starts, and once more after it has received a snapshot. These allowances are far
 # more than that needs. A server that exceeds them is assumed to be in a loop.
@@ -45,7 +45,7 @@ class Usage(t.NamedTuple):
     disk_bytes: int
 
 
-def usage_of(pid: int) -> Usage:
+def read_resource_usage(pid: int) -> Usage:
     """Read a process's CPU seconds, run queue seconds and bytes of disk I/O. Unreadable values are 0."""
     disk_bytes = 0
     with contextlib.suppress(OSError):
@@ -57,7 +57,7 @@ def usage_of(pid: int) -> Usage:
     return Usage(times.ran, times.waited, disk_bytes)
 
 
-def useful_work(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
+def measure_progress(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
     """Return a measure of a server's progress: the sum of CPU seconds, megabytes of disk I/O and megabytes received.
 
     CPU time and disk I/O are capped at what ``stored_bytes`` plus ``received_bytes`` can explain, so that a server in a
@@ -119,14 +119,16 @@ def stuck_term(data: ObservedData) -> int:
     if not data.initialised or received_size(data.path):
         return 0
     with contextlib.suppress(DataError, IndexError, OSError):
-        state = fields(message(collections.deque(frames(segments(data.wal_path)[-1], STATE), maxlen=1)[0], 3))
-        term, vote = number(state.get(1)), format(number(state.get(2)), "x")
+        state = decode_fields(
+            bytes_field(collections.deque(read_records(segments(data.wal_path)[-1], STATE), maxlen=1)[0], 3)
+        )
+        term, vote = as_integer(state.get(1)), format(as_integer(state.get(2)), "x")
         if 0 < last_entry(data.wal_path)[0] < term and vote != data.member_id:
             return term
     return 0
 
 
-def rejects_leader(term: int, others: t.Iterable[ObservedEndpoint]) -> bool:
+def is_term_of_healthy_member(term: int, others: t.Iterable[ObservedEndpoint]) -> bool:
     """Return whether a healthy endpoint in ``others`` reports the raft term ``term``.
 
     ``term`` is the result of ``stuck_term``, so 0 always returns false.

@@ -27,8 +27,8 @@ from .bolt import Database
 from .fence_record import read_record
 from .other_files import ASIDE, is_shared_data_directory, list_other_files
 from .restore_note import RESTORE_NOTE_FILE, read_restore_note
-from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
-from .wal_record import V2_REQUEST, Fields, fields, is_whole_raft_snapshot, message, number
+from .wal import entries, last_entry, loadable_snapshots, read_member_and_cluster_id, segments, segments_after
+from .wal_record import V2_REQUEST, Fields, as_integer, bytes_field, decode_fields, is_whole_raft_snapshot
 
 # --- Read the cluster's members from the data of one member ---
 #
@@ -40,7 +40,7 @@ _RAFT_SNAPSHOT_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap\Z")
 Node = t.Dict[str, t.Any]
 
 
-def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
+def find_newest_raft_snapshot(path: str, wal: str) -> tuple[int, str]:
     """Return the raft index and path of the newest raft snapshot that etcd would load, or ``(0, "")`` if there is none.
 
     A server that was killed while it took a raft snapshot may have left a file that is incomplete, or that the WAL does
@@ -67,7 +67,7 @@ def read_v2_store(snapshot: str) -> Node:
     """
     content = read_pinned(snapshot)
     try:
-        inner = fields(t.cast("bytes", fields(content)[2]))
+        inner = decode_fields(t.cast("bytes", decode_fields(content)[2]))
         root: Node = json.loads(t.cast("bytes", inner.get(1, b"{}")))["Root"]
     except (KeyError, TypeError, ValueError) as error:
         raise DataError(f"{snapshot} is not a valid snapshot.") from error
@@ -97,7 +97,7 @@ def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]
     return members
 
 
-def forgotten_promotion(path: str, wal: str, begin: int) -> int:
+def find_unstored_promotion_index(path: str, wal: str, begin: int) -> int:
     """Return the raft index of the last promotion in the WAL whose member the database lists as a learner, or else 0.
 
     ``path`` is the data directory. If the database cannot be read, all promotions count.
@@ -155,11 +155,16 @@ def _membership_changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str,
 
     The type is raft's ``ConfChangeType``, the ID is hexadecimal, and a missing context is ``b"{}"``.
     """
-    for entry in map(fields, entries(segments_after(wal, begin))):
-        index = number(entry.get(3))
-        if number(entry.get(1)) and index > begin:
-            change = fields(message(entry, 4))
-            yield index, number(change.get(2)), format(number(change.get(3)), "x"), message(change, 4) or b"{}"
+    for entry in map(decode_fields, entries(segments_after(wal, begin))):
+        index = as_integer(entry.get(3))
+        if as_integer(entry.get(1)) and index > begin:
+            change = decode_fields(bytes_field(entry, 4))
+            yield (
+                index,
+                as_integer(change.get(2)),
+                format(as_integer(change.get(3)), "x"),
+                bytes_field(change, 4) or b"{}",
+            )
 
 
 # --- Recognize damaged or outdated data from a server's log messages ---
@@ -235,9 +240,9 @@ def observe(
     data = ObservedData(path, wal, state, restored=noted.time, former_ids=former_ids, former_end=tuple(noted.end))
     data = dataclasses.replace(data, branches=noted.branches)
     try:
-        member_id, cluster_id = identity(wal)
+        member_id, cluster_id = read_member_and_cluster_id(wal)
         data = dataclasses.replace(data, member_id=member_id, cluster_id=cluster_id)
-        snapshot, snapshot_path = newest_snapshot(path, wal)
+        snapshot, snapshot_path = find_newest_raft_snapshot(path, wal)
         data = dataclasses.replace(data, snapshot_index=snapshot or None)
         if last_index:
             term, index = last_entry(wal)
@@ -248,7 +253,7 @@ def observe(
         if v2_requests or v2_keys:
             data = _with_v2_requests(data, snapshot_path, snapshot)
         if v2_requests:
-            data = dataclasses.replace(data, promotion_index=forgotten_promotion(path, wal, snapshot))
+            data = dataclasses.replace(data, promotion_index=find_unstored_promotion_index(path, wal, snapshot))
     except DataError as error:
         return dataclasses.replace(data, problem=str(error))
     except OSError as error:
@@ -347,7 +352,7 @@ def is_staging_path(path: str) -> bool:
     return path.endswith(f"{ASIDE}{_STAGING_SUFFIX}")
 
 
-def move_in(path: str) -> None:
+def move_staged_data_into_place(path: str) -> None:
     """Move the data in the staging directory of ``path`` to ``path``, which must have no data.
 
     The move is synced to disk.
@@ -395,7 +400,7 @@ def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] 
                 return ()  # the data that this restore has moved aside is gone
             with contextlib.suppress(DataError, IndexError, OSError):  # IndexError: there is no WAL file
                 at, ids, *_rest = read_restore_note(former)
-                cluster_id = identity(os.path.join(former, "member", "wal"))[1]
+                cluster_id = read_member_and_cluster_id(os.path.join(former, "member", "wal"))[1]
                 return (cluster_id, *(ids or _previous_cluster_ids(path, at, (*visited, former))))
     return ()
 
@@ -480,7 +485,7 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
     last, reads, writes = 0, False, False
     for index, request in _v2_entries(data.wal_path, begin):
         last = index
-        key = message(request, 3)
+        key = bytes_field(request, 3)
         if request[2] in _V2_READS or _V2_HIDDEN.match(key):
             reads = True
         elif request[2] != b"PUT" or not _V2_INTERNAL_PATH.match(key):
@@ -492,10 +497,10 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
 def _has_client_requests(wal: str) -> bool:
     """Return whether the WAL has a request that etcd does not write by itself, or more than one membership change."""
     changes = 0
-    for entry in map(fields, entries(segments(wal))):
-        if number(entry.get(1)):
+    for entry in map(decode_fields, entries(segments(wal))):
+        if as_integer(entry.get(1)):
             changes += 1  # a membership change; the first change adds the member itself
-        elif not _is_internal_request(fields(message(entry, 4))):
+        elif not _is_internal_request(decode_fields(bytes_field(entry, 4))):
             return True
     return changes > 1
 
@@ -505,24 +510,24 @@ def _is_internal_request(request: Fields) -> bool:
 
     A v2 read counts as internal, because the health checks of etcd 3.4 write reads to the WAL.
     """
-    inner = message(request, 2)
+    inner = bytes_field(request, 2)
     if inner in _V2_READS:
         return True
     if inner in _V2_METHODS:
-        return inner == b"PUT" and _V2_INTERNAL_PATH.match(message(request, 3)) is not None
-    if inner and not _is_internal_request(fields(inner)):
+        return inner == b"PUT" and _V2_INTERNAL_PATH.match(bytes_field(request, 3)) is not None
+    if inner and not _is_internal_request(decode_fields(inner)):
         return False
     return not request.keys() - _INTERNAL_FIELDS
 
 
 def _v2_entries(wal: str, begin: int) -> t.Iterator[tuple[int, Fields]]:
     """Yield the raft index and fields of each v2 request after the index ``begin``, even if a v3 request wraps it."""
-    for entry in map(fields, filter(V2_REQUEST.search, entries(segments_after(wal, begin)))):
-        index = number(entry.get(3))
-        if index > begin and not number(entry.get(1)):
-            request = fields(message(entry, 4))
+    for entry in map(decode_fields, filter(V2_REQUEST.search, entries(segments_after(wal, begin)))):
+        index = as_integer(entry.get(3))
+        if index > begin and not as_integer(entry.get(1)):
+            request = decode_fields(bytes_field(entry, 4))
             if request.get(2) not in _V2_METHODS:
-                request = fields(message(request, 2))
+                request = decode_fields(bytes_field(request, 2))
             if request.get(2) in _V2_METHODS:
                 yield index, request
 

@@ -56,7 +56,7 @@ def read_restore_note(data_dir: str) -> RestoreNote:
     return RestoreNote()
 
 
-def date_last_restore(data_dir: str, now: float) -> None:
+def set_last_restore_time(data_dir: str, now: float) -> None:
     """Set the time of the last restore's branches to ``now``, when the restored data takes effect.
 
     The previous cluster keeps serving while the data is prepared, and that period is part of its history.

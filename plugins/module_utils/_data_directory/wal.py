@@ -27,11 +27,11 @@ from .wal_record import (
     SNAPSHOT,
     STATE,
     Fields,
+    as_integer,
+    bytes_field,
     crc32c,
+    decode_fields,
     decode_frame_length,
-    fields,
-    message,
-    number,
 )
 
 _RECORD_HEAD_BYTES = 512  # enough for all fields of a record except an entry's data
@@ -60,7 +60,7 @@ def segments_after(wal: str, index: int) -> list[str]:
     return all_segments[first[-1] if first else 0 :]
 
 
-def identity(wal: str) -> tuple[str, str]:
+def read_member_and_cluster_id(wal: str) -> tuple[str, str]:
     """Return the hexadecimal member ID and cluster ID from the first WAL file in the directory ``wal``.
 
     :raises DataError: a WAL file is empty, or the first file has no metadata record with a valid checksum.
@@ -70,15 +70,15 @@ def identity(wal: str) -> tuple[str, str]:
     for segment in log_segments:
         if os.path.getsize(segment) == 0:
             raise DataError(f"{segment} is empty, so etcd would not start.")
-    records = frames(log_segments[0])
+    records = read_records(log_segments[0])
     checksum, metadata = next(records, {}), next(records, {})
     if checksum.get(1, 0) != CHECKSUM or metadata.get(1, 0) != METADATA:
         raise DataError(f"{log_segments[0]} is not a write-ahead log.")
-    data = message(metadata, 3)
-    if not data or crc32c(data, number(checksum.get(2))) != number(metadata.get(2)):
+    data = bytes_field(metadata, 3)
+    if not data or crc32c(data, as_integer(checksum.get(2))) != as_integer(metadata.get(2)):
         raise DataError(f"{log_segments[0]} is corrupt: the checksum of its metadata does not match.")
-    ids = fields(data)
-    return format(number(ids.get(1)), "x"), format(number(ids.get(2)), "x")
+    ids = decode_fields(data)
+    return format(as_integer(ids.get(1)), "x"), format(as_integer(ids.get(2)), "x")
 
 
 def last_entry(wal: str) -> tuple[int, int]:
@@ -91,8 +91,8 @@ def last_entry(wal: str) -> tuple[int, int]:
     for segment in reversed(segments(wal)):
         for record in _read_backwards(segment):
             if record.get(1) in (ENTRY, SNAPSHOT):
-                mark = fields(message(record, 3))
-                marks.append((number(mark.get(2)), number(mark.get(3 if record[1] == ENTRY else 1))))
+                mark = decode_fields(bytes_field(record, 3))
+                marks.append((as_integer(mark.get(2)), as_integer(mark.get(3 if record[1] == ENTRY else 1))))
                 if record[1] == ENTRY:
                     return max(reversed(marks), key=lambda mark: mark[1])
     return max([(0, 0), *reversed(marks)], key=lambda mark: mark[1])
@@ -105,13 +105,13 @@ def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
     """
     after = segments_after(wal, index)
     states = (record for segment in reversed(after) for record in _read_backwards(segment) if record.get(1) == STATE)
-    committed = number(fields(message(next(states, {}), 3)).get(3))
-    marks = (fields(message(record, 3)) for segment in after for record in frames(segment, SNAPSHOT))
-    recorded = {(number(mark.get(2)), number(mark.get(1))) for mark in marks}
+    committed = as_integer(decode_fields(bytes_field(next(states, {}), 3)).get(3))
+    marks = (decode_fields(bytes_field(record, 3)) for segment in after for record in read_records(segment, SNAPSHOT))
+    recorded = {(as_integer(mark.get(2)), as_integer(mark.get(1))) for mark in marks}
     return {(term, at) for term, at in recorded if at <= committed}
 
 
-def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
+def read_records(path: str, kind: int = 0) -> t.Iterator[Fields]:
     """Yield the decoded records of a WAL file, or only the records of the type ``kind`` unless that is 0.
 
     An incomplete last record is omitted. Only the first ``_RECORD_HEAD_BYTES`` bytes of each record are read.
@@ -123,11 +123,11 @@ def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
 
 def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
     """Yield the raft entries in these WAL files as encoded protobuf messages. Long entries are truncated."""
-    return (message(record, 3) for path in files for record in frames(path, ENTRY))
+    return (bytes_field(record, 3) for path in files for record in read_records(path, ENTRY))
 
 
 def _read_backwards(path: str) -> t.Iterator[Fields]:
-    """Yield the records of a WAL file like ``frames``, but last first."""
+    """Yield the records of a WAL file like ``read_records``, but last first."""
     starts = _frame_offsets(path)
     with open(path, "rb", opener=open_pinned) as stream:
         for start in reversed(starts):
@@ -138,7 +138,7 @@ def _read_record_head(stream: t.BinaryIO, start: int) -> Fields:
     """Decode the first ``_RECORD_HEAD_BYTES`` bytes of the record at the offset ``start``."""
     stream.seek(start)
     size, _padding = decode_frame_length(int.from_bytes(stream.read(8), "little"))
-    return fields(stream.read(min(size, _RECORD_HEAD_BYTES)))
+    return decode_fields(stream.read(min(size, _RECORD_HEAD_BYTES)))
 
 
 def _frame_offsets(path: str, kind: int = 0) -> t.Sequence[int]:

@@ -31,7 +31,7 @@ def decode_frame_length(length: int) -> tuple[int, int]:
     return length & ((1 << 56) - 1), (length >> 56) & 7 if length >> 63 else 0
 
 
-def frame(kind: int, data: bytes, before: int) -> bytes:
+def encode_frame(kind: int, data: bytes, before: int) -> bytes:
     """Build the frame for a record of the type ``kind`` that follows a record with the checksum ``before``."""
     checksum = before if kind == CHECKSUM else crc32c(data, before)
     record = encode_message({1: kind, 2: checksum, 3: data} if data else {1: kind, 2: checksum})
@@ -63,18 +63,18 @@ def filler_frame(before: int, after: int) -> bytes:
         index = _reverse_crc_table()[state >> 24]
         state = ((state ^ _CRC_TABLE[index]) << 8 & 0xFFFFFFFF) | index
     chosen = state ^ crc32c(text, before) ^ 0xFFFFFFFF
-    return frame(ENTRY, text + chosen.to_bytes(4, "little"), before)
+    return encode_frame(ENTRY, text + chosen.to_bytes(4, "little"), before)
 
 
-def fields(data: bytes) -> Fields:
+def decode_fields(data: bytes) -> Fields:
     """Decode the varints and byte strings of a protobuf message into a dictionary by field number.
 
     If ``data`` is truncated, so is the last field. Of a repeated field, only the last value is kept.
     """
-    return dict(parts(data))
+    return dict(iter_fields(data))
 
 
-def parts(data: bytes) -> t.Iterator[tuple[int, int | bytes]]:
+def iter_fields(data: bytes) -> t.Iterator[tuple[int, int | bytes]]:
     """Yield the field number and value of each varint and byte string in a protobuf message, including repetitions."""
     at, end = 0, len(data)
     while at < end:
@@ -107,12 +107,12 @@ def _decode_varint(data: bytes, at: int) -> tuple[int, int]:
     return value & ((1 << 64) - 1), at
 
 
-def number(value: int | bytes | None) -> int:
+def as_integer(value: int | bytes | None) -> int:
     """Return the value of a decoded protobuf field if it is an integer, and otherwise 0."""
     return value if isinstance(value, int) else 0
 
 
-def message(values: Fields, field: int) -> bytes:
+def bytes_field(values: Fields, field: int) -> bytes:
     """Return the byte string or encoded nested message in a field, or ``b""`` if the field holds neither."""
     value = values.get(field, b"")
     return value if isinstance(value, bytes) else b""
@@ -179,5 +179,5 @@ def _reverse_crc_table() -> t.Mapping[int, int]:
 
 def is_whole_raft_snapshot(data: bytes) -> bool:
     """Return whether ``data`` is a completely written raft snapshot file, by verifying its checksum."""
-    snapshot = fields(data)
-    return 2 in snapshot and fast_crc32c(message(snapshot, 2), 0) == number(snapshot.get(1))
+    snapshot = decode_fields(data)
+    return 2 in snapshot and fast_crc32c(bytes_field(snapshot, 2), 0) == as_integer(snapshot.get(1))

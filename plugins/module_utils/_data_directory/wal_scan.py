@@ -24,11 +24,11 @@ from .wal_record import (
     METADATA,
     SNAPSHOT,
     Fields,
+    as_integer,
+    bytes_field,
+    decode_fields,
     decode_frame_length,
     fast_crc32c,
-    fields,
-    message,
-    number,
 )
 
 _LENGTH_BYTES = 8
@@ -100,7 +100,7 @@ def read_entries(scan: Scan, stretch: Stretch, index: int) -> t.Iterator[Fields]
         file_number, start = divmod(location, 1 << _FILE_SHIFT)
         if file_number != loaded:
             loaded, content = file_number, read_file(scan.files[file_number])
-        yield fields(message(_decode_frame(content, start)[0], 3))
+        yield decode_fields(bytes_field(_decode_frame(content, start)[0], 3))
 
 
 class _Scanner:
@@ -140,7 +140,7 @@ class _Scanner:
                 return
             # The record that was found cannot be verified, but its checksum is the base for the records after it.
             record, start = _decode_frame(content, following)
-            self._checksum, self._is_resumed = number(record.get(2)), True
+            self._checksum, self._is_resumed = as_integer(record.get(2)), True
         if is_last and start == len(content) >= _FULL_FILE_BYTES:
             self._note_damage(f"the WAL file after {path} is missing")
 
@@ -149,7 +149,7 @@ class _Scanner:
         record, end = _decode_frame(content, 0)
         if record.get(1) != CHECKSUM:
             return 0
-        checksum = number(record.get(2))
+        checksum = as_integer(record.get(2))
         if self.current is not None and self._checksum != checksum:
             self._is_resumed = False
             self._note_damage(f"{path} does not continue the previous WAL file")
@@ -161,19 +161,19 @@ class _Scanner:
 
     def _accept(self, record: Fields, location: int) -> bool:
         """Add a record to the current stretch if the record is intact, and return whether it is."""
-        kind, data, checksum = number(record.get(1)), message(record, 3), number(record.get(2))
+        kind, data, checksum = as_integer(record.get(1)), bytes_field(record, 3), as_integer(record.get(2))
         if self._checksum is None or not METADATA <= kind <= SNAPSHOT:
             return False
-        content = fields(data) if kind in (ENTRY, SNAPSHOT) else {}
-        index = number(content.get(3 if kind == ENTRY else 1))
+        content = decode_fields(data) if kind in (ENTRY, SNAPSHOT) else {}
+        index = as_integer(content.get(3 if kind == ENTRY else 1))
         is_applied = kind == ENTRY and self.current is not None and self.current.last + 1 == index < self._applied_index
         if not is_applied and fast_crc32c(data, self._checksum) != checksum:
             return False
         self._checksum = checksum
         if kind == ENTRY:
-            self._add_entry(index, number(content.get(2)), location)
+            self._add_entry(index, as_integer(content.get(2)), location)
         elif kind == SNAPSHOT and index:
-            self._add_snapshot(index, number(content.get(2)))
+            self._add_snapshot(index, as_integer(content.get(2)))
         return True
 
     def _add_entry(self, index: int, term: int, location: int) -> None:
@@ -212,7 +212,7 @@ def _decode_frame(content: bytes, start: int) -> tuple[Fields, int]:
     record_start = start + _LENGTH_BYTES
     size, padding = decode_frame_length(int.from_bytes(content[start:record_start], "little"))
     end = record_start + size + padding
-    return fields(content[record_start : record_start + size]) if end <= len(content) else {}, end
+    return decode_fields(content[record_start : record_start + size]) if end <= len(content) else {}, end
 
 
 def _find_frame(content: bytes, start: int, end: int) -> int | None:

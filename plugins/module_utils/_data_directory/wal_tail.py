@@ -25,16 +25,16 @@ from .wal_record import (
     SNAPSHOT,
     V2_REQUEST,
     Fields,
+    as_integer,
+    bytes_field,
     crc32c,
+    decode_fields,
     decode_frame_length,
     encode_message,
     fast_crc32c,
-    fields,
     filler_frame,
-    message,
-    number,
 )
-from .wal_record import frame as record
+from .wal_record import encode_frame as record
 
 _READ_BLOCK_BYTES = 1 << 18  # how much is read at once, unless a single record is longer
 _MAX_RECORD_BYTES = 1 << 30  # a length field with a higher value is not valid
@@ -130,7 +130,7 @@ def find_start_position(log: str, index: int) -> tuple[Position, bytes]:
     return Position(names[-1], 0, 0, first[0].checksum), first[1].data
 
 
-def is_valid(log: str, position: Position) -> bool:
+def is_valid_position(log: str, position: Position) -> bool:
     """Return whether the WAL in the directory ``log`` still has the record at ``position``, with the same checksum.
 
     A crash of the machine can shorten the WAL.
@@ -217,21 +217,21 @@ def _frames(block: bytes) -> list[_Frame]:
         end = start + 8 + size + padding
         if not size or end > len(block):
             break
-        record = fields(block[start + 8 : start + 8 + min(size, _RECORD_HEAD_BYTES)])
-        frames.append(_Frame(start, end, number(record.get(1)), number(record.get(2)), message(record, 3)))
+        record = decode_fields(block[start + 8 : start + 8 + min(size, _RECORD_HEAD_BYTES)])
+        frames.append(_Frame(start, end, as_integer(record.get(1)), as_integer(record.get(2)), bytes_field(record, 3)))
         start = end
     return frames
 
 
-def entries(records: bytes) -> t.Iterator[tuple[int, int]]:
+def entry_indexes_and_terms(records: bytes) -> t.Iterator[tuple[int, int]]:
     """Yield the raft index and term of each entry in a block of WAL records.
 
     Fillers count as entries with the index 0 and the term 0.
     """
     for frame in _frames(records):
         if frame.kind == ENTRY:
-            entry = fields(frame.data)
-            yield number(entry.get(3)), number(entry.get(2))
+            entry = decode_fields(frame.data)
+            yield as_integer(entry.get(3)), as_integer(entry.get(2))
 
 
 def adapt_for_replay(
@@ -249,13 +249,13 @@ def adapt_for_replay(
     parts, begin = [], 0
     has_former = V2_REQUEST.search(records) is not None
     for frame in _frames(records) if keeps or metadata in records or has_former else ():
-        entry = fields(frame.data) if frame.kind == ENTRY else {}
+        entry = decode_fields(frame.data) if frame.kind == ENTRY else {}
         if entry and keeps and frame.end - frame.start > _RECORD_HEAD_BYTES:
-            entry = fields(message(fields(records[frame.start + 8 : frame.end]), 3))
-        is_former = has_former and not entry.get(1) and 2 in fields(message(entry, 4))
+            entry = decode_fields(bytes_field(decode_fields(records[frame.start + 8 : frame.end]), 3))
+        is_former = has_former and not entry.get(1) and 2 in decode_fields(bytes_field(entry, 4))
         if is_former or frame.kind == METADATA or (entry and keeps and not keeps(entry)):
             empty = encode_message(
-                {1: 0, 2: number(entry.get(2)), 3: number(entry.get(3))}
+                {1: 0, 2: as_integer(entry.get(2)), 3: as_integer(entry.get(3))}
             )  # etcd skips it if the index is 0
             parts += [records[begin : frame.start], record(ENTRY, empty, before)]
             parts.append(filler_frame(crc32c(empty, before), frame.checksum))
@@ -276,7 +276,7 @@ def _written_frames(block: bytes, before: int) -> list[_Frame]:
     last = frames[-1]
     if any(block[last.end : last.end + _LENGTH.size]):
         return frames
-    data = message(fields(block[last.start + 8 : last.end]), 3)
+    data = bytes_field(decode_fields(block[last.start + 8 : last.end]), 3)
     previous = frames[-2].checksum if len(frames) > 1 else before
     return frames if fast_crc32c(data, previous) == last.checksum else frames[:-1]
 
@@ -295,14 +295,14 @@ def _build_new_records(
     first, last, term = 0, reached, 0
     for frame in frames:
         if frame.kind == SNAPSHOT:
-            index = number(fields(frame.data).get(1))
+            index = as_integer(decode_fields(frame.data).get(1))
             if index > last:
                 raise Gap(f"the member received a snapshot with the index {index} from its leader")
             parts += [block[begin : frame.start], filler_frame(before, frame.checksum)]
             begin = frame.end
         elif frame.kind == ENTRY:
-            entry = fields(frame.data)
-            index, term = number(entry.get(3)), number(entry.get(2))
+            entry = decode_fields(frame.data)
+            index, term = as_integer(entry.get(3)), as_integer(entry.get(2))
             if index > last + 1:
                 raise Gap(f"the entries between {last} and {index} are missing")
             first, last = min(first or index, index), max(index, raft)

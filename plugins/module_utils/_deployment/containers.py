@@ -20,7 +20,7 @@ from .._core.errors import ServiceError
 from .._core.image_name import ImageName
 from .._core.model import RunCommand
 from .._core.settings.container_mappings import container_labels
-from .._machine.trust import privilege_drop_for
+from .._machine.trust import privilege_drop_prefix
 
 LABEL = "quorum.etcd.service"
 STOP_GRACE_SECONDS = 30  # how long etcd may take to stop before it is killed
@@ -78,13 +78,13 @@ class Engine:
             return None
         return Container(pid=int(words[0]), image=_full_image_id(words[1]))
 
-    def unmanaged(self, *, stopped: bool = False) -> list[dict[str, t.Any]]:
+    def list_unmanaged_containers(self, *, stopped: bool = False) -> list[dict[str, t.Any]]:
         """Return the ``inspect`` output of the running containers that lack the collection's label."""
         code, out, _problem = self.call("ps", "--quiet", "--no-trunc", *(["--all"] if stopped else []))
-        found = self.described(*out.split()) if code == 0 and out.strip() else []
+        found = self.inspect_containers(*out.split()) if code == 0 and out.strip() else []
         return [container for container in found if LABEL not in container_labels(container)]
 
-    def described(self, *containers: str) -> list[dict[str, t.Any]]:
+    def inspect_containers(self, *containers: str) -> list[dict[str, t.Any]]:
         """Return the ``inspect`` output of containers (names or IDs), running or not, omitting missing containers."""
         _code, out, _problem = self.call("inspect", "--type=container", *containers)
         return list(json.loads(out.strip() or "[]"))
@@ -99,20 +99,20 @@ class Engine:
         :raises ServiceError: the engine reports an error.
         """
         if self.can_set_restart_policy():
-            self._do("update", f"--restart={policy}", container)
+            self._call_checked("update", f"--restart={policy}", container)
 
     def start_container(self, container: str) -> None:
         """Start an existing container."""
-        self._do("start", container)
+        self._call_checked("start", container)
 
     def stop_container(self, container: str) -> None:
         """Stop a container. The engine kills it if it has not exited after ``STOP_GRACE_SECONDS``.
 
         :raises ServiceError: the container does not stop.
         """
-        self._do("stop", f"--time={STOP_GRACE_SECONDS}", container, timeout=STOP_GRACE_SECONDS + 10)
+        self._call_checked("stop", f"--time={STOP_GRACE_SECONDS}", container, timeout=STOP_GRACE_SECONDS + 10)
 
-    def _do(self, verb: str, *words: str, timeout: float = CALL_TIMEOUT_SECONDS) -> None:
+    def _call_checked(self, verb: str, *words: str, timeout: float = CALL_TIMEOUT_SECONDS) -> None:
         """Run a subcommand of the engine, and raise ``ServiceError`` if it fails."""
         code, out, problem = self.call(verb, *words, timeout=timeout)
         if code:
@@ -158,18 +158,18 @@ class Engine:
             wanted = ImageName.parse(name)
         except ValueError:
             return ""
-        image, digests = self._inspect(wanted.tagged)
+        image, digests = self._inspect_image(wanted.tagged)
         return "" if wanted.digest and wanted.digest not in digests else image
 
-    def fetched(self, name: ImageName) -> str:
+    def pulled_image_id(self, name: ImageName) -> str:
         """Return the ID of the local image with this name's digest, or its tag if not pinned, or an empty string."""
-        return self._inspect(name.pullable)[0]
+        return self._inspect_image(name.pullable)[0]
 
     def digests(self, image: str) -> tuple[str, ...]:
         """Return the repository digests (``sha256:...``) of a local image, or nothing if the image is missing."""
-        return self._inspect(image)[1]
+        return self._inspect_image(image)[1]
 
-    def _inspect(self, image: str) -> tuple[str, tuple[str, ...]]:
+    def _inspect_image(self, image: str) -> tuple[str, tuple[str, ...]]:
         """Return the ID and the repository digests (``sha256:...``) of a local image."""
         row = "{{.Id}}{{range .RepoDigests}}\t{{.}}{{end}}"
         code, out, _problem = self.call("image", "inspect", f"--format={row}", image)
@@ -178,13 +178,13 @@ class Engine:
             return "", ()
         return _full_image_id(identifier), tuple(digest.rpartition("@")[2] for digest in digests)
 
-    def storage(self) -> str:
+    def storage_directory(self) -> str:
         """Return the directory in which the engine stores its images, or an empty string if that is unknown."""
         field = {"docker": "{{.DockerRootDir}}", "podman": "{{.Store.GraphRoot}}"}[self.name]
         code, out, _problem = self.call("info", f"--format={field}")
         return out.strip() if code == 0 else ""
 
-    def version(self, image: str) -> tuple[str, str]:
+    def read_etcd_version(self, image: str) -> tuple[str, str]:
         """Run ``etcd --version`` in a temporary container of an image, and return the pair (version, error output).
 
         If etcd does not run on this machine, the version is empty. Otherwise the error output is empty.
@@ -274,11 +274,11 @@ class ReleaseBinaries:
         """
         image = self._image(release)
         if image is not None:
-            return self._engine.version(image)[0] if self._engine and image else ""
+            return self._engine.read_etcd_version(image)[0] if self._engine and image else ""
         # With a shell in between, a binary that cannot be executed causes an exit code instead of an exception.
         binary = os.path.join(release, "etcd")
         command = ["/bin/sh", "-c", f'{_ALLOW_ARM64} exec "$0" --version', binary]
-        code, out, _problem = self._run([*privilege_drop_for(binary), *command])
+        code, out, _problem = self._run([*privilege_drop_prefix(binary), *command])
         return _parse_version_output(out) if code == 0 else ""
 
     def _image(self, release: str) -> str | None:

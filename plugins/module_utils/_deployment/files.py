@@ -49,7 +49,7 @@ from .._core.settings import etcdctl_wrapper as _etcdctl_wrapper
 from .._core.settings.certificate_names import TLS, is_ca_file, managed_files
 from .._core.settings.envfile import parse, render_quoted
 from .._core.settings.unit import DIGEST, in_container
-from .._core.text import printable
+from .._core.text import escape_unprintable
 from .._machine.files import (
     list_directory,
     read_text,
@@ -62,7 +62,7 @@ from .._machine.files import (
 from .._machine.locks import directory_lock
 from .._machine.pinned_paths import open_pinned
 from .._machine.service_user import make_public_directory
-from .._machine.trust import is_changeable
+from .._machine.trust import is_changeable_by_others
 from .host_tool.launcher import COMMAND as AWAY
 from .host_tool.launcher import DrainCommand
 from .package_guard import RPM_SCRIPTS_DIRECTORY, PackageGuard
@@ -82,7 +82,8 @@ def note_change(config_dir: str, text: str, now: float, run: str | None = None) 
     full disk, are ignored.
     """
     path = os.path.join(config_dir, CHANGE_LOG)
-    line = f"{dt.datetime.fromtimestamp(now, dt.timezone.utc):{_TIMESTAMP_FORMAT}} {printable(' '.join(text.split()))}"
+    moment = dt.datetime.fromtimestamp(now, dt.timezone.utc)
+    line = f"{moment:{_TIMESTAMP_FORMAT}} {escape_unprintable(' '.join(text.split()))}"
     line += f" [run {run}]" if run else ""
     lines = [*read_text(path).splitlines(), line][-_MAX_LOGGED_CHANGES:]
     with contextlib.suppress(OSError):
@@ -278,8 +279,8 @@ class Files:
             unmanaged=self.has_other_environment(),
             past_changes=past_changes(self.config_dir),
             guarded=guard is None or not self._lacks_guard(guard),
-            package=guard.threat() if guard is not None else "",
-            away=environment is None or self.away is None or not self.away.missing(),
+            package=guard.find_harmful_package() if guard is not None else "",
+            away=environment is None or self.away is None or not self.away.is_outdated(),
         )
 
     def write_environment(self, environment: t.Mapping[str, str], dialect: _environment.Dialect | None = None) -> bool:
@@ -334,18 +335,18 @@ class Files:
 
     def _lacks_guard(self, guard: PackageGuard) -> bool:
         """Return whether a file of the package guard is missing, outdated or changeable by another user."""
-        return guard.missing() or any(map(_is_untrusted, guard.files))
+        return guard.is_outdated() or any(map(_is_untrusted, guard.files))
 
-    def write_away(self) -> bool:
+    def install_host_tool(self) -> bool:
         """Install the host tool and the launcher that drains the server, if either is missing or outdated."""
-        if self.away is None or not self.away.missing():
+        if self.away is None or not self.away.is_outdated():
             return False
         with reporting_os_errors(self.away.path, "written", DataError):
             if not self.dry:
                 self.away.write()
         return True
 
-    def link_release(self, target: str) -> bool:
+    def select_release(self, target: str) -> bool:
         """Select the release to run: point the release link to a directory, or write an image to ``container.env``.
 
         For a plain image name, the image ID and the container's user are looked up and stored with the name. With
@@ -440,12 +441,12 @@ class Files:
 
     def previous(self) -> PreviousFiles | None:
         """Return the configuration that an unfinished update replaced, or ``None`` without a trusted ``previous/``."""
-        return self._saved(_current_or_legacy_path(self.config_dir, PREVIOUS))
+        return self._read_saved_files(_current_or_legacy_path(self.config_dir, PREVIOUS))
 
-    def former(self) -> PreviousFiles | None:
+    def read_pre_adoption_files(self) -> PreviousFiles | None:
         """Return the saved configuration from before the adoption, or ``None`` if there is none or it is untrusted."""
         previous = self.previous()
-        return previous if previous is not None and previous.unmanaged else self._saved(self.path(ADOPTED))
+        return previous if previous is not None and previous.unmanaged else self._read_saved_files(self.path(ADOPTED))
 
     def reopen_adoption(self) -> None:
         """Rename ``adopted/`` back to ``previous/``, so that the adoption can be rolled back like a failed update.
@@ -459,7 +460,7 @@ class Files:
                 os.rename(self.path(ADOPTED), self.path(PREVIOUS))
                 sync(self.config_dir)
 
-    def _saved(self, previous: str) -> PreviousFiles | None:
+    def _read_saved_files(self, previous: str) -> PreviousFiles | None:
         """Read the saved configuration in the directory ``previous``. Return ``None`` if it is missing or untrusted."""
         if is_untrusted_record(previous):
             return None
@@ -489,12 +490,12 @@ class Files:
         """
         previous = self.previous()
         if previous is not None and previous.unmanaged:
-            self._remove_all()
+            self._remove_main_files()
             return previous
         if previous is None or previous.environment is None:
             raise DataError(f"{self.path(PREVIOUS)} holds nothing to restore.")
         if previous.release is not None:
-            self.link_release(previous.release)
+            self.select_release(previous.release)
         self._write(ENVIRONMENT, previous.environment, 0o640)
         return previous
 
@@ -540,9 +541,9 @@ class Files:
         removed = [self.drop_bootstrap(), self.drop_previous(), self._remove_directories()]
         if not keep_certificates:
             removed.append(self._remove_certificates())
-        return self._remove_all() or any(removed)
+        return self._remove_main_files() or any(removed)
 
-    def end_adoption(self, environment: t.Mapping[str, str]) -> None:
+    def remove_after_reverted_adoption(self, environment: t.Mapping[str, str]) -> None:
         """Remove the collection's files after a server has returned to the unit that it had before its adoption.
 
         ``adopted/`` is first renamed back to ``previous/``, which is removed last, so that the next run can continue
@@ -552,7 +553,7 @@ class Files:
         self.drop_bootstrap()
         self._remove_directories()
         self._remove_certificates(used=environment.values())
-        self._remove_all()
+        self._remove_main_files()
         self.drop_previous()
 
     def _remove_directories(self) -> bool:
@@ -600,7 +601,7 @@ class Files:
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         return os.path.isdir(previous) and not is_untrusted_record(previous)
 
-    def sweep(self) -> None:
+    def remove_temporary_files(self) -> None:
         """Remove the temporary files that a killed run has left in the configuration directory."""
         names = (
             CHANGE_LOG,
@@ -617,7 +618,7 @@ class Files:
         ours = tuple(f".{name}." for name in names)
         self._remove(self.path(name) for name in list_directory(self.config_dir) if name.startswith(ours))
 
-    def _remove_all(self) -> bool:
+    def _remove_main_files(self) -> bool:
         """Remove the environment, release, change log, etcdctl wrapper, package guard and launcher.
 
         Nothing is removed if another tool has written ``etcd.env``.
@@ -672,7 +673,7 @@ def _is_link_to(link: str, target: str) -> bool:
 def _is_untrusted(path: str) -> bool:
     """Return whether this process is root and another user can change ``path`` itself."""
     with contextlib.suppress(OSError):  # reading the file reports the error
-        return os.geteuid() == 0 and is_changeable(path)
+        return os.geteuid() == 0 and is_changeable_by_others(path)
     return False
 
 

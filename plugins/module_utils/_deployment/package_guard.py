@@ -118,11 +118,11 @@ class PackageGuard:
             exception = os.path.join(root, "etc/needrestart/conf.d", f"{name}.conf")
             self.files[exception] = (_NEEDRESTART_EXCLUSION.format(re.escape(service)), 0o644)
 
-    def missing(self) -> bool:
+    def is_outdated(self) -> bool:
         """Return whether any guard file that this machine needs is missing or has different content."""
         return _any_file_differs(self.files)
 
-    def threat(self) -> str:
+    def find_harmful_package(self) -> str:
         """Return the name of an installed package whose scripts could harm the server, or an empty string.
 
         A Debian package that was removed but not purged still has its ``postrm`` script. Without dpkg, the guard cannot

@@ -67,7 +67,7 @@ class ProcfileService(Service):
 
         ``enabled`` equals ``exists``, because an entry cannot be disabled.
         """
-        runner, server = self._find()
+        runner, server = self._find_runner_and_server()
         exists = self.unit() is not None
         return ObservedService(
             name=self.name,
@@ -159,7 +159,7 @@ class ProcfileService(Service):
                 remedy="Install honcho (`pip install honcho`), or set another runner or its absolute path.",
             )
         with self._locked(self.name):
-            if any(self._find()):
+            if any(self._find_runner_and_server()):
                 return
             os.makedirs(os.path.dirname(self.log_path), exist_ok=True)
             remove_file(self.pid_path)
@@ -168,7 +168,7 @@ class ProcfileService(Service):
             inner = 'echo $$ >"$0.new" && mv "$0.new" "$0" && exec "$@"'
             outer = 'log=$1; shift; : >>"$log" || exit; setsid "$@" </dev/null >>"$log" 2>&1 & :'
             code, _out, problem = self._run(
-                ["/bin/sh", "-c", outer, "sh", os.path.abspath(self.log_path), *self._clean_environment(),
+                ["/bin/sh", "-c", outer, "sh", os.path.abspath(self.log_path), *self._build_env_prefix(),
                  "/bin/sh", "-c", inner, os.path.abspath(self.pid_path), os.path.abspath(runner), "start", self.name],
                 cwd=self._directory,
             )  # fmt: skip
@@ -194,7 +194,7 @@ class ProcfileService(Service):
             belongs to another user or survives SIGKILL.
         """
         for _attempt in range(3):  # a runner that was just starting may have gone on to start etcd
-            runner, server = self._find()
+            runner, server = self._find_runner_and_server()
             if not runner and not server:
                 break
             whole = self._find_shared_runner(server)
@@ -238,7 +238,7 @@ class ProcfileService(Service):
 
     # --- Finding the processes ---
 
-    def _find(self) -> tuple[int, int]:
+    def _find_runner_and_server(self) -> tuple[int, int]:
         """Return the PIDs of the runner and of etcd. A PID is 0 if that process is not running."""
         runner = self._read_pid_file()
         if not self._is_runner(runner):
@@ -247,9 +247,9 @@ class ProcfileService(Service):
             for pid in _process.descendants(runner, root=self._root):
                 if self._is_alive(pid) and _process.is_etcd(pid, root=self._root):
                     return runner, pid
-        return runner, self._orphan()
+        return runner, self._find_orphaned_server()
 
-    def _orphan(self) -> int:
+    def _find_orphaned_server(self) -> int:
         """Search all processes for this entry's etcd, which can outlive its runner, and return its PID, or 0."""
         program = (self.unit() or "").split()[-1:]
         for pid in _process.all_pids(root=self._root):
@@ -307,7 +307,7 @@ class ProcfileService(Service):
 
     # --- Starting and stopping ---
 
-    def _clean_environment(self) -> list[str]:
+    def _build_env_prefix(self) -> list[str]:
         """Return an ``env`` prefix that keeps the runner from inheriting etcd's variables, and marks its entry."""
         inherited = sorted(name for name in os.environ if name.startswith(("ETCD_", "QUORUM_")))
         unset = [word for name in inherited for word in ("-u", name)]

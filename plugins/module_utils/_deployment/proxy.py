@@ -21,7 +21,7 @@ from .._machine.files import read_bytes
 from . import stateless as _stateless
 
 
-def run(
+def ensure_running(
     world: _stateless.ServiceContext,
     unit: str,
     listen: tuple[str, int],
@@ -39,7 +39,7 @@ def run(
     :raises Refused: the service belongs to another tool.
     """
     _check_addresses(unit, listen)
-    return _stateless.run(world, unit, _credential_digests(world, unit), listen, timeout=timeout)
+    return _stateless.ensure_running(world, unit, _credential_digests(world, unit), listen, timeout=timeout)
 
 
 def _check_addresses(unit: str, listen: tuple[str, int]) -> None:

@@ -24,11 +24,11 @@ import stat
 import typing as t
 
 from .._core.errors import DataError
-from .._core.model import DataMove, decode, encode, size_text
+from .._core.model import DataMove, decode, encode, format_size
 from .._data_directory.datadir import move_aside
 from .._data_directory.fence_record import FILE_NAME as FENCE_RECORD
 from .._data_directory.restore_note import RESTORE_NOTE_FILE
-from .._data_directory.wal import identity, last_entry
+from .._data_directory.wal import last_entry, read_member_and_cluster_id
 from .._machine.files import (
     list_directory_strict,
     nearest_existing_directory,
@@ -43,7 +43,7 @@ from .._machine.files import (
 from .._machine.locks import try_lock
 from .._machine.mounts import is_below, missing_mounts, parse_mountinfo
 from .._machine.pinned_paths import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
-from .._machine.service_user import Owner, make_directory, refuse_non_root_link
+from .._machine.service_user import Owner, ensure_private_directory, refuse_non_root_link
 from .data_locations import MOUNTS_UNREADABLE, SNAP_DIRECTORY, DataDirectories
 
 _MOVES_FILE = "moves.json"
@@ -75,18 +75,20 @@ def plan_moves(before: DataDirectories, after: DataDirectories, previous: str) -
         copied = _mount_point(nearest_existing_directory(source)) != mount
         is_ours = {source, target} in [{move.path, move.target} for move in begun]
         size = _total_size(source) if copied else 0
-        problem = _obstacle(source, target) or ("" if is_ours else _describe_blocking_files(target, before, after))
+        problem = _describe_unusable_target(source, target) or (
+            "" if is_ours else _describe_blocking_files(target, before, after)
+        )
         if copied and not problem:
             # Data that a killed run has already copied needs no more space.
             needed[mount] = needed.get(mount, _RESERVE_BYTES) + size - (_total_size(target) if is_ours else 0)
             free = shutil.disk_usage(there).free
             if free < needed[mount]:
-                problem = f"{there} has {size_text(free)} free, and {size_text(needed[mount])} are needed"
+                problem = f"{there} has {format_size(free)} free, and {format_size(needed[mount])} are needed"
         found.append(DataMove(source, target, size, copied, problem))
     return tuple(found)
 
 
-def _obstacle(source: str, target: str) -> str:
+def _describe_unusable_target(source: str, target: str) -> str:
     """Return why ``target`` is unusable, or an empty string."""
     missing = missing_mounts([target])
     unmounted = [point for point in missing or () if is_below(target, point)]
@@ -117,7 +119,7 @@ def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> st
     """
     place, present = (after.log, before.log) if before.data == after.data else (after.data, before.data)
     with contextlib.suppress(DataError, OSError, IndexError):
-        if identity(before.log) == identity(after.log):
+        if read_member_and_cluster_id(before.log) == read_member_and_cluster_id(after.log):
             if last_entry(after.log) <= last_entry(before.log):
                 return (
                     f"{place} already has a copy of the data. You can remove that copy, because the run makes its own"
@@ -188,7 +190,7 @@ def mirror_data(
         with reporting_os_errors(os.path.join(previous, _MOVES_FILE), "written", DataError):
             write_atomically(os.path.join(previous, _MOVES_FILE), json.dumps([encode(move) for move in found]), 0o644)
     for source, target in zip(before.all, after.all):
-        make_directory(target, owner, owns_parent=os.path.dirname(target) == os.path.dirname(after.log))
+        ensure_private_directory(target, owner, owns_parent=os.path.dirname(target) == os.path.dirname(after.log))
         if source != target:
             with reporting_os_errors(target, "prepared", DataError):
                 _copy_attributes(source, target)
@@ -217,7 +219,7 @@ def describe_progress(previous: str) -> str:
     with contextlib.suppress(OSError):  # a file is renamed when its copy is complete
         for move in copies:
             size += sum(os.path.getsize(os.path.join(move.target, name)) for name in _entry_names(move.target))
-    return f"{size_text(size)} of {size_text(sum(move.size for move in copies))}" if copies else ""
+    return f"{format_size(size)} of {format_size(sum(move.size for move in copies))}" if copies else ""
 
 
 @contextlib.contextmanager
@@ -316,7 +318,7 @@ def clean_up_moves(present: DataDirectories, previous: str, now: float) -> list[
                 aside = move_aside(left, now=now)
                 done += [f"move the former data in {left} aside to {aside}"] if aside else []
             elif has_moved or move.path in present.directories:
-                _remove(left)
+                _remove_unused_directory(left)
     if begun:
         with reporting_os_errors(os.path.join(previous, _MOVES_FILE), "removed", DataError):
             os.unlink(os.path.join(previous, _MOVES_FILE))
@@ -333,7 +335,7 @@ def _is_behind_unsafe_link(directory: str) -> bool:
         return isinstance(error, (DataError, UnsafeLinkError))
 
 
-def _remove(directory: str) -> None:
+def _remove_unused_directory(directory: str) -> None:
     """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty."""
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
         for name in _entry_names(pinned):

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._client.gateway import json_object
+from .._client.gateway import parse_json_object
 from .._core.settings.environment import SECRETS
 
 MAX_LINES = 20
@@ -40,7 +40,7 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
     return tuple(lines[number] for number in sorted({*severe, *tail}))
 
 
-def summary(lines: t.Sequence[str]) -> str:
+def summarize_failure(lines: t.Sequence[str]) -> str:
     """Return the message that best explains a failure, or an empty string if no line qualifies."""
     causes = [line for line in lines if any(cause in str(_parse_line(line).get("error")) for cause in _ROOT_CAUSES)]
     repetitions = {f"panic: {_parse_line(line).get('msg')}" for line in lines if _level(line) == "panic"}
@@ -56,9 +56,9 @@ def summary(lines: t.Sequence[str]) -> str:
 
 
 def fatal_error(lines: t.Sequence[str]) -> str:
-    """Return the ``summary`` of the log lines that report an exit of the server, or an empty string."""
+    """Return the ``summarize_failure`` of the log lines that report an exit of the server, or an empty string."""
     fatal = [line for line in lines if _level(line) in _FATAL_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)]
-    return summary(relevant_lines(fatal))
+    return summarize_failure(relevant_lines(fatal))
 
 
 def _level(line: str) -> str:
@@ -73,4 +73,4 @@ def _is_severe(line: str) -> bool:
 
 def _parse_line(line: str) -> dict[str, t.Any]:
     """Parse the JSON object in a log line. Return an empty dictionary if the line has no such object."""
-    return json_object("".join(line.partition("{")[1:])) or {}
+    return parse_json_object("".join(line.partition("{")[1:])) or {}

@@ -40,7 +40,7 @@ def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]
     return variables
 
 
-def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ...]:
+def find_changed_files(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ...]:
     """Return the paths of the CA files and token keys that have changed since a process was started.
 
     A file that lacks either digest counts as unchanged. ``on_host`` translates a path in the settings to the path on

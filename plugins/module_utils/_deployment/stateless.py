@@ -21,10 +21,10 @@ import typing as t
 from .._core.address import bracketed
 from .._core.errors import InvalidInput, Refused, ServerFailed
 from .._core.model import Clock
-from .._core.settings.unit import DIGEST, is_stateless_unit
+from .._core.settings.unit import DIGEST, is_managed_stateless_unit
 from .._machine import process as _process
 from .._machine.files import read_text, remove_file, reporting_os_errors, write_atomically
-from .._machine.systemd.jobs import queued_text
+from .._machine.systemd.jobs import describe_awaited_units
 from .._machine.waiting import attempts
 from .service import Service
 
@@ -60,7 +60,7 @@ def observe(pid: int, *, root: str = "/proc") -> Running | None:
     return Running(pid, environment.get(DIGEST, ""), path.endswith(_process.DELETED_SUFFIX))
 
 
-def accepts(host: str, port: int) -> bool:
+def accepts_connections(host: str, port: int) -> bool:
     """Return whether a TCP connection to this address succeeds within 1 s. A wildcard address is tested on loopback."""
     target = {"0.0.0.0": "127.0.0.1", "::": "::1", "": "127.0.0.1"}.get(host, host)
     try:
@@ -72,7 +72,7 @@ def accepts(host: str, port: int) -> bool:
 
 @dataclasses.dataclass
 class Outcome:
-    """The result of ``run`` or ``remove``.
+    """The result of ``ensure_running`` or ``remove``.
 
     ``actions`` lists what was done, or would be done in check mode: ``define``, ``enable``, ``restart`` or ``remove``.
     ``before`` and ``after`` are the contents of the unit, or ``None`` without a unit.
@@ -90,17 +90,17 @@ class ServiceContext:
 
     service: Service
     observe: t.Callable[[int], Running | None] = observe
-    accepts: t.Callable[[str, int], bool] = accepts
+    accepts: t.Callable[[str, int], bool] = accepts_connections
     clock: Clock = time
     dry: bool = False
 
     @property
-    def kept(self) -> str:
+    def unit_backup_path(self) -> str:
         """The path ``UNIT.previous`` of the last working unit. It exists during a restart and after a killed run."""
         return f"{self.service.path}.previous"
 
 
-def run(
+def ensure_running(
     world: ServiceContext,
     unit: str,
     read: bytes,
@@ -129,15 +129,15 @@ def run(
     _refuse_unmanaged(world.service, previous, process)
     ran = process is not None and observed.state == "active"
     current = Running(observed.main_pid, digest, replaced=False)
-    served = read_text(world.kept) or (previous if ran else None)
-    stale = not ran or previous != stamped_unit or process != current or os.path.exists(world.kept)
+    served = read_text(world.unit_backup_path) or (previous if ran else None)
+    stale = not ran or previous != stamped_unit or process != current or os.path.exists(world.unit_backup_path)
     wanted = {"define": previous != stamped_unit, "enable": not observed.enabled, "restart": stale}
     outcome = Outcome([name for name, needed in wanted.items() if needed], previous, stamped_unit, observed.main_pid)
     if world.dry:
         return outcome
     if stale and served:
-        with reporting_os_errors(world.kept, "written"):
-            write_atomically(world.kept, served, 0o644)
+        with reporting_os_errors(world.unit_backup_path, "written"):
+            write_atomically(world.unit_backup_path, served, 0o644)
     world.service.write_unit(stamped_unit)  # even if unchanged, as systemd may not have loaded it yet
     world.service.enable()
     if stale:
@@ -168,8 +168,8 @@ def _raise_if_queued(service: Service) -> None:
     observed = service.observed()
     if observed.queued:
         raise ServerFailed(
-            f"{service.name} has not started yet: systemd waits for {queued_text(observed.queued_behind)}. The start "
-            "stays queued.",
+            f"{service.name} has not started yet: systemd waits for "
+            f"{describe_awaited_units(observed.queued_behind)}. The start stays queued.",
             log=[],
         )
 
@@ -199,7 +199,7 @@ def _refuse_unmanaged(service: Service, unit: str | None, process: Running | Non
 
     Without a ``unit``, a ``process`` that lacks the digest variable was started from a unit in another directory.
     """
-    if not is_stateless_unit(unit) if unit else process is not None and not process.digest:
+    if not is_managed_stateless_unit(unit) if unit else process is not None and not process.digest:
         raise Refused(
             f"Another tool has set up {service.name}.service on this host. It was not changed.",
             remedy=f"If nothing needs it, run `systemctl disable --now {service.name}` and remove its unit. Otherwise "
@@ -209,8 +209,8 @@ def _refuse_unmanaged(service: Service, unit: str | None, process: Running | Non
 
 def _remove_unit_backup(world: ServiceContext) -> None:
     """Remove the backup of the last working unit."""
-    with reporting_os_errors(world.kept, "removed"):
-        remove_file(world.kept)
+    with reporting_os_errors(world.unit_backup_path, "removed"):
+        remove_file(world.unit_backup_path)
 
 
 def add_digest(unit: str, loaded: bytes = b"") -> tuple[str, str]:

@@ -22,12 +22,12 @@ from .._core.settings.unit import split_words, start_overrides
 from .._machine import process as _process
 from .._machine.files import modification_time, read_text
 from .._machine.reboot import drained_until
-from .._machine.systemd.jobs import awaited_units, blocking_units, start_jobs
+from .._machine.systemd.jobs import awaited_units, blocking_units, list_start_jobs
 from .._machine.systemd.properties import show_unit
 from . import containers as _containers
 from .dependents import PROPERTIES as DEPENDENT_PROPERTIES
 from .dependents import Dependents
-from .host_tool.doubt_note import read_doubt
+from .host_tool.doubt_note import read_wait_reason
 from .service import Service, write_text
 
 _EXEC_START_ARGV = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
@@ -90,7 +90,7 @@ class SystemdService(Service):
         if engine is not None:
             # A container takes a while to start. It has certainly exited only if systemd is waiting to restart it.
             state = "active" if state == "activating" and shown.get("SubState") != "auto-restart" else state
-            main_pid = self._server(engine, main_pid)
+            main_pid = self._find_server_pid(engine, main_pid)
         elif (main_pid or state == "active") and not _process.is_etcd(main_pid):
             main_pid = _find_wrapped_server(self._unit, main_pid) or main_pid
         return ObservedService(
@@ -105,7 +105,7 @@ class SystemdService(Service):
             away=drained_until(self.name, self._root),
             queued=queued_behind is not None,
             queued_behind=queued_behind or (),
-            fenced=read_doubt(self.name, shown.get("InvocationID", ""), self._root) if is_checking else "",
+            fenced=read_wait_reason(self.name, shown.get("InvocationID", ""), self._root) if is_checking else "",
         )
 
     def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:
@@ -119,7 +119,7 @@ class SystemdService(Service):
             return ()
         if shown.get("ActiveState") not in ("inactive", "failed") and shown.get("SubState") != "auto-restart-queued":
             return None
-        jobs = start_jobs(self._run)
+        jobs = list_start_jobs(self._run)
         return awaited_units(jobs[self._unit].after, jobs) if self._unit in jobs else None
 
     def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
@@ -157,7 +157,7 @@ class SystemdService(Service):
         runs = " ".join(_process.arguments(main_pid)) if main_pid else ""
         return _containers.engine_in_command(self.unit(), self._run) or _containers.engine_in_command(runs, self._run)
 
-    def _server(self, engine: _containers.Engine, main_pid: int) -> int:
+    def _find_server_pid(self, engine: _containers.Engine, main_pid: int) -> int:
         """Return the PID of etcd for a unit that uses a container engine, or 0 if etcd is not running.
 
         The container's image is remembered for ``observe``.
@@ -226,11 +226,11 @@ class SystemdService(Service):
 
     def start(self) -> None:
         """Reset the unit's failure counter, and queue the start of the unit and its recorded dependents."""
-        self._begin("start")
+        self._queue_job("start")
 
     def restart(self) -> None:
         """Reset the unit's failure counter, and queue its restart. Record its dependents and queue their start."""
-        self._begin("restart")
+        self._queue_job("restart")
 
     def stop(self) -> None:
         """Record the running dependents, stop the unit, and wait until it has stopped.
@@ -294,7 +294,7 @@ class SystemdService(Service):
         self._systemctl("enable" if wanted else "disable", *([] if is_loaded else ["--no-reload"]))
         return True
 
-    def _begin(self, verb: str) -> None:
+    def _queue_job(self, verb: str) -> None:
         """Queue a ``start`` or ``restart`` job for the unit, without waiting for the job.
 
         The failure counter is reset first, because systemd refuses to start a unit after several crashes in a row.

@@ -21,7 +21,7 @@ from .._core.errors import DataError, Refused
 from .._core.model import UnsafePath
 from .._core.version import Version
 from .._machine.files import list_directory, reporting_os_errors, sync
-from .._machine.trust import UntrustedPath, give_to_root, is_changeable, iter_untrusted
+from .._machine.trust import UntrustedPath, give_to_root, is_changeable_by_others, iter_untrusted
 from .files import COMMAND, CONTAINER, ENVIRONMENT, ETCDCTL, RECORDS, RELEASE, is_untrusted_record
 
 GIVE_TO_ROOT, REWRITE, REINSTALL, MOVE_ASIDE, REFUSE = "take-over", "rewrite", "reinstall", "move-aside", "refuse"
@@ -58,7 +58,9 @@ def has_trusted_files(release: str) -> bool:
     Missing files count as trusted. Return true if this process is not root, and false if a file cannot be examined.
     """
     with contextlib.suppress(OSError):
-        return os.geteuid() != 0 or not any(is_changeable(os.path.join(release, name)) for name in _RELEASE_FILES)
+        return os.geteuid() != 0 or not any(
+            is_changeable_by_others(os.path.join(release, name)) for name in _RELEASE_FILES
+        )
     return False
 
 
@@ -144,7 +146,7 @@ def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
     for name in list_directory(paths.config_dir):
         path = os.path.join(paths.config_dir, name)
         # These names belong to the collection, so the entries can be replaced regardless of their owner.
-        if name in _GENERATED and is_changeable(path):
+        if name in _GENERATED and is_changeable_by_others(path):
             yield UnsafePath(path, "can be changed by another user", REWRITE)
         elif name in RECORDS and is_untrusted_record(path):
             yield UnsafePath(path, "can be changed by another user", MOVE_ASIDE)

@@ -13,7 +13,7 @@ from ansible.module_utils.urls import open_url
 
 from .._client.client import Client, Write
 from .._client.cluster import request_from_any, require_endpoints
-from .._client.keys import connected
+from .._client.keys import open_clients
 from .._client.transport import Connection
 from .._core.address import check_token, check_url
 from .._core.errors import InvalidInput
@@ -75,7 +75,7 @@ class V3DiscoveryService(DiscoveryService):
 # --- Choose the discovery service for a protocol, and the settings with which members use it ---
 
 
-def environment(
+def bootstrap_environment(
     observed: ObservedToken, protocol: str, endpoints: t.Sequence[str], connection: Connection
 ) -> dict[str, str]:
     """Return the variables with which a member bootstraps from a token, except ``ETCD_DISCOVERY_PASSWORD``.
@@ -116,7 +116,7 @@ def open_discovery_service(params: t.Mapping[str, t.Any], connection: Connection
     if connection.cluster_id and protocol != "v3":
         raise InvalidInput(f"cluster_id cannot be verified with the protocol {protocol}.", remedy="Remove cluster_id.")
     if protocol == "v3":
-        with connected(endpoints, connection, params["transport"]) as clients:
+        with open_clients(endpoints, connection, params["transport"]) as clients:
             yield V3DiscoveryService(clients)
     elif protocol == "v2":
         secure = connection.ca_path is not None or connection.client_cert is not None

@@ -85,7 +85,7 @@ def describe(observed: ObservedToken) -> str:
     return f"{text} {state}" + (f"; {observed.problem}" if observed.problem else "")
 
 
-def facts(observed: ObservedToken) -> dict[str, t.Any]:
+def token_result_fields(observed: ObservedToken) -> dict[str, t.Any]:
     """Return the fields of a token for a module's result."""
     return {
         **{name: getattr(observed, name) for name in ("token", "url", "exists", "size", "full", "usable", "problem")},
@@ -166,7 +166,7 @@ class TokenChange:
     after: ObservedToken | None
 
 
-def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool = False) -> TokenChange:
+def ensure_unused_token(registry: DiscoveryService, token: str, size: int, *, check_mode: bool = False) -> TokenChange:
     """Ensure that an unused token exists for a cluster of ``size`` members.
 
     An empty ``token`` creates a new random token. A named token is created, or resized if it is unused.
@@ -191,7 +191,7 @@ def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool 
             raise Refused(
                 f"{describe(after)}, although it was just created for {size} members.",
                 remedy="Run again to create another token.",
-                **facts(after),
+                **token_result_fields(after),
             )
         return TokenChange(True, None, after)
     before: ObservedToken | None = None
@@ -272,5 +272,5 @@ def refuse_used(observed: ObservedToken) -> None:
     raise Refused(
         f"{describe(observed)}. A token can only be used for one cluster.",
         remedy="Use another token, or omit the token to create a new one.",
-        **facts(observed),
+        **token_result_fields(observed),
     )

@@ -13,7 +13,7 @@ import typing as t
 import urllib.error
 import urllib.parse
 
-from .._client.gateway import error_class, json_object
+from .._client.gateway import error_class, parse_json_object
 from .._client.transport import Connection
 from .._core.address import check_token, check_url
 from .._core.errors import (
@@ -133,7 +133,7 @@ class V2DiscoveryService(DiscoveryService):
 
     def observe(self, token: str) -> ObservedToken:
         """Read a token's size and registrations from the first available endpoint. A missing token is not an error."""
-        return self._on_any(token, lambda url: read_directory(self._http, token, url))
+        return self._call_first_available(token, lambda url: read_token(self._http, token, url))
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
         """Write a token's size key, unless that key has changed since ``observed``. Return whether it was written."""
@@ -147,7 +147,7 @@ class V2DiscoveryService(DiscoveryService):
             _check_status(url, status, body)
             return True
 
-        return self._on_any(observed.token, write)
+        return self._call_first_available(observed.token, write)
 
     def remove(self, token: str) -> None:
         """Delete a token with its registrations at the first available endpoint. A missing token is not an error."""
@@ -158,9 +158,9 @@ class V2DiscoveryService(DiscoveryService):
             if error_code(body) != _KEY_NOT_FOUND:
                 _check_status(url, status, body)
 
-        self._on_any(token, remove)
+        self._call_first_available(token, remove)
 
-    def _on_any(self, token: str, what: t.Callable[[str], _Answer]) -> _Answer:
+    def _call_first_available(self, token: str, what: t.Callable[[str], _Answer]) -> _Answer:
         """Call ``what`` with the token's URL at each endpoint until an endpoint is available, and return its result.
 
         If no endpoint is available, the last endpoint's error is raised.
@@ -206,11 +206,11 @@ class PublicDiscoveryService(V2DiscoveryService):
 
     def remove(self, token: str) -> None:
         """Raise ``InvalidInput``, because only the service can remove a token."""
-        url = self._on_any(token, str)
+        url = self._call_first_available(token, str)
         raise InvalidInput(f"{url} can only be removed by the discovery service.")
 
 
-def read_directory(http: Http, token: str, url: str) -> ObservedToken:
+def read_token(http: Http, token: str, url: str) -> ObservedToken:
     """Return the state of the token at ``url`` in the v2 API. The hidden ``_config`` key takes a second request.
 
     A token that does not exist is not an error.
@@ -242,7 +242,7 @@ def read_directory(http: Http, token: str, url: str) -> ObservedToken:
 
 def error_code(body: str) -> int:
     """Return the ``errorCode`` in a response of the v2 API, or 0 if there is none."""
-    code = (json_object(body) or {}).get("errorCode")
+    code = (parse_json_object(body) or {}).get("errorCode")
     return code if isinstance(code, int) else 0
 
 
@@ -253,7 +253,7 @@ def excerpt(body: str) -> str:
 
 def _node(url: str, body: str) -> dict[str, t.Any]:
     """Return the ``node`` object in a response of the v2 API."""
-    node = (json_object(body) or {}).get("node")
+    node = (parse_json_object(body) or {}).get("node")
     if not isinstance(node, dict):
         raise Rejected(f"{url} is not a discovery token: {excerpt(body)}.", endpoint=url, remedy="Check the token.")
     return node

@@ -29,9 +29,9 @@ from .._core.errors import DataError
 from .._core.model import ObservedFence
 from .._core.settings.environment import QUOTED, RAW
 from .._core.settings.unit import path_on_host
-from .._core.text import printable
+from .._core.text import escape_unprintable
 from .._deployment.data_locations import DataDirectories
-from .._deployment.host_tool.doubt_note import write_doubt
+from .._deployment.host_tool.doubt_note import write_wait_reason
 from .._deployment.host_tool.launcher import COMMAND, read_options
 from .._instance.fencing.check import Inquiry, prepare_inquiry
 from .._machine.files import read_text
@@ -67,7 +67,7 @@ def _check_start(options: t.Mapping[str, str]) -> int:
     # A member that stopped only recently counts as running, so that a restart cannot take down a working cluster.
     is_restart = stopped_at > 0 and time.monotonic() - stopped_at < _RESTART_SECONDS
     stop = _wait_for_decision(options, is_restart=is_restart)
-    _publish_doubt(service, "")
+    _publish_wait_reason(service, "")
     if not stop:
         return 0  # the watcher logs the problems
     _log(f"{service} is not started, because {stop}. Run quorum.etcd.site for both data centers.")
@@ -90,7 +90,7 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
         previous_reason = reason
         # An unreadable file neither causes a doubt nor ends a doubt.
         with contextlib.suppress(DataError):
-            inquiry = _prepare(options)
+            inquiry = _prepare_inquiry_from_options(options)
             if inquiry is None:
                 return ""
             answers = inquiry.ask_until_fenced(_START_TIMEOUT_SECONDS, asks_own_quorum=may_doubt)
@@ -102,7 +102,7 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
         if not may_doubt or not reason:
             return ""
         if reason != previous_reason:
-            _publish_doubt(service, reason)
+            _publish_wait_reason(service, reason)
             _log(
                 f"{service} is not started yet, because {reason}. The check is repeated until that changes. If it does "
                 "not, run quorum.etcd.site for both data centers. If you are sure that no failover has happened, run "
@@ -111,12 +111,12 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
         time.sleep(_DOUBT_PAUSE_SECONDS)
 
 
-def _publish_doubt(service: str, reason: str) -> None:
+def _publish_wait_reason(service: str, reason: str) -> None:
     """Let runs see why the start waits, unless systemd has not started this process. A failure only costs a message."""
     invocation_id = os.environ.get("INVOCATION_ID")
     if invocation_id:
         with contextlib.suppress(OSError):
-            write_doubt(service, invocation_id, reason)
+            write_wait_reason(service, invocation_id, reason)
 
 
 def _watch(options: t.Mapping[str, str]) -> int:
@@ -141,12 +141,12 @@ def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFenc
     Checks overlap, so that a silent peer does not delay the next question to the other peers. If a run replaces the
     host tool, this process becomes the new tool, which begins a check at once.
     """
-    tool = _identify_tool()
+    tool = _read_tool_inode()
     pending: list[concurrent.futures.Future[ObservedFence]] = []
-    while _identify_tool() == tool:
+    while _read_tool_inode() == tool:
         next_check = time.monotonic() + _WATCH_INTERVAL_SECONDS
         try:
-            pending.append(start_in_thread(functools.partial(_check_running, _prepare(options))))
+            pending.append(start_in_thread(functools.partial(_check_running, _prepare_inquiry_from_options(options))))
         except DataError as error:
             yield ObservedFence(problems=(error.message,))
         with contextlib.suppress(concurrent.futures.TimeoutError):
@@ -168,7 +168,7 @@ def _check_running(inquiry: Inquiry | None) -> ObservedFence:
     )
 
 
-def _prepare(options: t.Mapping[str, str]) -> Inquiry | None:
+def _prepare_inquiry_from_options(options: t.Mapping[str, str]) -> Inquiry | None:
     """Call ``prepare_inquiry`` with the settings in the member's ``etcd.env``. ``options`` is its ``away.json``."""
     text = read_text(os.path.join(options["config_dir"], "etcd.env"))
     environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
@@ -179,7 +179,7 @@ def _prepare(options: t.Mapping[str, str]) -> Inquiry | None:
     return prepare_inquiry(*places, environment, convert)
 
 
-def _identify_tool() -> int:
+def _read_tool_inode() -> int:
     """Return the inode number of the host tool, which changes when a run installs another version."""
     return os.stat(sys.argv[0]).st_ino
 
@@ -194,5 +194,5 @@ def _stop(service: str) -> int:
 
 def _log(message: str) -> None:
     """Write a message to stderr, which systemd sends to the journal."""
-    sys.stderr.write(f"{printable(message)}\n")
+    sys.stderr.write(f"{escape_unprintable(message)}\n")
     sys.stderr.flush()

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from .._backup.snapshot.files import is_intact
-from .._backup.wal_archive.pieces import intact_chains, merge_spans, restorable
+from .._backup.wal_archive.pieces import intact_chains, merge_spans, restorable_spans
 from .._backup.wal_archive.stored import ClusterBackups, State, list_cluster_backups, state_at
 from .._core.identity import Identity
 from .._core.lineage import History, Trace
@@ -92,7 +92,7 @@ def _summarize(kept: ClusterBackups, *, verifies: bool, moment: float | None) ->
         **{name: getattr(newest, name) for name in shown if newest is not None},
         count=len(newest_first),
         damaged=tuple(damaged),
-        moments=restorable(all_chains, newest_first),
+        moments=restorable_spans(all_chains, newest_first),
         term=state.term,
         reached=state.index,
         revisions=state.revisions,

@@ -12,7 +12,7 @@ import dataclasses
 import os
 import typing as t
 
-from .._core.address import http_parts, is_host_name, is_loopback, url_host
+from .._core.address import is_host_name, is_loopback, split_http_url, url_host
 from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClient, ObservedClients
 from .._core.errors import ServiceError
@@ -118,7 +118,7 @@ def select_own_cluster(found: Connections, members: t.Sequence[Member], *, has_o
     return Connections(found.accepted, outgoing, acceptors)
 
 
-def _look_behind_forwarders(found: Connections, owners: t.Mapping[str, SocketOwner]) -> Connections:
+def _resolve_forwarded_clients(found: Connections, owners: t.Mapping[str, SocketOwner]) -> Connections:
     """Replace the connections that the server has accepted from ``docker-proxy`` by that proxy's local clients.
 
     ``owners`` is keyed by ``Socket.link``.
@@ -172,13 +172,13 @@ def summarize(
         """Describe a remote client by the server's socket. In a container's network, the dialed address is empty."""
         return ObservedClient(socket.remote[0], "" if has_own_network else socket.local[0], socket.local[1])
 
-    found = _look_behind_forwarders(found, owners)
-    incoming = _count(
+    found = _resolve_forwarded_clients(found, owners)
+    incoming = _group_by_client(
         describe_remote(server) if client is None else describe_local(client)
         for server, client in found.accepted
         if client is None or client.link not in own_links
     )
-    outgoing = _count(describe_local(socket) for socket in found.outgoing if socket.link not in own_links)
+    outgoing = _group_by_client(describe_local(socket) for socket in found.outgoing if socket.link not in own_links)
     unlisted = incoming[MAX_LISTED:]
     return ObservedClients(
         incoming=incoming[:MAX_LISTED],
@@ -189,7 +189,7 @@ def summarize(
     )
 
 
-def _count(connections: t.Iterable[ObservedClient]) -> tuple[ObservedClient, ...]:
+def _group_by_client(connections: t.Iterable[ObservedClient]) -> tuple[ObservedClient, ...]:
     """Merge equal connections into one client with their number."""
     counts = collections.Counter(connections)
     clients = [dataclasses.replace(client, connections=count) for client, count in counts.items()]
@@ -218,4 +218,4 @@ def _list_client_ports(settings: t.Mapping[str, str]) -> set[int]:
 
 def _list_ports(urls: t.Iterable[str]) -> set[int]:
     """Return the explicit ports of the valid HTTP and HTTPS URLs."""
-    return {parts.port for parts in (http_parts(url.strip()) for url in urls) if parts is not None and parts.port}
+    return {parts.port for parts in (split_http_url(url.strip()) for url in urls) if parts is not None and parts.port}

@@ -15,7 +15,7 @@ from .._client.client import connect as connect_to
 from .._client.transport import Connection
 from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import DataError, InvalidInput, ServiceError
-from .._core.model import ObservedProcess, RunCommand, Supervisor, fill
+from .._core.model import ObservedProcess, RunCommand, Supervisor, dataclass_from_mapping
 from .._core.settings.etcdctl_wrapper import Command
 from .._core.settings.unit import path_on_host
 from .._deployment import containers as _containers
@@ -29,7 +29,7 @@ from .._machine import process as _process
 from .._machine.service_user import Owner
 from .._unmanaged.adoptable import AdoptableService
 from .._unmanaged.other_services import find_embedding_process, find_owning_product
-from .._unmanaged.supervisor_search import data_in_containers, find_supervisor
+from .._unmanaged.supervisor_search import containerized_data_dirs, find_supervisor
 from .tls.own_url import verifiable_url
 
 _HOST_TOOL_OPTIONS = ("service", "deployment", "config_dir", "data_dir", "owner", "peers")
@@ -74,7 +74,7 @@ class DesiredServer(t.NamedTuple):
 
 def instance_from_params(params: t.Mapping[str, t.Any]) -> Instance:
     """Build the instance from the module options of ``instance_spec``."""
-    return fill(
+    return dataclass_from_mapping(
         Instance,
         params,
         runner=params["procfile_runner"],
@@ -182,7 +182,7 @@ def find_data_directories(
     return _process.absolute_directories(instance.working_dir, path, wal)
 
 
-def connector(
+def build_connect_function(
     instance: Instance,
     connection: Connection,
     run: RunCommand,
@@ -201,7 +201,7 @@ def connector(
         """Return a client for an endpoint."""
         if endpoint.startswith("http:"):
             return connect_to(endpoint, connection, transport=transport)
-        present, planned = _current_server(instance, run), [desired] if desired is not None else []
+        present, planned = _read_current_server(instance, run), [desired] if desired is not None else []
         if present and connection.validate_certs:
             endpoint = verifiable_url(endpoint, present[0].environment, host_path_mapper(instance, present[0].unit))
         try:
@@ -215,7 +215,7 @@ def connector(
     return connect
 
 
-def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
+def _read_current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
     """Return the server's current environment and unit as a list with one entry.
 
     The list is empty only if ``etcd.env`` is unreadable.
@@ -280,10 +280,10 @@ def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
 
     :param service: the name of the instance's service, which would replace the supervisor of a server in a container.
     """
-    contained = data_in_containers()
+    contained = containerized_data_dirs()
     running: list[RunningServer] = []
     foreign: list[Supervisor | None] = []
-    for pid, unit in _process.servers().items():
+    for pid, unit in _process.find_etcd_servers().items():
         part = find_owning_product(pid)
         if part is not None:
             foreign.append(part)

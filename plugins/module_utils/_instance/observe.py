@@ -44,7 +44,7 @@ from .._core.model import (
 )
 from .._core.settings import environment as _environment
 from .._core.settings.flags import variable_for_flag
-from .._core.settings.unit import has_fencing, is_stateless_unit
+from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
 from .._data_directory.other_files import find_occupying_files
@@ -52,7 +52,7 @@ from .._deployment import containers as _containers
 from .._deployment.data_locations import DataDirectories, find_manual_move, original_directories_during_adoption
 from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
 from .._deployment.service import Service
-from .._deployment.startup_files import outdated
+from .._deployment.startup_files import find_changed_files
 from .._deployment.systemd import SystemdService
 from .._deployment.unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
 from .._machine import policy as _policy
@@ -159,14 +159,14 @@ def observe(
         process = _with_image_name(images, process, build_files(instance, run).release() if not hidden else None)
     on_host = host_path_mapper(instance, files.unit or "")
     if process is not None:
-        files_changed = outdated(process.environment, on_host)
+        files_changed = find_changed_files(process.environment, on_host)
         process = dataclasses.replace(
             process, outdated=files_changed, package=_process.owning_package(process.executable)
         )
     # Check the endpoint before the data, so that a server that has just started is never observed as healthy without
     # data.
     local = _observe_local(process, connect) if process else None
-    untrusted = _untrusted_peers(process, local, tls_files or {}, on_host) if process and local else {}
+    untrusted = _find_peer_tls_failures(process, local, tls_files or {}, on_host) if process and local else {}
     running = server_version(local, process, files, releases)
     unhealthy = local is None or not local.healthy
     data = _observe_data(
@@ -218,7 +218,7 @@ def observe(
         user=owner is not None,
         process=process,
         local=local,
-        package=_system.package_version(package, run) if package and not _has_etcd(release_path) else "",
+        package=_system.apt_candidate_version(package, run) if package and not _has_etcd(release_path) else "",
         listeners=_process.listeners() if process is None else (),
         untrusted=untrusted,
         certificates=observed_certificates(
@@ -232,7 +232,7 @@ def observe(
         policy=policy,
         fence=_observe_fence(instance, files, data, process, run),
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
-        wal_neighbours=_wal_neighbours(instance, wal_dir, owner),
+        wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
     )
 
@@ -281,10 +281,10 @@ def _observe_fence(
     """
     if os.geteuid() or not has_fencing(files.unit, instance.service):  # only root can read the data
         return None
-    from .fencing.check import check
+    from .fencing.check import observe_fencing
     from .fencing.watcher import observe_watcher
 
-    observed = check(
+    observed = observe_fencing(
         instance.service,
         data.path,
         data.wal_path,
@@ -308,7 +308,7 @@ def _paths_to_verify(
     return InstancePaths(instance.config_dir, instance.owner, instance.tool.directory, release, writable)
 
 
-def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> tuple[str, ...]:
+def _list_foreign_entries_beside_wal(instance: Instance, wal_dir: str, owner: Reader | None) -> tuple[str, ...]:
     """Return the names of a few entries in the parent of ``wal_dir`` that do not belong to ``owner``.
 
     The unit makes that parent writable for the server.
@@ -407,7 +407,7 @@ def _with_proxy(files: ObservedFiles, instance: Instance, run: RunCommand) -> Ob
         return files
     unit = SystemdService(f"{instance.service}-proxy", run).unit()
     return dataclasses.replace(
-        files, proxy=is_stateless_unit(unit), unmanaged_proxy=bool(unit) and not is_stateless_unit(unit)
+        files, proxy=is_managed_stateless_unit(unit), unmanaged_proxy=bool(unit) and not is_managed_stateless_unit(unit)
     )
 
 
@@ -597,7 +597,7 @@ def _tls_variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, st
     return {variable_for_flag(name): path for name, path in files.items() if name.startswith(prefix)}
 
 
-def _untrusted_peers(
+def _find_peer_tls_failures(
     process: ObservedProcess, local: ObservedEndpoint, files: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> dict[str, str]:
     """Return why TLS connections to peers would fail after a restart with the peer TLS ``files``, by member name.

@@ -23,7 +23,7 @@ from .._core.model import Member, ObservedHost
 from .._deployment.service import Service
 from .._machine.files import read_text
 from .._machine.progress import cpu_times
-from .._machine.waiting import in_parallel
+from .._machine.waiting import map_in_parallel
 from .tls.peer_connection import peer_connection
 
 # --- Memory usage ---
@@ -133,7 +133,7 @@ def check_peer_tls(
     connection = _peer_tls_connection(environment, on_host)
     if not urls or connection is None:
         return {}
-    answers = in_parallel(lambda url: _tls_error(url, connection), urls)
+    answers = map_in_parallel(lambda url: _tls_error(url, connection), urls)
     return {name: answer for name, answer in zip(urls.values(), answers) if answer}
 
 
@@ -158,7 +158,7 @@ def _peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[
     return dataclasses.replace(connection, timeout=PEER_TIMEOUT_SECONDS)
 
 
-def probe(
+def probe_peers(
     peers: t.Sequence[Member], environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> tuple[ObservedPeer, ...]:
     """Measure the round-trip time and clock offset of all peers in parallel, by requesting ``/raft/probing``.
@@ -167,7 +167,7 @@ def probe(
     host.
     """
     secure = _peer_tls_connection(environment, on_host)
-    answers = in_parallel(lambda peer: _probe_peer(peer, secure), peers)
+    answers = map_in_parallel(lambda peer: _probe_peer(peer, secure), peers)
     return tuple(answer for answer in answers if answer is not None)
 
 
@@ -243,7 +243,7 @@ def measure(
         with contextlib.closing(connect(local.endpoint)) as client:
             before, earlier = _metrics(client), cpu_times(process.pid)
             end = time.monotonic() + MEASUREMENT_SECONDS
-            answers = probe(peers, process.environment, on_host)
+            answers = probe_peers(peers, process.environment, on_host)
             time.sleep(max(end - time.monotonic(), 0))
             times = cpu_times(process.pid).since(earlier)
             after = _metrics(client)

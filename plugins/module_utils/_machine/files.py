@@ -205,7 +205,7 @@ def move_atomically(path: str, target: str) -> None:
     sync(os.path.dirname(target))
 
 
-def write_mounted(path: str, text: str, mode: int, *, errors: str = "strict") -> None:
+def replace_or_overwrite(path: str, text: str, mode: int, *, errors: str = "strict") -> None:
     """Replace a file like ``write_atomically``, or overwrite it in place if the file is a mount point.
 
     Container engines bind-mount single files, which cannot be replaced by a rename. Such a file keeps its mode.
@@ -265,7 +265,7 @@ def reporting_os_errors(path: str, done: str, kind: type[QuorumError] = Refused)
         ) from None
 
 
-def verify_free(
+def require_free_space(
     directory: str, needed: int, purpose: str, kind: type[QuorumError] = Refused, remedy: str = "Free space there."
 ) -> int:
     """Verify that the file system of an existing directory has ``needed`` bytes free, and return the free bytes.

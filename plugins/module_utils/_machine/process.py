@@ -160,7 +160,7 @@ def is_etcd(pid: int, *, root: str = "/proc") -> bool:
     return ETCD_BINARY_NAME.match(os.path.basename(without_deleted_suffix(path))) is not None
 
 
-def servers(*, root: str = "/proc") -> dict[int, str]:
+def find_etcd_servers(*, root: str = "/proc") -> dict[int, str]:
     """Return the etcd servers on this machine, as a mapping from PID to systemd service, such as ``etcd.service``.
 
     The service is an empty string for a server that runs in a container or outside any service. Proxies are left out.

@@ -131,7 +131,7 @@ class Progress:
         """
         self._waiting = Waiting("a process", now, limit, idle)
 
-    def stalled(self, now: float, done: float | None) -> bool:
+    def check_stalled(self, now: float, done: float | None) -> bool:
         """Record a sample of the process's work, and return whether ``limit`` seconds have passed without progress.
 
         ``now`` is a monotonic time. ``done`` is the total work so far, or ``None`` if it cannot be measured.
@@ -140,7 +140,7 @@ class Progress:
         return self._waiting.is_over(now)
 
 
-def run(
+def run_until_stalled(
     command: t.Sequence[str], patience: float = STALL_TIMEOUT_SECONDS, **options: t.Any
 ) -> subprocess.CompletedProcess[str]:
     """Run a command for as long as it makes progress, and return its exit code and captured output.
@@ -157,7 +157,7 @@ def run(
             try:
                 out, problem = process.communicate(timeout=_POLL_SECONDS)
             except subprocess.TimeoutExpired:
-                if progress.stalled(time.monotonic(), measure_work(process.pid)):
+                if progress.check_stalled(time.monotonic(), measure_work(process.pid)):
                     process.kill()
                     raise
             except BaseException:

@@ -57,7 +57,7 @@ class Owner:
         """Whether this process does not run as root, and so cannot change the owner of files."""
         return os.geteuid() != 0
 
-    def missing(self) -> bool:
+    def is_missing(self) -> bool:
         """Return whether the user or the group does not exist. Always return false if this process is not root."""
         if self.unprivileged:
             return False
@@ -95,7 +95,7 @@ class Owner:
             make_public_directory(sysusers_dir)
             write_atomically(path, "".join(lines), 0o644)
         code, out, err = run(["systemd-sysusers", path])
-        if code == 0 and not self.missing():
+        if code == 0 and not self.is_missing():
             return
         reason = (err or out).strip() or "systemd-sysusers reported no error"
         with contextlib.suppress(OSError):
@@ -104,7 +104,7 @@ class Owner:
             run(["groupadd", "--system", "--force", self.group])
             options = ("--system", "--no-create-home", "--shell=/usr/sbin/nologin")
             run(["useradd", *options, f"--home-dir={'/' if home == '-' else home}", f"--gid={self.group}", self.user])
-        if self.missing():
+        if self.is_missing():
             raise ServiceError(
                 f"Cannot create the system user {self.user}: {reason}.", remedy="Create it manually, then run again."
             )
@@ -128,7 +128,7 @@ def directory_problem(path: str, owner: Owner) -> str:
         return "not a directory"
     if stat.S_IMODE(status.st_mode) != 0o700:
         return f"mode {stat.S_IMODE(status.st_mode):04o}"
-    if owner.missing():
+    if owner.is_missing():
         return f"no user {owner.user}"
     return "" if owner.unprivileged else _describe_wrong_owner(path, owner.ids())
 
@@ -180,7 +180,7 @@ def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
     return None
 
 
-def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None:
+def ensure_private_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None:
     """Create a directory with mode 0700 for ``owner``, or correct the mode and owner of an existing directory.
 
     If the owner was wrong, the owner of the content is changed too.

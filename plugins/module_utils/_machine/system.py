@@ -19,7 +19,7 @@ from .._core.address import is_loopback, url_host
 from .._core.model import ObservedSystem, RunCommand
 from .._core.settings.envfile import parse
 from .files import read_text
-from .process import servers
+from .process import find_etcd_servers
 from .reboot import boot_id, pid_namespace, reboot_reasons
 from .routes import find_sources
 
@@ -73,14 +73,14 @@ def observe(*, peer_urls: t.Iterable[str] = (), root: str = "/") -> ObservedSyst
         boot_id=boot_id(root),
         pid_namespace=pid_namespace(),
         reboot=reboot_reasons(os_family, kernel.release, root),
-        servers={str(pid): unit for pid, unit in servers(root=os.path.join(root, "proc")).items()},
+        servers={str(pid): unit for pid, unit in find_etcd_servers(root=os.path.join(root, "proc")).items()},
         sources=find_sources(
             read_text(os.path.join(root, "proc/net/route")), map(url_host, peer_urls), _source_address
         ),
     )
 
 
-def package_version(name: str, run: RunCommand) -> str:
+def apt_candidate_version(name: str, run: RunCommand) -> str:
     """Return the ``X.Y.Z`` version of the candidate in ``apt-cache policy``, or an empty string if it is unknown."""
     # With a shell in between, a missing apt-cache causes an exit code instead of an exception.
     command = ["/bin/sh", "-c", 'exec "$0" "$@"', "apt-cache", "policy", name]

@@ -97,7 +97,7 @@ def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
             directory = current
 
 
-def is_changeable(path: str) -> bool:
+def is_changeable_by_others(path: str) -> bool:
     """Return whether a directory entry belongs to another user or is writable by others. Ignore its parents.
 
     A missing entry is not changeable.
@@ -125,7 +125,7 @@ def require_trusted(path: str) -> None:
         )
 
 
-def privilege_drop_for(binary: str) -> list[str]:
+def privilege_drop_prefix(binary: str) -> list[str]:
     """Return the prefix that makes a short command run ``binary`` without root privileges, if that is necessary.
 
     The list is empty if this process is not root, or if the binary exists and no other user can change its path.

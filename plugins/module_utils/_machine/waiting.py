@@ -126,7 +126,7 @@ def poll_until(
     return result
 
 
-def in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -> list[Result]:
+def map_in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -> list[Result]:
     """Call a function for each item in a thread pool, and return the results in the order of the items.
 
     If calls fail, the exception for the earliest item is raised.

@@ -16,7 +16,7 @@ from ansible.module_utils.errors import AnsibleFallbackNotFound
 
 from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError
-from .._core.model import fill
+from .._core.model import dataclass_from_mapping
 from .._core.text import without_control_characters
 from .secret_options import hide_secret_options
 
@@ -123,7 +123,7 @@ def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
     check_timeout(params["timeout"])
     files = {name: resolve_moved_pki_path(params[name]) for name in ("ca_path", "client_cert", "client_key")}
     cluster_id = parse_id(params["cluster_id"], "cluster") if params["cluster_id"] else ""
-    return fill(Connection, params, **files, user=params["user"] or None, cluster_id=cluster_id)
+    return dataclass_from_mapping(Connection, params, **files, user=params["user"] or None, cluster_id=cluster_id)
 
 
 def resolve_moved_pki_path(path: str | None) -> str | None:
@@ -158,7 +158,7 @@ def check_timeout(seconds: float) -> None:
         raise InvalidInput(f"timeout must be greater than 0, not {seconds:g}.")
 
 
-def check_waits(params: t.Mapping[str, t.Any], *names: str) -> None:
+def validate_durations(params: t.Mapping[str, t.Any], *names: str) -> None:
     """Validate the options with these ``names`` as numbers of seconds."""
     for name in names:
         if not 0 <= params[name] < math.inf:

@@ -33,7 +33,9 @@ _RETRY_SECONDS = 0.1
 Result = t.Dict[str, t.Any]
 
 
-def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], params: t.Mapping[str, t.Any]) -> Result:
+def run_in_background(
+    work: t.Callable[[], Result], how_far: t.Callable[[], str], params: t.Mapping[str, t.Any]
+) -> Result:
     """Run ``work`` in a background process, and return its result if it finishes within ``return_after`` seconds.
 
     Otherwise return ``waiting``, the ``job`` ID and the ``progress`` message from ``how_far``. If ``params`` has a
@@ -43,7 +45,7 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
     """
     if not params["return_after"]:
         return work()
-    job = params["job"] or _start(work)
+    job = params["job"] or _start_job(work)
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(params["return_after"])
         try:
@@ -81,7 +83,7 @@ def _connect(connection: socket.socket, job: str, seconds: float) -> None:
     raise socket.timeout
 
 
-def _start(work: t.Callable[[], Result]) -> str:
+def _start_job(work: t.Callable[[], Result]) -> str:
     """Fork a detached process that runs ``work``, and return the job ID, which is the name of the process's socket."""
     job = f"quorum.etcd-{secrets.token_hex(8)}"
     with socket.socket(socket.AF_UNIX) as listener:

@@ -22,9 +22,9 @@ from .._core.model import (
     ObservedEndpoint,
     ObservedProcess,
     RunCommand,
-    fill,
+    dataclass_from_mapping,
 )
-from .._data_directory.catching_up import Usage, usage_of
+from .._data_directory.catching_up import Usage, read_resource_usage
 from .._deployment.dependents import Dependents
 from .._deployment.files import Files
 from .._deployment.service import Service
@@ -83,7 +83,7 @@ class Context(ClusterAccess):
     listeners: t.Callable[[], tuple[Listener, ...]]
     keepers: SupervisorControl
     untrusted: t.Callable[[t.Iterable[Member], t.Mapping[str, str], OnHost], dict[str, str]] = check_peer_tls
-    usage_of: t.Callable[[int], Usage] = usage_of
+    usage_of: t.Callable[[int], Usage] = read_resource_usage
     blocking_units: t.Callable[[str], tuple[str, ...]] = lambda _unit: ()
     dependents: Dependents | None = None
 
@@ -162,7 +162,7 @@ class UpdateRequest:
     def gate(self) -> GateRequest:
         """The request for the quorum gate, with the member's name and local client URL taken from ``environment``."""
         name = self.environment.get("ETCD_NAME", "this member")
-        return fill(GateRequest, vars(self), name=name, url=local_url(self.environment))
+        return dataclass_from_mapping(GateRequest, vars(self), name=name, url=local_url(self.environment))
 
 
 @dataclasses.dataclass
@@ -216,7 +216,7 @@ class Servers:
         """
         self._clients.pop(url, None)
 
-    def known(self, urls: t.Iterable[str]) -> list[Client]:
+    def usable_clients(self, urls: t.Iterable[str]) -> list[Client]:
         """Return clients for the URLs, skipping unusable URLs, such as the Unix sockets that members may advertise."""
         clients = []
         for url in urls:
@@ -236,7 +236,7 @@ class Servers:
         (observed,) = self._context.check_endpoints([client], CHECK_TIMEOUT_SECONDS)
         return observed
 
-    def healthy(self, url: str, timeout: float = CHECK_TIMEOUT_SECONDS) -> tuple[bool, str]:
+    def check_health(self, url: str, timeout: float = CHECK_TIMEOUT_SECONDS) -> tuple[bool, str]:
         """Return whether the server is healthy, and the reason if it is not."""
         try:
             return self.client(url).healthy(timeout=timeout)
@@ -251,7 +251,7 @@ class Servers:
         try:
             return self.client(url).members(timeout=LOGIN_TIMEOUT_SECONDS)
         except Rejected:
-            for peer in self.known(peers):
+            for peer in self.usable_clients(peers):
                 with contextlib.suppress(ClientError):
                     return peer.members(timeout=LOGIN_TIMEOUT_SECONDS)
             raise

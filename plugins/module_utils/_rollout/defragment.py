@@ -15,8 +15,8 @@ from .._client.cluster import request_from_any
 from .._cluster.lock import TTL_SECONDS
 from .._core.defragmentation import is_worth_defragmenting
 from .._core.errors import ClientError, InvalidInput
-from .._core.model import NOSPACE, Status, size_text
-from .._machine.files import reporting_os_errors, verify_free
+from .._core.model import NOSPACE, Status, format_size
+from .._machine.files import reporting_os_errors, require_free_space
 from .._machine.locks import file_lock
 from .._machine.pinned_paths import pinned_directory
 from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
@@ -69,18 +69,18 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
     if full or is_worth_defragmenting(
         status.db_size, free, min_size_bytes=request.min_size, min_free_percent=request.min_free
     ):
-        _refuse_without_space(request.database, status, check_mode=check_mode)
+        _ensure_space_for_copy(request.database, status, check_mode=check_mode)
         name = _member_name(status.member_id, servers, request)
-        result.actions.append(f"defragment {name} ({size_text(status.db_size)})")
+        result.actions.append(f"defragment {name} ({format_size(status.db_size)})")
         if not check_mode:
-            _run(access, dataclasses.replace(request, name=name), servers, result)
+            _defragment_after_gate(access, dataclasses.replace(request, name=name), servers, result)
             after = client.status().db_size
-            result.notes.append(f"{size_text(status.db_size)} before, {size_text(after)} now")
+            result.notes.append(f"{format_size(status.db_size)} before, {format_size(after)} now")
     if request.disarm and full:
         if check_mode:
             result.actions.append("disarm NOSPACE if every member has space")
         else:
-            disarm(servers, request.url, result)
+            disarm_nospace(servers, request.url, result)
     return result
 
 
@@ -92,7 +92,9 @@ def _member_name(member_id: str, servers: Servers, request: DefragmentRequest) -
     return member_id
 
 
-def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, result: UpdateResult) -> None:
+def _defragment_after_gate(
+    access: ClusterAccess, request: DefragmentRequest, servers: Servers, result: UpdateResult
+) -> None:
     """Wait at the quorum gate, then defragment the member while renewing the cluster lock.
 
     ``result.member_id`` must identify the member.
@@ -100,7 +102,7 @@ def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, re
     gate = Gate(access, request, servers, result)
     with access.lock:
         gate.wait({"ETCD_LISTEN_CLIENT_URLS": request.url}, result.member_id)
-        gate.confirm()
+        gate.confirm_lock()
         with contextlib.closing(access.connect(request.url)) as own, ThreadPoolExecutor(1) as pool:
             running = pool.submit(own.defragment, timeout=_TIMEOUT_SECONDS)
             while not running.done():
@@ -109,7 +111,7 @@ def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, re
             running.result()
 
 
-def _refuse_without_space(database: str, status: Status, *, check_mode: bool) -> None:
+def _ensure_space_for_copy(database: str, status: Status, *, check_mode: bool) -> None:
     """Remove abandoned copies of the database, and check that the disk has 110 % of the size in use free.
 
     etcd writes a new copy next to the file ``database``. If the copy fills the disk, the server fails at one of its
@@ -126,7 +128,7 @@ def _refuse_without_space(database: str, status: Status, *, check_mode: bool) ->
         remedy += (
             " To accept writes again immediately, raise quota-backend-bytes in etcd_settings and run quorum.etcd.site."
         )
-    verify_free(directory, needed, "defragmenting", remedy=remedy)
+    require_free_space(directory, needed, "defragmenting", remedy=remedy)
 
 
 def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
@@ -148,7 +150,7 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
     return size
 
 
-def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
+def disarm_nospace(servers: Servers, url: str, result: UpdateResult) -> None:
     """Disarm NOSPACE if every voter that answers has space, verify that writes work, and add the action to ``result``.
 
     If another kind of alarm is raised too, or a voter is still full, only add a warning to ``result``. ``url`` is a
@@ -169,7 +171,7 @@ def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
     serving, full = [], []
     for member in client.members():
         urls = (url,) if member.id == own else member.client_urls
-        for server in servers.known(() if member.is_learner else urls):
+        for server in servers.usable_clients(() if member.is_learner else urls):
             with contextlib.suppress(ClientError):
                 space = server.space(timeout=CHECK_TIMEOUT_SECONDS)
                 serving.append(server)

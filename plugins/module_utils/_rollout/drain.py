@@ -13,13 +13,13 @@ from __future__ import annotations
 import typing as t
 
 from .._core.errors import Refused, ServerFailed
-from .._core.model import ObservedData, fill
+from .._core.model import ObservedData, dataclass_from_mapping
 from .._deployment.files import BOOTSTRAP
 from .._machine.reboot import boot_id, set_drained
 from .._machine.waiting import attempts
 from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
-from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
+from .wait import ExpectedProcess, NotHealthy, Wait, read_log_since
 
 _BOOTING_STATES = (
     "initializing",
@@ -32,7 +32,7 @@ def change_drain_state(context: Context, options: t.Mapping[str, t.Any], *, chec
     """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options."""
     written = context.files.observed().environment or {}
     data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
-    request = fill(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
+    request = dataclass_from_mapping(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
     absence = Drain(context, request, check_mode=check_mode)
     return absence.begin() if options["state"] == "away" else absence.end(options.get("former_boot") or "")
 
@@ -83,7 +83,7 @@ class Drain:
         try:
             gate.wait(process.environment if process is not None else request.environment, data.member_id)
             set_drained(service.name, True)
-            gate.confirm()
+            gate.confirm_lock()
             if service.state == "deactivating":
                 # The unit has called this code while stopping, and stops the server next, before the lock expires.
                 return self._result
@@ -110,11 +110,11 @@ class Drain:
         service = context.service.observed()
         if not self._check_mode:
             set_drained(service.name, False)
-        data = self._data()
-        if not service.exists or not (data.initialised or request.member_id or self._has_formed()):
+        data = self._wait_for_data()
+        if not service.exists or not (data.initialised or request.member_id or self._has_been_member()):
             return self._result
-        if not data.initialised and self._has_formed():
-            raise self._loss(data, "" if service.away else " since the reboot")
+        if not data.initialised and self._has_been_member():
+            raise self._missing_data_error(data, "" if service.away else " since the reboot")
         if not service.main_pid and not service.queued and service.state in ("inactive", "failed"):
             self._result.actions.append(f"start {service.name}")
             if not self._check_mode:
@@ -126,7 +126,7 @@ class Drain:
         try:
             process, self._result.member_id = wait.until_healthy(same_member, old=0)
         except NotHealthy as failure:
-            log = logged_since(context, failure.since)
+            log = read_log_since(context, failure.since)
             raise ServerFailed(
                 failure.described(service.name, log),
                 remedy="Fix the cause, then run quorum.etcd.site.",
@@ -135,11 +135,11 @@ class Drain:
         self._result.pid = process.pid
         return self._result
 
-    def _has_formed(self) -> bool:
+    def _has_been_member(self) -> bool:
         """Return whether ``etcd.env`` exists and ``bootstrap.env`` does not, as after the member's first start."""
         return self._context.files.environment() is not None and self._context.files.read(BOOTSTRAP) is None
 
-    def _data(self) -> ObservedData:
+    def _wait_for_data(self) -> ObservedData:
         """Observe the data directory, and return its state.
 
         If a member's data is missing while the machine still boots, wait up to ``start_timeout`` seconds for its mount.
@@ -147,7 +147,7 @@ class Drain:
         context, request = self._context, self._request
         for _attempt in attempts(request.start_timeout, _PAUSE_SECONDS, clock=context.clock):
             data = context.data(request.data_dir, request.wal_dir)
-            if data.initialised or not self._has_formed():
+            if data.initialised or not self._has_been_member():
                 break
             # Without systemd, the shell returns an exit code, whereas running systemctl directly would raise an
             # exception.
@@ -155,7 +155,7 @@ class Drain:
                 break
         return data
 
-    def _loss(self, data: ObservedData, since: str) -> ServerFailed:
+    def _missing_data_error(self, data: ObservedData, since: str) -> ServerFailed:
         """Build the error for a member whose data is missing. ``since`` is empty or like ``" since the reboot"``."""
         name = self._request.environment.get("ETCD_NAME", "this member")
         places = " and ".join(filter(None, (data.path, self._request.wal_dir)))

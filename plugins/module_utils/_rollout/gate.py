@@ -15,7 +15,7 @@ import typing as t
 
 from .._client.transport import local_url
 from .._cluster.lock import LOCK_HELD_REMEDY
-from .._cluster.quorum import gate, tolerates_restart
+from .._cluster.quorum import evaluate_quorum_gate, tolerates_restart
 from .._core.errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
 from .._core.model import Member, ObservedEndpoint
 from .._machine.waiting import Waiting, poll_until
@@ -102,7 +102,7 @@ class Gate:
             moment = clock.monotonic()
             unhealthy_since = None if view.self_healthy else moment if unhealthy_since is None else unhealthy_since
             if view.members:
-                verdict = gate(
+                verdict = evaluate_quorum_gate(
                     view.members,
                     view.healthy,
                     view.member_id,
@@ -135,12 +135,12 @@ class Gate:
             if waiting.is_over(moment):
                 if view.denied and not view.members:
                     raise Refused(f"{self.request.name} cannot be restarted now: {view.denied}", remedy=_LOGIN_REMEDY)
-                raise self._refusal(reason, busy=passes, unanswered=view.self_healthy and not view.members)
+                raise self._timeout_error(reason, busy=passes, unanswered=view.self_healthy and not view.members)
             clock.sleep(PAUSE_SECONDS)
         if view.leads:
             self._transfer_leadership(environment, view)
 
-    def confirm(self) -> None:
+    def confirm_lock(self) -> None:
         """Renew and check the cluster lock right before the restart, in case it expired while files were written.
 
         :raises Refused: the lock has expired, so another run may hold it.
@@ -156,7 +156,7 @@ class Gate:
                 temporary=True,
             )
 
-    def _refusal(self, reason: str, *, busy: bool, unanswered: bool) -> Refused:
+    def _timeout_error(self, reason: str, *, busy: bool, unanswered: bool) -> Refused:
         """Build the temporary error for a timeout at the gate, with ``reason`` and a remedy.
 
         :param busy: the quorum is safe, but the cluster lock could not be acquired.
@@ -186,11 +186,11 @@ class Gate:
         """
         # Without other members, the lock is held through the server's own URL, which the restart may change.
         own = dict.fromkeys((local_url(environment), self.request.url))
-        clients = self.servers.known(view.client_urls) or self.servers.known(own)
+        clients = self.servers.usable_clients(view.client_urls) or self.servers.usable_clients(own)
         if not clients:
             return "no member that could hold the lock is reachable"
         try:
-            holder = self.context.lock.take(clients)
+            holder = self.context.lock.try_acquire(clients)
         except (NoSpace, PermissionDenied, Unauthenticated) as error:
             # With NOSPACE, this restart may be the one that raises the quota. A reboot does not, and takes longer.
             if self.everyone or isinstance(error, PermissionDenied):
@@ -215,7 +215,9 @@ class Gate:
         members = local.members
         observed: tuple[ObservedEndpoint, ...] = ()
         if members is None:
-            observed = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT_SECONDS)
+            observed = self.context.check_endpoints(
+                self.servers.usable_clients(self.request.peers), CHECK_TIMEOUT_SECONDS
+            )
             members = next((endpoint.members for endpoint in observed if endpoint.members is not None), ())
         owners = {
             link: member.id for member in members if member.id != member_id and not member.is_learner
@@ -224,7 +226,7 @@ class Gate:
         queried = {endpoint.endpoint for endpoint in observed}
         # Members may advertise URLs that only work on their own machine, so the request's URLs are tried too.
         client_urls = dict.fromkeys(link for link in [*owners, *self.request.peers] if link not in queried)
-        observed += self.context.check_endpoints(self.servers.known(client_urls), CHECK_TIMEOUT_SECONDS)
+        observed += self.context.check_endpoints(self.servers.usable_clients(client_urls), CHECK_TIMEOUT_SECONDS)
         healthy = {
             endpoint.status.member_id if endpoint.status else owners.get(endpoint.endpoint, ""): endpoint.endpoint
             for endpoint in observed

@@ -22,10 +22,10 @@ from .._deployment.containers import ReleaseBinaries
 from .._deployment.files import note_change
 from .._instance.instance import (
     DesiredServer,
+    build_connect_function,
     build_engine,
     build_files,
     build_service,
-    connector,
     instance_from_params,
     owner_from_params,
     process_observer,
@@ -34,7 +34,7 @@ from .._machine import process
 from .._unmanaged.adoptable import AdoptableService
 from .._unmanaged.supervisors import SupervisorControl
 from .context import Context, UpdateResult
-from .relay import reachable
+from .relay import find_reachable_urls
 
 
 def build_context(
@@ -53,13 +53,13 @@ def build_context(
         files=build_files(instance, run, owner=owner, dry=check_mode),
         owner=owner,
         run=run,
-        connect=connector(instance, connection, run, transport=options["transport"], desired=desired),
+        connect=build_connect_function(instance, connection, run, transport=options["transport"], desired=desired),
         check_endpoints=lambda clients, timeout: check_endpoints(clients, timeout=timeout),
         observe=process_observer(service),
         data=lambda path, wal_path: datadir.observe(path, wal_path=wal_path, last_index=reads_last_index),
         move_aside=lambda path: datadir.move_aside(path, now=time.time()),
         clock=time,
-        reachable=reachable,
+        reachable=find_reachable_urls,
         listeners=process.listeners,
         keepers=SupervisorControl(service, run),
         blocking_units=service.blocking_units if isinstance(service, AdoptableService) else lambda _unit: (),
@@ -84,12 +84,12 @@ def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Calla
         except ServerFailed as failure:
             outcome = "failed, and was rolled back" if failure.details.get("rolled_back") else "failed"
             keys = [changed["key"] for changed in failure.details.get("changes", ())]
-            _record(context, reason or "update", keys if names_settings else (), outcome, run=run)
+            _record_change(context, reason or "update", keys if names_settings else (), outcome, run=run)
             raise
         # The phase that only waits belongs to a change that is already recorded.
         if result.changed and not context.files.dry and options.get("phase") != "wait":
             keys = [changed.key for changed in result.changes]
-            _record(context, reason or ", ".join(result.actions), keys if names_settings else (), run=run)
+            _record_change(context, reason or ", ".join(result.actions), keys if names_settings else (), run=run)
         return result
 
 
@@ -110,7 +110,7 @@ def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
     return {key: setting_text(value) for key, value in environment.items()}
 
 
-def _record(context: Context, text: str, keys: t.Iterable[str], outcome: str = "", *, run: str | None) -> None:
+def _record_change(context: Context, text: str, keys: t.Iterable[str], outcome: str = "", *, run: str | None) -> None:
     """Append a change, the names of its changed ``ETCD_*`` settings and its ``outcome`` to ``changes.log``.
 
     Do nothing if the collection does not manage the instance, for example because the instance was just removed.

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.address import http_parts, parse_url
+from .._core.address import parse_url, split_http_url
 from .._core.errors import InvalidInput, Refused
 from .._module_support.argspec import check_timeout
-from .relay import PEER_PORT, blocked
+from .relay import PEER_PORT, find_blocked_urls
 
 
 def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
@@ -25,11 +25,11 @@ def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> Non
     """
     check_timeout(timeout)
     for name, url in peers.items():
-        if not isinstance(url, str) or http_parts(url) is None:
+        if not isinstance(url, str) or split_http_url(url) is None:
             raise InvalidInput(
                 f"peers: {url!r} is not the peer URL of {name}.", remedy="Use http://HOST:PORT or https://HOST:PORT."
             )
-    problems = blocked(peers.values(), timeout)
+    problems = find_blocked_urls(peers.values(), timeout)
     closed = {name: problems[url] for name, url in sorted(peers.items()) if url in problems}
     if closed:
         closed_ports = [

@@ -18,7 +18,7 @@ import time
 import typing as t
 
 from .._backup.snapshot.binaries import Binaries
-from .._backup.snapshot.server import TemporaryServer, serving
+from .._backup.snapshot.server import TemporaryServer, run_temporary_server
 from .._client.client import Client
 from .._client.cluster import request_from_any
 from .._core.address import bracketed, parse_ip, parse_url
@@ -64,12 +64,12 @@ def reconnect(
     with contextlib.closing(Relay(peers)) as relay, _temporary_server(programs, environment, owner, relay) as server:
         waiting = Waiting("the new addresses", time.monotonic(), limit)  # excludes the time for reading the data
         former = address_redirects(listed, moved)
-        relay.lead(former)
+        relay.set_redirects(former)
         _wait_for_quorum(server, former, waiting)
         for identifier, urls in first.items():
             _update_peer_urls(server, clients, identifier, urls, waiting)
         if first != moved:
-            relay.lead({})  # from now on, an old address belongs to the member that has it now
+            relay.set_redirects({})  # from now on, an old address belongs to the member that has it now
             for identifier, urls in moved.items():
                 _update_peer_urls(server, clients, identifier, urls, waiting)
     return [f"change the peer URLs of {member_id} to {','.join(urls)}" for member_id, urls in moved.items()]
@@ -83,7 +83,7 @@ def _temporary_server(
     settings = {name: value for name, value in own.items() if not name.startswith(_DROPPED_SETTINGS)}
     settings.update(ETCD_UNSAFE_NO_FSYNC="false", ETCD_LOG_LEVEL="error", HTTP_PROXY=relay.url, HTTPS_PROXY=relay.url)
     data_dir = settings.pop("ETCD_DATA_DIR")
-    return serving(programs, data_dir, owner=owner, connected=True, leaderless=0, **settings)
+    return run_temporary_server(programs, data_dir, owner=owner, connected=True, leaderless=0, **settings)
 
 
 def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: Waiting) -> None:
@@ -142,11 +142,12 @@ def interim_peer_urls(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls])
     """
     former = {url for member_id in moved for url in listed[member_id]}
     return {
-        member_id: tuple(_respelled(url) if url in former else url for url in urls) for member_id, urls in moved.items()
+        member_id: tuple(_equivalent_url(url) if url in former else url for url in urls)
+        for member_id, urls in moved.items()
     }
 
 
-def _respelled(url: str) -> str:
+def _equivalent_url(url: str) -> str:
     """Return an equivalent URL with its host in upper case, as an IPv4-mapped address, or as expanded IPv6."""
     parts = parse_url(url)
     host = parts.host

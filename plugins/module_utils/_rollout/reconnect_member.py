@@ -10,7 +10,7 @@ import contextlib
 import dataclasses
 import typing as t
 
-from .._backup.module_binaries import release_binaries
+from .._backup.module_binaries import load_release_binaries
 from .._client.client import Client
 from .._client.transport import local_url
 from .._core.errors import ClientError
@@ -57,7 +57,7 @@ def reconnect_members(
     with contextlib.ExitStack() as stack:
         clients = [stack.enter_context(contextlib.closing(connect(url))) for url in request.endpoints]
         return actions + reconnect(
-            release_binaries(request.release, instance.config_dir, run),
+            load_release_binaries(request.release, instance.config_dir, run),
             _host_environment(instance, request),
             request.owner.ids() if changes_user else None,
             {member_id: tuple(urls) for member_id, urls in request.peer_urls.items()},

@@ -16,23 +16,23 @@ import typing as t
 from urllib.parse import urlsplit, urlunsplit
 
 from .._core.address import is_loopback, parse_url
-from .._machine.waiting import in_parallel
+from .._machine.waiting import map_in_parallel
 
 # --- Check which peer URLs accept connections ---
 
 PEER_PORT = 2380
 
 
-def reachable(urls: t.Iterable[str], timeout: float) -> frozenset[str]:
+def find_reachable_urls(urls: t.Iterable[str], timeout: float) -> frozenset[str]:
     """Return the URLs that accept a TCP connection within ``timeout`` seconds.
 
     A host name that this machine cannot resolve counts as reachable, because members in containers may resolve it. An
     invalid URL counts as reachable too.
     """
-    return frozenset(url for url, error in _attempts(urls, timeout).items() if error is None)
+    return frozenset(url for url, error in _try_connections(urls, timeout).items() if error is None)
 
 
-def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
+def find_blocked_urls(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
     """Return the URLs that this machine's packets do not reach, with the reasons.
 
     A refused connection does not count as blocked: it shows that packets arrive, and that no server listens yet. An
@@ -40,18 +40,18 @@ def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
     """
     return {
         url: "timed out" if isinstance(error, socket.timeout) else error.strerror or str(error)
-        for url, error in _attempts(urls, timeout).items()
+        for url, error in _try_connections(urls, timeout).items()
         if error is not None and not isinstance(error, ConnectionRefusedError)
     }
 
 
-def _attempts(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None]:
+def _try_connections(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None]:
     """Try a TCP connection to each URL in parallel, and return the error or ``None`` for each URL."""
     todo = tuple(dict.fromkeys(urls))
-    return dict(zip(todo, in_parallel(lambda url: _attempt(url, timeout), todo)))
+    return dict(zip(todo, map_in_parallel(lambda url: _try_connection(url, timeout), todo)))
 
 
-def _attempt(url: str, timeout: float) -> OSError | None:
+def _try_connection(url: str, timeout: float) -> OSError | None:
     """Try a TCP connection to a URL (default port 2380) for ``timeout`` seconds, and return the error.
 
     Return ``None`` on success, or for an unresolvable or invalid URL.
@@ -79,17 +79,17 @@ Redirects = t.Mapping[str, str]
 
 
 class Relay:
-    """An HTTP proxy on loopback that redirects old peer addresses. Connections wait until ``lead`` is called.
+    """An HTTP proxy on loopback that redirects old peer addresses. Connections wait until ``set_redirects`` is called.
 
     Every local user can connect to the relay. It therefore connects only to ``peers``, the ``HOST:PORT`` of the
-    members, and to the addresses that are passed to ``lead``.
+    members, and to the addresses that are passed to ``set_redirects``.
     """
 
     def __init__(self, peers: t.Iterable[str] = ()) -> None:
         """Bind the proxy to a free port on 127.0.0.1, without serving connections yet."""
         self._peers = frozenset(peers)
         self._places: Redirects = {}
-        self._proxy = _Server(("127.0.0.1", 0), _ProxyHandler, self._place)
+        self._proxy = _Server(("127.0.0.1", 0), _ProxyHandler, self._resolve_destination)
         self._forwarding: list[_Server] = []
 
     @property
@@ -100,9 +100,9 @@ class Relay:
     def close(self) -> None:
         """Stop the proxy and all port forwarders, and close their connections."""
         for server in (self._proxy, *self._forwarding):
-            server.end()
+            server.stop()
 
-    def lead(self, places: Redirects) -> None:
+    def set_redirects(self, places: Redirects) -> None:
         """Start to redirect each old ``HOST:PORT`` in ``places`` to its new address, and close open connections.
 
         The mapping replaces any earlier mapping.
@@ -110,20 +110,20 @@ class Relay:
         :raises OSError: an old address on loopback is in use.
         """
         for server in self._forwarding:
-            server.end()
+            server.stop()
         self._places = dict(places)
         former_here = [
             former for former in places if is_loopback(_split_host_port(former)[0]) and former not in places.values()
         ]
         self._forwarding = [
-            _Server(_split_host_port(former), _ForwardHandler, functools.partial(self._place, former))
+            _Server(_split_host_port(former), _ForwardHandler, functools.partial(self._resolve_destination, former))
             for former in former_here
         ]
         self._proxy.disconnect()
         for server in (self._proxy, *self._forwarding):
             server.serve()
 
-    def _place(self, former: str) -> str:
+    def _resolve_destination(self, former: str) -> str:
         """Return the ``HOST:PORT`` to connect to for a requested address: its new address, or the address itself.
 
         :raises ConnectionRefusedError: the address does not belong to a member.
@@ -156,7 +156,7 @@ class _Server(socketserver.ThreadingTCPServer):
             self._runs = True
             threading.Thread(target=self.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
 
-    def end(self) -> None:
+    def stop(self) -> None:
         """Stop the server, and close its socket and all connections."""
         if self._runs:
             self.shutdown()
@@ -197,7 +197,7 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
     def handle(self) -> None:
         """Read one proxy request, connect to its redirected destination, and copy data until either side closes."""
         server = t.cast("_Server", self.server)
-        head, rest = self._head()
+        head, rest = self._read_request_head()
         line, _newline, fields = head.partition(b"\r\n")
         method, target, version = line.split(b" ")
         if method == b"CONNECT":
@@ -213,7 +213,7 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
             peer.sendall(request)
             _copy_both_ways(self.request, peer)
 
-    def _head(self) -> tuple[bytes, bytes]:
+    def _read_request_head(self) -> tuple[bytes, bytes]:
         """Read up to the end of the HTTP headers.
 
         Return the request line with the headers, and any bytes after them.

@@ -48,7 +48,7 @@ class Relocation:
 
         :param running: whether the server is running, which is needed to judge a move by a person.
         """
-        present = self._places(settings)
+        present = self._data_directories(settings)
         desired = self._context.data(*self._desired)
         if present == self._desired:
             return desired
@@ -57,7 +57,7 @@ class Relocation:
         is_new = not data.initialised and found is None
         return desired if desired.restored > data.restored or is_new else data
 
-    def validate(self, data: ObservedData) -> tuple[DataMove, ...]:
+    def plan_valid_moves(self, data: ObservedData) -> tuple[DataMove, ...]:
         """Return the moves that bring the data to the desired directories.
 
         :raises Refused: a directory cannot be moved.
@@ -69,7 +69,7 @@ class Relocation:
                 raise Refused(f"The data in {move.path} cannot move to {move.target}: {move.problem}.", remedy=REMEDY)
         return moves
 
-    def carry(self, data: ObservedData) -> None:
+    def stop_and_transfer(self, data: ObservedData) -> None:
         """Stop the server, and link or copy its data to the desired directories.
 
         The current directories keep the data until ``finish`` is called.
@@ -80,7 +80,7 @@ class Relocation:
         record_original_directories(self._context.files, present)
         self._context.service.stop()
         try:
-            self._carry(present, self._desired)
+            self._transfer(present, self._desired)
         except QuorumError:
             clean_up_moves(present, self._previous, self._context.clock.time())
             raise
@@ -92,20 +92,20 @@ class Relocation:
 
         :raises QuorumError: the data could not be transferred.
         """
-        present, previous = self._places(self._written()), self._places(settings)
+        present, previous = self._data_directories(self._read_settings()), self._data_directories(settings)
         if present != previous:
-            self._carry(present, previous)
+            self._transfer(present, previous)
 
-    def settle(self, settings: t.Mapping[str, str]) -> None:
+    def transfer_and_write_settings(self, settings: t.Mapping[str, str]) -> None:
         """Transfer the data to the directories in ``settings``, then write these settings to ``etcd.env``.
 
         In this order, ``etcd.env`` always points to complete data.
 
         :raises QuorumError: the data could not be transferred.
         """
-        present, desired = self._places(self._written()), self._places(settings)
+        present, desired = self._data_directories(self._read_settings()), self._data_directories(settings)
         if present != desired:
-            self._carry(present, desired)
+            self._transfer(present, desired)
             self._context.files.write_environment(settings)
 
     def finish(self) -> None:
@@ -114,7 +114,7 @@ class Relocation:
         If an unfinished adoption has moved a container's data, put a file in place of the original ``member/snap``, so
         that the container cannot create an empty member there.
         """
-        context, present = self._context, self._places(self._written())
+        context, present = self._context, self._data_directories(self._read_settings())
         self._result.actions += clean_up_moves(present, self._previous, context.clock.time())
         previous, former = context.files.previous(), original_directories(context.files)
         if previous is not None and previous.keeper is not None and former is not None and former != present:
@@ -126,7 +126,7 @@ class Relocation:
                         os.path.join(parent, name), _MOVED.format(present.data, context.service.name), 0o644
                     )
 
-    def _carry(self, before: DataDirectories, after: DataDirectories) -> None:
+    def _transfer(self, before: DataDirectories, after: DataDirectories) -> None:
         """Link or copy the data from ``before`` to ``after``, while holding the lock on the database."""
         context = self._context
         if os.path.isfile(after.directories[0]):  # the placeholder that ``finish`` has written
@@ -140,12 +140,12 @@ class Relocation:
             if context.service.observed().main_pid:
                 context.service.stop()  # something has started the server, which is waiting for the lock
 
-    def _written(self) -> dict[str, str]:
+    def _read_settings(self) -> dict[str, str]:
         """Return the settings in ``etcd.env``, or an empty dict if the file is missing or from another tool."""
         files = self._context.files
         return files.parse(files.environment() or "")
 
-    def _places(self, settings: t.Mapping[str, str]) -> DataDirectories:
+    def _data_directories(self, settings: t.Mapping[str, str]) -> DataDirectories:
         """Return the data and WAL directories in ``settings``."""
         data = settings.get("ETCD_DATA_DIR", "")
         if os.path.isabs(data):

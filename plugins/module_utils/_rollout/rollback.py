@@ -14,14 +14,14 @@ from .._client.transport import local_url
 from .._cluster.health import cluster_version
 from .._core.errors import QuorumError, ServerFailed
 from .._core.model import ObservedProcess
-from .._core.text import variable_option
+from .._core.text import format_extra_vars_option
 from .._core.version import Version
 from .._data_directory.datadir import find_damage_message
 from .._deployment import files as _instance
 from .._deployment.releases.archive import reports_full_disk
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
-from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait, logged_since
+from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait, read_log_since
 
 
 def _awaited_condition(log: t.Sequence[str]) -> str:
@@ -46,19 +46,19 @@ class Rollback:
     relocation: Relocation
     result: UpdateResult
 
-    def undo(self, process: ObservedProcess | None, error: QuorumError) -> QuorumError:
+    def recover_from_error(self, process: ObservedProcess | None, error: QuorumError) -> QuorumError:
         """Roll back an update that could not write its files or start the server. Return the error to raise."""
         context, previous = self.context, self.context.files.previous()
         runs = process is not None and context.observe(process.pid) is not None
-        if previous is None or previous.blank or self._is_written(previous):
+        if previous is None or previous.blank or self._matches_current_files(previous):
             if runs:
                 context.files.drop_previous()
             elif process is not None:
                 with contextlib.suppress(QuorumError):  # the server was stopped to move its data
-                    self._run_previous(previous)
+                    self._start_previous_server(previous)
             return error
         if not runs:
-            return self.fail(NotHealthy(error.message.rstrip("."), alive=False), remedy=error.remedy)
+            return self.recover_from_unhealthy(NotHealthy(error.message.rstrip("."), alive=False), remedy=error.remedy)
         try:
             context.files.roll_back()
             context.service.write_unit(previous.unit)
@@ -68,7 +68,7 @@ class Rollback:
             outcome = f"Restoring the previous files failed, too: {second.message}"
         return type(error)(f"{error.message} {outcome}", remedy=error.remedy, **error.details)
 
-    def fail(self, failure: NotHealthy, *, remedy: str = "") -> ServerFailed:
+    def recover_from_unhealthy(self, failure: NotHealthy, *, remedy: str = "") -> ServerFailed:
         """Roll back an update whose server did not become healthy, if that is possible. Return the error to raise.
 
         Without a rollback, the server may be left stopped or running. The error says which, and has the server's log.
@@ -81,10 +81,14 @@ class Rollback:
         previous = context.files.previous()
         began = previous.began if previous is not None else context.clock.time() - self.request.start_timeout
         began = max(began, failure.since)
-        unchanged = previous is None or self._is_written(previous)
-        obstacle = self._obstacle(previous) if previous is not None and not previous.blank and not unchanged else ""
+        unchanged = previous is None or self._matches_current_files(previous)
+        obstacle = (
+            self._find_rollback_obstacle(previous)
+            if previous is not None and not previous.blank and not unchanged
+            else ""
+        )
         # Read before the server stops, whose shutdown messages explain nothing.
-        log = logged_since(context, began) if failure.alive or unchanged else ()
+        log = read_log_since(context, began) if failure.alive or unchanged else ()
         retries_until = _awaited_condition(log) if unchanged else ""
         # A snapshot from the leader would sooner or later overwrite the data of a server that rejects its entries.
         protects_data = isinstance(failure, RejectsLeader)
@@ -94,7 +98,7 @@ class Rollback:
             if not keeps_running:
                 # Stop first, or a unit that keeps restarting would start with half-restored files.
                 context.service.stop()
-            log = log or logged_since(context, began)
+            log = log or read_log_since(context, began)
             state = "left running" if keeps_running else "left stopped"
             state = f"left to start by itself once {retries_until}" if retries_until else state
             if previous is None or unchanged:
@@ -117,13 +121,13 @@ class Rollback:
         The new configuration has not been tried yet. The next run continues the update, as after an interruption.
         """
         previous = self.context.files.previous()
-        if previous is not None and self._is_written(previous):
+        if previous is not None and self._matches_current_files(previous):
             self.context.files.drop_previous()
         return self._error(
             failure, (), "", remedy="Run again once it has started. `systemctl list-jobs` shows the queue."
         )
 
-    def _is_written(self, previous: _instance.PreviousFiles) -> bool:
+    def _matches_current_files(self, previous: _instance.PreviousFiles) -> bool:
         """Return whether ``etcd.env``, the release link and the unit on disk all equal their copies in ``previous``."""
         files = self.context.files
         return (previous.environment, previous.release, previous.unit) == (
@@ -132,7 +136,7 @@ class Rollback:
             self.context.service.unit(),
         )
 
-    def _obstacle(self, previous: _instance.PreviousFiles) -> str:
+    def _find_rollback_obstacle(self, previous: _instance.PreviousFiles) -> str:
         """Return why the previous release must not run again, or an empty string if it may."""
         if previous.release in (None, self.request.release) and not previous.unmanaged:
             return ""
@@ -144,7 +148,7 @@ class Rollback:
             return f"the version of {previous.release or 'the previous server'} is unknown"
         peers = dict.fromkeys(self.request.peers)
         local = local_url(self.request.environment)
-        observed = self.context.check_endpoints(self.servers.known([local, *peers]), CHECK_TIMEOUT_SECONDS)
+        observed = self.context.check_endpoints(self.servers.usable_clients([local, *peers]), CHECK_TIMEOUT_SECONDS)
         newest = cluster_version(observed)
         if newest is None:
             # A single member has no peers to ask, and members that start together are not healthy yet. If the cluster
@@ -165,7 +169,7 @@ class Rollback:
         self.relocation.move_back(previous.variables)
         context.files.roll_back()
         context.service.write_unit(previous.unit)
-        self._run_previous(previous)
+        self._start_previous_server(previous)
         expected = ExpectedProcess(
             environment=self.request.environment if previous.unmanaged else previous.variables,
             executable=self.context.programs.executable(previous.release) if previous.release else "",
@@ -185,7 +189,7 @@ class Rollback:
         context.files.drop_previous()
         return f"Rolled back: the previous configuration is running and healthy (process {process.pid}).", True
 
-    def _run_previous(self, previous: _instance.PreviousFiles | None) -> None:
+    def _start_previous_server(self, previous: _instance.PreviousFiles | None) -> None:
         """Return the server to its previous supervisor if it had one, otherwise restart the service."""
         if previous is not None and previous.keeper is not None:
             self.context.keepers.restore(previous.keeper)
@@ -216,7 +220,7 @@ class Rollback:
         if isinstance(failure, RejectsLeader) and not rolled_back:
             return (
                 "Keep a copy of that directory before the server starts again. Then open its peer port, or replace the "
-                f"member with {variable_option('etcd_replace_members', [name])}."
+                f"member with {format_extra_vars_option('etcd_replace_members', [name])}."
             )
         if failure.alive and not rolled_back and not log:
             return "If it does not answer at all, restart its service. Then run again."
@@ -231,11 +235,11 @@ class Rollback:
                 "The member's data is damaged or outdated. To recover what is left of it, run quorum.etcd.restore "
                 "-e etcd_restore=survivors."
             )
-        observed = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT_SECONDS)
+        observed = self.context.check_endpoints(self.servers.usable_clients(self.request.peers), CHECK_TIMEOUT_SECONDS)
         if any(peer.healthy for peer in observed):
             return (
                 "The member's data is damaged or outdated. The other members have a quorum and all the data. To "
-                f"replace the member, run quorum.etcd.site {variable_option('etcd_replace_members', [name])}."
+                f"replace the member, run quorum.etcd.site {format_extra_vars_option('etcd_replace_members', [name])}."
             )
         return (
             "The member's data is damaged or outdated, and no other member is healthy yet. To continue with the "

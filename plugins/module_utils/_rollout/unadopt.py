@@ -27,7 +27,7 @@ from .._machine.process import effective_settings
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .relocate import Relocation
-from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
+from .wait import ExpectedProcess, NotHealthy, Wait, read_log_since
 
 _CONNECTING = {"ETCD_LISTEN_PEER_URLS": "other members", "ETCD_LISTEN_CLIENT_URLS": "clients"}
 
@@ -76,7 +76,7 @@ class Unadoption:
         The caller releases the cluster lock.
         """
         context = self._context
-        former = context.files.former()
+        former = context.files.read_pre_adoption_files()
         if former is None:
             if context.files.is_managed():
                 raise Refused(
@@ -92,7 +92,7 @@ class Unadoption:
         ]
         process = context.observe(context.service.observed().main_pid)
         self._refuse_upgraded(former, process)
-        self._refuse_other_listeners(former, process.environment if process is not None else {})
+        self._refuse_changed_schemes(former, process.environment if process is not None else {})
         self._refuse_untrusted(former, process)
         # A host without PyYAML needs the controller to parse the previous configuration file. Trigger that request
         # before the server stops.
@@ -105,7 +105,7 @@ class Unadoption:
             self._stop(process)
         try:
             if returns:
-                self._start(former)
+                self._start_previous_unit(former)
             new_process, self._result.member_id = self._wait.until_healthy(self._any_process, old=0)
         except NotHealthy as failure:
             raise self._recover_from_failure(present, former, failure) from None
@@ -113,7 +113,7 @@ class Unadoption:
             raise self._recover_from_failure(present, former, NotHealthy(error.message, alive=False)) from error
         self._result.pid = new_process.pid
         self._relocation.finish()
-        context.files.end_adoption(new_process.environment)
+        context.files.remove_after_reverted_adoption(new_process.environment)
 
     def _previous_settings(self) -> dict[str, str]:
         """Return the current settings with the data and WAL directories that the server had before the adoption."""
@@ -128,7 +128,7 @@ class Unadoption:
         """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit."""
         before = Version.parse_or_none(former.version)
         urls = [local_url(process.environment)] if process is not None else []
-        now = cluster_version(self._context.check_endpoints(self._servers.known(urls), CHECK_TIMEOUT_SECONDS))
+        now = cluster_version(self._context.check_endpoints(self._servers.usable_clients(urls), CHECK_TIMEOUT_SECONDS))
         if before is not None and now is not None and now[:2] > before[:2]:
             raise Refused(
                 f"The previous unit of {self._context.service.name} ran etcd {before}, which cannot read the data of "
@@ -136,7 +136,7 @@ class Unadoption:
                 remedy=f"Downgrade the cluster to {before.line} first, one minor version at a time.",
             )
 
-    def _refuse_other_listeners(self, former: PreviousFiles, environment: t.Mapping[str, str]) -> None:
+    def _refuse_changed_schemes(self, former: PreviousFiles, environment: t.Mapping[str, str]) -> None:
         """Raise ``Refused`` if the server now listens with a scheme, http or https, that its previous unit lacks.
 
         Clients or members could then not connect to the previous unit. ``environment`` has the current settings.
@@ -171,17 +171,17 @@ class Unadoption:
         """Stop the collection's service, after the quorum gate if the server is running."""
         if process is not None:
             self._gate.wait(process.environment, "")
-            self._gate.confirm()
+            self._gate.confirm_lock()
         self._context.service.stop()
 
-    def _start(self, former: PreviousFiles) -> None:
+    def _start_previous_unit(self, former: PreviousFiles) -> None:
         """Move the data back to its original directories, restore the previous unit file, and start the server.
 
         The call does not wait until the server is healthy.
         """
         service = self._context.service
         self._context.files.reopen_adoption()
-        self._relocation.settle(self._previous_settings())
+        self._relocation.transfer_and_write_settings(self._previous_settings())
         service.write_unit(former.unit)
         if former.keeper is not None:
             self._context.keepers.restore(former.keeper)
@@ -194,14 +194,14 @@ class Unadoption:
 
         ``present`` is the text of that unit. Return the error to raise.
         """
-        log = logged_since(self._context, failure.since)
+        log = read_log_since(self._context, failure.since)
         remedy = "Correct the previous unit or its files. Certificates or addresses may have changed since."
         if present == former.unit:
             outcome = "An interrupted run had already removed the unit of the collection."
             remedy = f"To run it as before, run the playbook quorum.etcd.site. {remedy}"
         else:
             try:
-                outcome = self._start_again(present)
+                outcome = self._restore_managed_unit(present)
             except QuorumError as error:
                 outcome = f"The rollback failed: {error}"
         return ServerFailed(
@@ -210,7 +210,7 @@ class Unadoption:
             log=list(log),
         )
 
-    def _start_again(self, present: str | None) -> str:
+    def _restore_managed_unit(self, present: str | None) -> str:
         """Stop the server, return its data to the collection's directories, and start the restored unit ``present``.
 
         ``present`` is the text of the collection's unit, which is written and enabled. Return a sentence that says
@@ -218,7 +218,7 @@ class Unadoption:
         """
         service = self._context.service
         service.stop()
-        self._relocation.settle(self._settings)
+        self._relocation.transfer_and_write_settings(self._settings)
         service.write_unit(present)
         service.enable()
         service.start()

@@ -33,7 +33,7 @@ from .._deployment import files as _instance
 from .._machine import service_user as _owner
 from .._machine.process import data_directories
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
-from .defragment import disarm
+from .defragment import disarm_nospace
 from .gate import Gate
 from .raft_snapshot import RaftSnapshot
 from .relocate import Relocation
@@ -110,16 +110,16 @@ class ServerUpdate:
             host = self._observe_when_startable()
             if self._phase != "wait":
                 self._validate(host)
-                host = self._prepare(host)
+                host = self._write_and_start(host)
             if self._check_mode:
                 self._predict_finish(host)
                 return self._result
             if self._phase == "start":
                 self._result.pid = host.process.pid if host.process and not self._needs_restart(host) else 0
                 return self._result
-            self._finish(host)
+            self._wait_and_clean_up(host)
             if self._request.disarm and not self._result.waiting:
-                disarm(self._servers, local_url(self._request.environment), self._result)
+                disarm_nospace(self._servers, local_url(self._request.environment), self._result)
             return self._result
 
     # --- 1: observe and compare ---
@@ -156,14 +156,14 @@ class ServerUpdate:
         unit = context.service.unit()
         pending: list[Change] = []
         if process is not None:
-            pending += self._desired.differs(process) or unit_drift(
+            pending += self._desired.differences(process) or unit_drift(
                 request.unit, unit, service, process, interrupted=files.previous
             )
             if request.action == "bootstrap" and request.bootstrap is not None and not data.initialised:
                 # The server is still waiting for other members, and outdated bootstrap settings name the wrong members.
                 first = {**request.environment, **request.bootstrap}
                 pending_keys = {change.key for change in pending}
-                every = _environment.changes(process.environment, first, ignore=())
+                every = _environment.diff_environments(process.environment, first, ignore=())
                 pending += [change for change in every if change.key not in pending_keys]
         host = _HostState(service, unit, files, data, process, tuple(pending))
         self._result.changes = host.pending
@@ -230,7 +230,7 @@ class ServerUpdate:
                 remedy="Move the other files away, or choose another directory.",
             )
         if starts:
-            self._relocation.validate(data)
+            self._relocation.plan_valid_moves(data)
             self._validate_ports(host)
             self._validate_binary(host)
             conflicts = conflicting_drop_ins(host.service.drop_ins, request.unit, request.environment)
@@ -299,7 +299,7 @@ class ServerUpdate:
 
     # --- 2 to 5: gate, transfer leadership, write, start ---
 
-    def _prepare(self, host: _HostState) -> _HostState:
+    def _write_and_start(self, host: _HostState) -> _HostState:
         """Write the files, and start or restart the server if necessary, after the quorum gate.
 
         If a step of a start or restart fails, the update is rolled back. The call does not wait until the new server is
@@ -314,7 +314,7 @@ class ServerUpdate:
         if restarts:
             self._pass_gate(host)
         if host.process is not None and not restarts:
-            self._write(host)
+            self._sync_files(host)
             return host
         if not self._check_mode:
             unmanaged = self._is_unmanaged(host)
@@ -327,16 +327,16 @@ class ServerUpdate:
             )
         try:
             if (host.data.snapshot_index or 0) < self._request.snapshot_index:
-                host = self._take_snapshot(host)
+                host = self._take_raft_snapshot(host)
                 # The server is healthy now, so stopping it again needs the gate, even if it was down before.
                 self._pass_gate(host)
             self._move_data(host)
-            self._write(host)
+            self._sync_files(host)
             self._start(host)
         except NotHealthy as failure:
-            raise self._rollback.fail(failure) from None
+            raise self._rollback.recover_from_unhealthy(failure) from None
         except QuorumError as error:
-            raise self._rollback.undo(host.process, error) from error
+            raise self._rollback.recover_from_error(host.process, error) from error
         return host
 
     def _is_unmanaged(self, host: _HostState) -> bool:
@@ -358,7 +358,7 @@ class ServerUpdate:
         if not request.downgrade and not (starts and self._changes_release(host) and host.data.initialised):
             return
         own_urls = [local_url(host.process.environment)] if host.process is not None else []
-        clients = self._servers.known(dict.fromkeys([*own_urls, *request.peers]))
+        clients = self._servers.usable_clients(dict.fromkeys([*own_urls, *request.peers]))
         change = VersionChange(clients, self._context.check_endpoints, self._context.clock, request.gate_timeout)
         if request.downgrade == CANCEL_DOWNGRADE:
             for action in ["cancel the downgrade"] if self._check_mode else change.cancel_downgrade():
@@ -374,27 +374,27 @@ class ServerUpdate:
             if desired is not None:
                 change.wait_for_upgrade(desired)
 
-    def _take_snapshot(self, host: _HostState) -> _HostState:
+    def _take_raft_snapshot(self, host: _HostState) -> _HostState:
         """Restart the previous release so that it takes a raft snapshot, and return the host's new state."""
         self._record(f"restart {host.service.name} with its previous release to take a raft snapshot")
         if self._check_mode:
             return host
         if host.process is not None:
-            self._gate.confirm()
+            self._gate.confirm_lock()
         process, data = self._snapshot.take(host.process, host.data)
-        return dataclasses.replace(host, process=process, pending=self._desired.differs(process), data=data)
+        return dataclasses.replace(host, process=process, pending=self._desired.differences(process), data=data)
 
     def _move_data(self, host: _HostState) -> None:
         """Stop the server and transfer its data, if it has data outside the desired directories."""
-        moves = self._relocation.validate(host.data)
+        moves = self._relocation.plan_valid_moves(host.data)
         if moves and not self._check_mode:
             if host.files.release is None:
                 # The server is unmanaged. If this run is killed now, the next run learns the version only from this
                 # link.
-                self._context.files.link_release(self._request.release)
+                self._context.files.select_release(self._request.release)
             if host.process is not None:
-                self._gate.confirm()
-            self._relocation.carry(host.data)
+                self._gate.confirm_lock()
+            self._relocation.stop_and_transfer(host.data)
         for move in moves:
             self._record(f"move {move}")
 
@@ -409,7 +409,7 @@ class ServerUpdate:
         # The lock only guards stopping a server. Moving the data has already stopped the server, and in a cluster of
         # one member that has also ended the lock.
         if host.process is not None and self._context.observe(host.process.pid) is not None:
-            self._gate.confirm()
+            self._gate.confirm_lock()
         if host.keeper is not None:
             # The unit cannot start while the supervisor's server is running.
             pid = host.process.pid if host.process is not None else 0
@@ -429,11 +429,13 @@ class ServerUpdate:
             return
         if any(change.key == "unit" for change in host.pending):
             return
-        if ExpectedProcess(files.environment, self._context.programs.executable(files.release)).differs(host.process):
+        if ExpectedProcess(files.environment, self._context.programs.executable(files.release)).differences(
+            host.process
+        ):
             return
         if host.pending and self._snapshot.is_being_taken(files):
             return
-        if self._servers.healthy(local_url(host.process.environment))[0]:
+        if self._servers.check_health(local_url(host.process.environment))[0]:
             if not self._check_mode:
                 self._relocation.finish()
             self._context.files.finish_update()
@@ -441,10 +443,10 @@ class ServerUpdate:
 
     def _pass_gate(self, host: _HostState) -> None:
         """Wait at the quorum gate if the server is running and its restart needs the gate."""
-        if host.process is not None and not self._check_mode and self._waits_for_quorum(host):
+        if host.process is not None and not self._check_mode and self._needs_quorum_gate(host):
             self._gate.wait(host.process.environment, host.data.member_id)
 
-    def _waits_for_quorum(self, host: _HostState) -> bool:
+    def _needs_quorum_gate(self, host: _HostState) -> bool:
         """Return whether a restart must pass the quorum gate.
 
         If the plan did not expect a restart, the server's current health decides.
@@ -482,7 +484,7 @@ class ServerUpdate:
             return ""
         return self._context.programs.version(host.files.release)
 
-    def _write(self, host: _HostState) -> None:
+    def _sync_files(self, host: _HostState) -> None:
         """Bring the user, directories, release link, unit and other files to their desired state, without a restart.
 
         The other files are the environment files, the etcdctl wrapper, the guard against package scripts, and
@@ -495,11 +497,11 @@ class ServerUpdate:
         context, request, files = self._context, self._request, self._context.files
         dry = self._check_mode
         if not dry:
-            files.sweep()
-        self._write_user()
-        self._write_directories(host)
+            files.remove_temporary_files()
+        self._ensure_user()
+        self._ensure_directories(host)
         self._write_bootstrap(host)
-        if files.link_release(request.release):
+        if files.select_release(request.release):
             self._record(f"point {files.path(_instance.release_file(request.release))} to {request.release}")
         if host.unit != request.unit:
             if dry or context.service.write_unit(request.unit):
@@ -512,7 +514,7 @@ class ServerUpdate:
             self._record(f"write {files.path(_instance.ETCDCTL)}")
         programs = {
             "keep the scripts of etcd's package from the server": files.write_guard,
-            "write the command etcd-away": files.write_away,
+            "write the command etcd-away": files.install_host_tool,
         }
         self._result.actions += [action for action, write in programs.items() if write()]
         if host.service.enabled != request.enabled:
@@ -532,16 +534,16 @@ class ServerUpdate:
         elif desired == {} and host.data.initialised and files.drop_bootstrap():
             self._record(f"remove {files.path(_instance.BOOTSTRAP)}, as there is data to start from")
 
-    def _write_user(self) -> None:
+    def _ensure_user(self) -> None:
         """Create the server's system user and group if either is missing and this process is root."""
         owner = self._context.owner
-        if not owner.missing():
+        if not owner.is_missing():
             return
         if not self._check_mode:
             owner.create(self._context.run, home=self._request.data_dir)
         self._record(f"create the system user {owner.user}")
 
-    def _write_directories(self, host: _HostState) -> None:
+    def _ensure_directories(self, host: _HostState) -> None:
         """Create the data and WAL directories, or correct their owner and permissions.
 
         If the server is down and its data directory has no complete WAL, first stop the service from restarting, and
@@ -561,14 +563,14 @@ class ServerUpdate:
             if problem:
                 if not self._check_mode:
                     is_next_to_wal = _parent_directory(path) == _parent_directory(request.wal_dir or "")
-                    _owner.make_directory(path, context.owner, owns_parent=is_next_to_wal)
+                    _owner.ensure_private_directory(path, context.owner, owns_parent=is_next_to_wal)
                 self._record(
                     f"create {path}" if problem == "missing" else f"correct owner and permissions of {path} ({problem})"
                 )
 
     # --- 6 and 7: wait, then remove what is no longer needed ---
 
-    def _finish(self, host: _HostState) -> None:
+    def _wait_and_clean_up(self, host: _HostState) -> None:
         """Wait until the server is healthy and clean up, or roll back if it fails.
 
         After the request's ``return_after`` seconds (0 means never), only mark the result as ``waiting``, with its
@@ -596,9 +598,9 @@ class ServerUpdate:
             self._result.waiting, self._result.progress = True, str(far)
             return
         except NotHealthy as failure:
-            raise self._rollback.fail(failure) from None
+            raise self._rollback.recover_from_unhealthy(failure) from None
         except QuorumError as error:
-            raise self._rollback.fail(NotHealthy(error.message, alive=True)) from error
+            raise self._rollback.recover_from_unhealthy(NotHealthy(error.message, alive=True)) from error
         self._result.pid = process.pid
         self._result.member_id = member_id or self._result.member_id
         self._clean_up()
@@ -627,7 +629,7 @@ class ServerUpdate:
             return
         self._result.pid = host.process.pid
         if host.files.bootstrap is not None or host.files.previous:
-            healthy, dummy = self._servers.healthy(local_url(host.process.environment))
+            healthy, dummy = self._servers.check_health(local_url(host.process.environment))
             if healthy:
                 self._clean_up()
 

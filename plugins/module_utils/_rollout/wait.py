@@ -17,22 +17,22 @@ from .._client.transport import local_url
 from .._cluster.fencing_rules import override_path
 from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
-from .._core.model import Change, ObservedProcess, ObservedService, size_text
+from .._core.model import Change, ObservedProcess, ObservedService, format_size
 from .._core.settings import environment as _environment
 from .._core.settings.flags import flag_changes
 from .._data_directory.catching_up import (
     failed_to_publish,
+    is_term_of_healthy_member,
+    measure_progress,
     received_size,
     rejection_text,
-    rejects_leader,
     rejects_peer_certificate,
     stored_size,
     stuck_term,
-    useful_work,
 )
-from .._deployment.server_log import relevant_lines, summary
+from .._deployment.server_log import relevant_lines, summarize_failure
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
-from .._machine.systemd.jobs import queued_text
+from .._machine.systemd.jobs import describe_awaited_units
 from .._machine.waiting import Waiting, attempts
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
 
@@ -48,7 +48,7 @@ _READ_LINES = 200
 _HEALTH = "the server to become healthy"
 
 
-def logged_since(context: Context, moment: float) -> tuple[str, ...]:
+def read_log_since(context: Context, moment: float) -> tuple[str, ...]:
     """Return the last lines and recent errors that the server has logged since the Unix time ``moment``.
 
     Lines that name a secret variable are left out, and stack traces are removed.
@@ -66,14 +66,14 @@ class ExpectedProcess:
     member_id: str = ""
     unmanaged: bool = False
 
-    def differs(self, process: ObservedProcess) -> tuple[Change, ...]:
+    def differences(self, process: ObservedProcess) -> tuple[Change, ...]:
         """Return how a process differs in flags, environment and executable. The result is empty if it matches.
 
         Bootstrap and unmanaged variables are ignored.
         """
         if self.unmanaged:
             return ()
-        changes = [*flag_changes(process), *_environment.changes(process.environment, self.environment)]
+        changes = [*flag_changes(process), *_environment.diff_environments(process.environment, self.environment)]
         if process.replaced or process.executable != self.executable:
             was = process.executable + (" (replaced)" if process.replaced else "")
             changes.append(Change("executable", was, self.executable))
@@ -96,7 +96,7 @@ class NotHealthy(Exception):
 
     def described(self, service: str, log: t.Sequence[str]) -> str:
         """Return sentences that say why the service is not healthy, and summarize what etcd has logged."""
-        logged = summary(log)
+        logged = summarize_failure(log)
         text = f"{service} did not become healthy: {self.reason.rstrip('.')}."
         return f"{text} etcd logged: {logged}." if logged else text
 
@@ -176,9 +176,9 @@ class Wait:
             if self.commits_noops and clock.monotonic() - last_noop >= NOOP_INTERVAL_SECONDS:
                 self._commit_noop()
                 last_noop = clock.monotonic()
-            process, work = watch.step(), None
+            process, work = watch.poll(), None
             if process is not None:
-                changes = expected.differs(process)
+                changes = expected.differences(process)
                 if changes:
                     reason = "its settings differ from the written configuration: " + "; ".join(
                         str(change) for change in changes
@@ -190,7 +190,7 @@ class Wait:
                     timeout = min(timeout * 2, CHECK_TIMEOUT_SECONDS)
                     # it may have exited right after it answered
                     if done and self.context.observe(process.pid) is not None:
-                        self._finish_dependents()
+                        self._start_dependents()
                         return process, answer
                     reason = "it exited again" if done else answer
                     if not rejection.check(process) and is_silent:
@@ -227,16 +227,16 @@ class Wait:
             if not units and (service.fenced or not service.queued):
                 return
         if restarts:
-            text = f"{name} was not restarted: systemd would not start it again before {queued_text(units)}."
+            text = f"{name} was not restarted: systemd would not start it again before {describe_awaited_units(units)}."
         else:
-            text = StartQueued(queued_text(units), self.request.start_timeout).described(name, ())
+            text = StartQueued(describe_awaited_units(units), self.request.start_timeout).described(name, ())
         raise Refused(
             f"{text} Nothing was changed.",
             remedy="Run again once that has finished. `systemctl list-jobs` shows the queue.",
             temporary=True,
         )
 
-    def _finish_dependents(self) -> None:
+    def _start_dependents(self) -> None:
         """Start the units that stopped together with the server, if any, and remove their record."""
         if self.context.dependents is not None:
             self.context.dependents.finish()
@@ -253,7 +253,7 @@ class Wait:
         if watch.fenced:
             return StartFenced(watch.fenced, waited_seconds)
         if watch.queued_behind is not None:
-            return StartQueued(queued_text(watch.queued_behind), waited_seconds)
+            return StartQueued(describe_awaited_units(watch.queued_behind), waited_seconds)
         alive = process is not None
         if self.request.failed_peers:
             names = ", ".join(self.request.failed_peers)
@@ -272,16 +272,16 @@ class Wait:
         usage = self.context.usage_of(pid)
         if not counts_cpu:
             usage = usage._replace(cpu_seconds=0.0, queued_seconds=0.0)
-        return useful_work(usage, stored, received_size(data_dir))
+        return measure_progress(usage, stored, received_size(data_dir))
 
     def _describe_progress(self) -> str:
         """Return "NAME has received SIZE of TOTAL" for a snapshot from the leader, or "NAME is reading its data"."""
         name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
         if not received:
             return f"{name} is reading its data"
-        peers = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT_SECONDS)
+        peers = self.context.check_endpoints(self.servers.usable_clients(self.request.peers), CHECK_TIMEOUT_SECONDS)
         whole = max((peer.status.db_size for peer in peers if peer.status is not None), default=0)
-        return f"{name} has received {size_text(received)}" + (f" of {size_text(whole)}" if whole else "")
+        return f"{name} has received {format_size(received)}" + (f" of {format_size(whole)}" if whole else "")
 
     def _commit_noop(self) -> None:
         """Commit an entry that changes no key, by granting a short lease through any of the peers. Ignore errors.
@@ -289,7 +289,7 @@ class Wait:
         A new member that has received a long history as one snapshot fails to publish itself ("too many requests")
         until it applies another entry, and an idle cluster has no further entries.
         """
-        others = self.servers.known(self.request.peers)
+        others = self.servers.usable_clients(self.request.peers)
         if others:
             with contextlib.suppress(ClientError):
                 request_from_any(others, lambda client: client.lease_grant(TTL_SECONDS, timeout=LOGIN_TIMEOUT_SECONDS))
@@ -301,7 +301,7 @@ class Wait:
 
         :raises NotHealthy: the server has the wrong version or member ID, so waiting will not help.
         """
-        healthy, reason = self.servers.healthy(url, timeout)
+        healthy, reason = self.servers.check_health(url, timeout)
         if not healthy:
             return False, reason
         client = self.servers.client(url)
@@ -358,9 +358,11 @@ class _Rejection:
             log = context.service.log(since=process.started, lines=_READ_LINES)
             term = stuck_term(context.data(request.data_dir, request.wal_dir)) if failed_to_publish(log) else 0
             others = (
-                context.check_endpoints(self._wait.servers.known(request.peers), CHECK_TIMEOUT_SECONDS) if term else ()
+                context.check_endpoints(self._wait.servers.usable_clients(request.peers), CHECK_TIMEOUT_SECONDS)
+                if term
+                else ()
             )
-            self.term = term if rejects_leader(term, others) else 0
+            self.term = term if is_term_of_healthy_member(term, others) else 0
             self._checked = context.clock.monotonic()
         return self.term
 
@@ -414,7 +416,7 @@ class _Watch:
         """Whether there is an old process whose exit has not been seen yet."""
         return bool(self._old) and not self.since
 
-    def step(self) -> ObservedProcess | None:
+    def poll(self) -> ObservedProcess | None:
         """Poll once, and return the new main process, or ``None`` if it is not running or the old process still is.
 
         The call also updates ``failed``, ``since``, ``queued_behind`` and ``fenced``.
@@ -432,13 +434,13 @@ class _Watch:
         self.fenced = observed.fenced
         if observed.main_pid and observed.main_pid != self._old:
             if self._pid and observed.main_pid != self._pid:
-                self._exited()
+                self._count_exit()
             self._pid, self._between, self._idle_since = observed.main_pid, False, None
             return self._context.observe(observed.main_pid)
         had, self._pid = self._pid, 0
         if had or (observed.state == "activating" and not self._between):
             self._between = True
-            self._exited()
+            self._count_exit()
         if observed.state == "activating":
             self._again = True
         elif observed.state == "active" and self._again:
@@ -471,7 +473,7 @@ class _Watch:
         if restarts - self._restarts >= MAX_EXITS:
             self.failed = f"it failed to start {MAX_EXITS} times"
 
-    def _exited(self) -> None:
+    def _count_exit(self) -> None:
         """Count an exit of the server, and set ``failed`` at the second exit."""
         self._exits += 1
         if self._exits >= MAX_EXITS:

@@ -17,7 +17,7 @@ from .._deployment.files import Files
 from .._deployment.service import Service
 from .._deployment.systemd import SystemdService
 from .._machine import process as _process
-from .server_process import read_surroundings, with_host_paths
+from .server_process import read_lost_runtime_settings, with_host_paths
 from .static_pods import has_active_manifest
 from .supervisor_search import find_containerized_server, find_idle_supervisor, find_supervisor
 from .supervisors import SupervisorControl
@@ -69,7 +69,7 @@ class AdoptableService(Service):
         if not self._files.is_managed():
             if pid not in self._surroundings_by_pid:
                 unit, drop_ins = self._systemd.effective_unit()
-                self._surroundings_by_pid[pid] = read_surroundings(pid, keeper, unit, drop_ins, self._run)
+                self._surroundings_by_pid[pid] = read_lost_runtime_settings(pid, keeper, unit, drop_ins, self._run)
             settings = with_absolute_paths(process.environment, _process.working_directory(pid) or "/")
             process = dataclasses.replace(process, environment=settings, surroundings=self._surroundings_by_pid[pid])
         return process if keeper is None else with_host_paths(process, keeper)
@@ -182,7 +182,7 @@ class AdoptableService(Service):
     def _previous_supervisor(self) -> Supervisor | None:
         """Return the supervisor that ran the server before its adoption, or ``None`` without a readable record."""
         try:
-            former = self._files.former()
+            former = self._files.read_pre_adoption_files()
         except DataError:  # only root may read the record
             return None
         return former.keeper if former is not None else None

@@ -16,10 +16,10 @@ from .._core.settings.container_mappings import translate_to_host
 from .._core.settings.surroundings import (
     NETWORK,
     container_directives,
-    directives,
+    custom_unit_directives,
     lost_directives,
+    parse_directives,
     process_directives,
-    unit_directives,
 )
 from .._deployment.containers import Engine
 from .._machine import process as _process
@@ -53,7 +53,7 @@ def with_host_paths(process: ObservedProcess, keeper: Supervisor) -> ObservedPro
     )
 
 
-def read_surroundings(
+def read_lost_runtime_settings(
     pid: int, keeper: Supervisor | None, unit: str, drop_ins: str, run: RunCommand
 ) -> dict[str, tuple[str, ...]]:
     """Return the runtime settings that a server would lose if the collection's unit replaced its unit or container.
@@ -62,20 +62,20 @@ def read_surroundings(
     out, because drop-ins stay in effect.
     """
     own = {
-        **unit_directives(unit),
+        **custom_unit_directives(unit),
         **process_directives(_process.environment(pid), _process.output_targets(pid), len(os.sched_getaffinity(0))),
     }
     if keeper is None:
         own["ExecStart"] = [*own.get("ExecStart", ()), *_process.other_commands_in_unit(pid)]
     elif keeper.kind != KUBELET:
         engine = Engine(keeper.kind, run)
-        for container in engine.described(keeper.name):
+        for container in engine.inspect_containers(keeper.name):
             own.update(container_directives(container))
-            own[NETWORK] = [other for other in _neighbours(engine, container) if other != keeper.name]
-    return lost_directives(own, directives(drop_ins))
+            own[NETWORK] = [other for other in _containers_in_same_networks(engine, container) if other != keeper.name]
+    return lost_directives(own, parse_directives(drop_ins))
 
 
-def _neighbours(engine: Engine, container: t.Mapping[str, t.Any]) -> list[str]:
+def _containers_in_same_networks(engine: Engine, container: t.Mapping[str, t.Any]) -> list[str]:
     """Return the sorted names of the running containers in this container's networks, which may include its own name.
 
     Networks without DNS, such as the default bridge, are ignored.

@@ -94,7 +94,7 @@ def moved_manifest_path(manifest: str) -> str:
     return os.path.join(os.path.dirname(os.path.dirname(manifest)), os.path.basename(manifest))
 
 
-def remove_manifest(manifest: str) -> None:
+def move_manifest_aside(manifest: str) -> None:
     """Move a manifest, if it exists, to the parent of its directory. The kubelet then stops the pod after a while.
 
     A manifest that was moved earlier is replaced.
@@ -103,7 +103,7 @@ def remove_manifest(manifest: str) -> None:
         _move(manifest, moved_manifest_path(manifest))
 
 
-def restore(manifest: str) -> None:
+def restore_manifest(manifest: str) -> None:
     """Move a manifest back to the path ``manifest``, so that the kubelet runs its pod again.
 
     :raises ServiceError: the manifest cannot be moved.

@@ -34,18 +34,20 @@ _PODMAN_RESTART = "podman-restart.service"
 _ETCD = re.compile(r"(?:^|/)etcd(?:[:@]|$)")
 
 
-def data_in_containers() -> dict[int, str]:
+def containerized_data_dirs() -> dict[int, str]:
     """Return the data directory on this host of each server that runs in a container, by PID.
 
     The directory is an empty string if the data exists only inside the container.
     """
-    return {pid: host_data_dir(pid) for pid in _process.servers() if _process.in_container(pid)}
+    return {pid: host_data_dir(pid) for pid in _process.find_etcd_servers() if _process.in_container(pid)}
 
 
 def find_containerized_server(directories: t.Iterable[str]) -> int:
     """Return the PID of the containerized server whose data directory is one of the host's ``directories``, or 0."""
     places = [os.path.realpath(path) for path in directories]
-    return next((pid for pid, path in data_in_containers().items() if path and os.path.realpath(path) in places), 0)
+    return next(
+        (pid for pid, path in containerized_data_dirs().items() if path and os.path.realpath(path) in places), 0
+    )
 
 
 def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | None:
@@ -62,12 +64,12 @@ def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | Non
         or _unsupported_supervisor(pid)
     )
     if not keeper.problem:
-        problem, remedy = _obstacle(pid, keeper)
+        problem, remedy = _find_adoption_problem(pid, keeper)
         keeper = dataclasses.replace(keeper, problem=problem, remedy=remedy)
     return _with_takeover_problem(keeper, service, run)
 
 
-def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
+def _find_adoption_problem(pid: int, keeper: Supervisor) -> tuple[str, str]:
     """Return the problem and remedy if a server would lose its data or its clients without its container.
 
     Without a problem, both strings are empty.
@@ -147,7 +149,7 @@ def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:
     """
     ancestors = {pid, *_process.ancestors(pid)}
     for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
-        for container in engine.unmanaged():
+        for container in engine.list_unmanaged_containers():
             if container["State"]["Pid"] in ancestors:
                 keeper = _container_supervisor(engine, container)
                 keeper = dataclasses.replace(keeper, unit=keeper.unit or _find_client_unit(engine.name, container))
@@ -193,7 +195,7 @@ def _find_container_by_data_dir(data_dir: str, run: RunCommand) -> Supervisor | 
     for engine in (Engine(name, run) for name in CONTAINER_ENGINES):
         containers = [
             container
-            for container in engine.unmanaged(stopped=True)
+            for container in engine.list_unmanaged_containers(stopped=True)
             if _runs_etcd(container)
             and any(is_below(path, os.path.realpath(mount["Source"])) for mount in container["Mounts"])
         ]

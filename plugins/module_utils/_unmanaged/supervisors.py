@@ -50,12 +50,12 @@ class StaticPodDriver:
 
     def retire(self) -> list[str]:
         """Move the manifest out of the manifest directory, and return a note that says where it is kept."""
-        _static_pods.remove_manifest(self.keeper.name)
+        _static_pods.move_manifest_aside(self.keeper.name)
         return [f"the manifest of the static pod is kept in {_static_pods.moved_manifest_path(self.keeper.name)}"]
 
     def restore(self) -> None:
         """Move the manifest back, so that the kubelet runs the pod again."""
-        _static_pods.restore(self.keeper.name)
+        _static_pods.restore_manifest(self.keeper.name)
 
     def reaction_seconds(self) -> float:
         """Return ``KUBELET_DELAY_SECONDS`` while the manifest is in the manifest directory, and otherwise 0."""
@@ -76,7 +76,7 @@ class ContainerDriver:
         :raises ServiceError: the engine failed. If the container did not stop, its restart policy is restored.
         """
         name, restart_policy = self.keeper.name, self.keeper.restarts
-        if not self.engine.described(name):  # the container's unit may have removed the container
+        if not self.engine.inspect_containers(name):  # the container's unit may have removed the container
             return []
         if restart_policy:
             self.engine.set_restart_policy(name, "no")

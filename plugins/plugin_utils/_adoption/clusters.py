@@ -112,7 +112,7 @@ def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None
     if observed.system.uid:
         refusals.add("not-root", host)
     elif keeper is not None and keeper.problem and server.services and (not is_known or keeper.kind == "rootless"):
-        _refuse(host, keeper.problem, keeper.remedy, refusals)
+        _add_adoption_refusal(host, keeper.problem, keeper.remedy, refusals)
     elif observed.process is not None:
         _refuse_unadoptable_server(host, observed, refusals)
     elif len(server.services) > 1 and any(server.services):
@@ -122,7 +122,7 @@ def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None
         refusals.add("several-servers/clusters", host, count=len(names), servers=servers, example=example)
     elif len(server.services) > 1:
         reason = f"it runs {len(server.services)} servers, and none has its own systemd unit"
-        _refuse(host, reason, "Run each server in its own systemd unit first.", refusals)
+        _add_adoption_refusal(host, reason, "Run each server in its own systemd unit first.", refusals)
     elif server.services:
         refusals.add("server-without-unit", host)
     elif service.state in ("activating", "failed") and not observed.data.initialised:
@@ -132,7 +132,7 @@ def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None
         refusals.add("unmanaged-member-down/data", host, path=observed.data.path, command=command)
 
 
-def _refuse(host: str, reason: str, remedy: str, refusals: Refusals) -> None:
+def _add_adoption_refusal(host: str, reason: str, remedy: str, refusals: Refusals) -> None:
     """Add the refusal ``adoption-differs`` for an unmanaged server, with this reason and remedy."""
     refusals.add("adoption-differs", host, state=_UNMANAGED, reason=reason, remedy=remedy)
 
@@ -146,17 +146,17 @@ def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refu
     is_standby = bool(standby_datacenter(observed))
     if _is_learner(local) and not is_standby:
         _refuse_learner(host, observed.data.member_id, observed, refusals)
-    elif _has_only_sockets(settings):
+    elif _listens_only_on_unix_sockets(settings):
         reason = "it only listens on Unix sockets, where the collection cannot check its health"
         remedy = "Add http://127.0.0.1:2379 to its listen-client-urls, which all users of the host can reach."
-        _refuse(host, reason, remedy, refusals)
+        _add_adoption_refusal(host, reason, remedy, refusals)
     elif settings.get("ETCD_ALLOWED_CN"):
         reason = "its configuration file restricts clients by name (allowed-cn), which no flag or variable can do"
         remedy = (
             "Remove allowed-cn from client-transport-security, and restart the server. "
             "You can restrict clients with etcd's authentication instead."
         )
-        _refuse(host, reason, remedy, refusals)
+        _add_adoption_refusal(host, reason, remedy, refusals)
     elif local is None or not local.healthy or not (local.members or is_standby):
         _refuse_without_answer(host, local, refusals)
     elif observed.version is None or observed.version.line not in LINES:
@@ -168,26 +168,26 @@ def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refu
         remedy = (
             "Save the keys (etcdctl snapshot save FILE), stop it, and run quorum.etcd.restore -e etcd_restore=FILE."
         )
-        _refuse(host, reason, remedy, refusals)
+        _add_adoption_refusal(host, reason, remedy, refusals)
     elif observed.process is not None and "yes" in observed.process.surroundings.get("DynamicUser", ()):
         reason = "its unit has DynamicUser, and keeps the data where no other unit can read it"
         remedy = (
             "Set DynamicUser=no and User=etcd (useradd --system etcd) there, and restart it: systemd moves the data."
         )
-        _refuse(host, reason, remedy, refusals)
+        _add_adoption_refusal(host, reason, remedy, refusals)
     elif any(map(str.isdigit, owners)):
         user = f"etcd-{owners[0]}" if observed.user else "etcd"
         reason = f"its data belongs to the user {owners[0]}, who does not exist on the host"
-        _refuse(host, reason, f"Create it: useradd --system --uid {owners[0]} {user}.", refusals)
+        _add_adoption_refusal(host, reason, f"Create it: useradd --system --uid {owners[0]} {user}.", refusals)
     elif re.search(r"[=,\s]", name):
         remedy = "Restart it with another name (ETCD_NAME or --name). etcd then updates the member list."
-        _refuse(host, f"its name has a comma, an equals sign or a space ({name})", remedy, refusals)
+        _add_adoption_refusal(host, f"its name has a comma, an equals sign or a space ({name})", remedy, refusals)
     elif overrides:
         remedy = (
             f"Move that into the unit (systemctl edit --full {observed.service.name}), delete the drop-in, and run "
             "systemctl daemon-reload."
         )
-        _refuse(host, f"a drop-in would override any unit: {overrides}", remedy, refusals)
+        _add_adoption_refusal(host, f"a drop-in would override any unit: {overrides}", remedy, refusals)
 
 
 def _is_learner(local: ObservedEndpoint | None) -> bool:
@@ -216,7 +216,9 @@ def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: 
     problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
     if needs_grpc(problem):
         reason = f"its HTTP gateway is off or unusable, and the host lacks the library for gRPC ({problem})"
-        _refuse(host, reason, "Install the Python library etcd3 there (Debian's python3-etcd3).", refusals)
+        _add_adoption_refusal(
+            host, reason, "Install the Python library etcd3 there (Debian's python3-etcd3).", refusals
+        )
     elif local is not None and local.denied:
         code = "members-not-observable/certificates" if local.versions is None else "unmanaged-member-down/denied"
         refusals.add(code, host, problem=problem)
@@ -232,7 +234,9 @@ def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) 
     counts = collections.Counter(server.member.name for server in hosts)
     for server in hosts:
         if counts[server.member.name] > 1:
-            _refuse(server.host, f"other members have its name, {server.member.name}", SHARED_NAME_REMEDY, refusals)
+            _add_adoption_refusal(
+                server.host, f"other members have its name, {server.member.name}", SHARED_NAME_REMEDY, refusals
+            )
 
 
 def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refusals) -> None:
@@ -245,7 +249,7 @@ def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refu
         return
     for server in voters:
         if listens_on_loopback_only(server.observed.running) and not is_loopback(url_host(server.member.peer_urls[0])):
-            _refuse(
+            _add_adoption_refusal(
                 server.host,
                 "it accepts clients only on its loopback address, so the other members cannot check its health before "
                 "they restart",
@@ -256,7 +260,7 @@ def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refu
             )
 
 
-def _has_only_sockets(settings: t.Mapping[str, str]) -> bool:
+def _listens_only_on_unix_sockets(settings: t.Mapping[str, str]) -> bool:
     """Return whether a server with this environment listens for clients only on Unix sockets."""
     urls = settings.get("ETCD_LISTEN_CLIENT_URLS") or "http:"
     return all(url.strip().startswith("unix") for url in urls.split(","))

@@ -17,9 +17,9 @@ import yaml
 
 from ...module_utils._core.address import is_host_name, parse_ip
 from ...module_utils._core.model import Member, ObservedHost
-from ...module_utils._core.settings.surroundings import NETWORK, directives, lost_directives
-from ...module_utils._core.text import literal, printable, quoted
-from .._desired.unit import template
+from ...module_utils._core.settings.surroundings import NETWORK, lost_directives, parse_directives
+from ...module_utils._core.text import escape_unprintable, quote_yaml, quote_yaml_literal
+from .._desired.unit import read_template
 from .standby import environment_after_switchover, name_primary_datacenter, standby_datacenter
 from .variables import Variables, own_member, role_defaults, server_variables
 
@@ -161,7 +161,7 @@ class ClusterGroup:
     remarks: tuple[str, ...] = ()
 
 
-def describe(
+def build_cluster_groups(
     clusters: t.Sequence[t.Sequence[ObservedServer]], groups: t.Mapping[str, t.Sequence[str]], *, user: str = ""
 ) -> tuple[ClusterGroup, ...]:
     """Return an inventory group for each cluster, with the variables that describe its servers.
@@ -181,7 +181,9 @@ def describe(
     )
 
 
-def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.Sequence[t.Sequence[ObservedServer]]:
+def rename_hosts_after_members(
+    clusters: t.Sequence[t.Sequence[ObservedServer]],
+) -> t.Sequence[t.Sequence[ObservedServer]]:
     """Return the clusters with each host renamed after its member, if all hosts are currently named by IP address.
 
     Nothing is renamed unless all member names are unique and usable as host names.
@@ -324,7 +326,7 @@ def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
             f"The members that serve do not record the name of their data center. Here it is called {serving}. You can "
             "change that name, which restarts no member."
         )
-    unit = directives(_PLACEHOLDER.sub("", template("etcd.service")))
+    unit = parse_directives(_PLACEHOLDER.sub("", read_template("etcd.service")))
     lines = {
         f"{name}={value}"
         for server in hosts
@@ -355,7 +357,7 @@ _HEAD = "# Made by quorum.etcd.adopt from the running servers. Variables that ar
 _MAX_LINE_COLUMNS = 110
 
 
-def inventory_text(groups: t.Sequence[ClusterGroup]) -> str:
+def render_inventory(groups: t.Sequence[ClusterGroup]) -> str:
     """Render the groups as a complete YAML inventory file."""
     lines = [f"{GROUP}:"]
     if len(groups) == 1:
@@ -391,7 +393,9 @@ def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
         lines.append(f"{indent}vars:" if group.variables else f"{indent}vars: {{}}")
         for remark in group.remarks:
             begin = f"{indent}  # "
-            lines += textwrap.wrap(printable(remark), _MAX_LINE_COLUMNS, initial_indent=begin, subsequent_indent=begin)
+            lines += textwrap.wrap(
+                escape_unprintable(remark), _MAX_LINE_COLUMNS, initial_indent=begin, subsequent_indent=begin
+            )
         for name, value in group.variables.items():
             lines += _render_entry(name, value, f"{indent}  ")
     return lines
@@ -427,9 +431,9 @@ def _render_scalar(value: object, *, flow: bool = False) -> str:
     :param flow: whether the value is inside a flow-style list or mapping, where more characters need quoting.
     """
     if isinstance(value, Template):
-        return quoted(value)
+        return quote_yaml(value)
     if isinstance(value, str) and ("{" in value or not value.isprintable()):
-        return literal(value)
+        return quote_yaml_literal(value)
     if isinstance(value, list):
         return f"[{', '.join(_render_scalar(item, flow=True) for item in value)}]"
     if isinstance(value, str):

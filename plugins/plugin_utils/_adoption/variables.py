@@ -24,10 +24,10 @@ from .._desired.settings.setting_checks import INTEGER, RESERVED_SETTINGS
 from .._desired.settings.settings import (
     effective_value,
     environment_variable,
+    find_setting,
     format_nanoseconds,
     format_value,
-    names,
-    setting,
+    setting_names,
 )
 from .._desired.tls import USER_TLS_SETTINGS, is_managed
 from .._desired.variables import Connections, MemberSpec, role_settings
@@ -92,7 +92,7 @@ def server_variables(
         client_port=client_port,
         peer_port=peer_port,
     )
-    spec, settings = _with_settings(spec, environment)
+    spec, settings = _derive_spec_and_settings(spec, environment)
     if must_move_data(str(settings.get("wal-dir", ""))):
         settings.pop("wal-dir")  # the WAL moves into the data directory
     if "log-outputs" in settings:
@@ -256,7 +256,7 @@ def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
     return "", port
 
 
-def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[MemberSpec, Variables]:
+def _derive_spec_and_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[MemberSpec, Variables]:
     """Return the spec and the value of ``etcd_settings`` that together reproduce a server's environment."""
     if is_managed(spec, environment):
         spec = dataclasses.replace(spec, connections=_connections(environment))
@@ -288,7 +288,7 @@ def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> V
     settings: Variables = {}
     # The TLS and URL settings come last, in a fixed order.
     for name in sorted(
-        names(version), key=lambda name: USER_TLS_SETTINGS.index(name) if name in USER_TLS_SETTINGS else -1
+        setting_names(version), key=lambda name: USER_TLS_SETTINGS.index(name) if name in USER_TLS_SETTINGS else -1
     ):
         if name in RESERVED_SETTINGS or name in _VARIABLES or name in certificates or name.startswith("discovery"):
             continue
@@ -304,7 +304,7 @@ def _to_yaml_value(name: str, text: str, in_one_spelling: str) -> object:
 
     :param in_one_spelling: the value as normalized by ``effective_value``, which is only used for booleans.
     """
-    described = setting(name)
+    described = find_setting(name)
     kind = described.kind if described is not None else ""
     if kind == "bool":
         return in_one_spelling == "true"

@@ -181,7 +181,7 @@ def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
     return {}
 
 
-def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def with_moment_as_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a copy of the options with ``moment``, if it is set, as a string of seconds since the epoch.
 
     A time without a zone is in the controller's time zone. The controller converts the time because the hosts may be in

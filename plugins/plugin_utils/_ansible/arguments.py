@@ -21,10 +21,10 @@ from .._desired.settings.settings_table import NEWEST
 from .._desired.validation.misspellings import find_misspellings
 from .action import Action, Result
 from .argument_specs import list_role_variables, read_main_options
-from .compat import as_data, connection_variable_names, is_vaulted, with_facts
+from .compat import connection_variable_names, is_vaulted, mark_unsafe, with_facts
 from .results import filter_facts
 from .selected_group import selection_error
-from .task_variables import TaskVariables, templates_behind, variables_behind
+from .task_variables import TaskVariables, templates_used_by, variables_used_by
 
 VERSION = "etcd_version"
 
@@ -53,7 +53,7 @@ class ValidatingAction(Action):
         own = TaskVariables(self._templar, variables)
         with contextlib.suppress(AnsibleError):  # the error is reported later, with those of the other variables
             if VERSION in variables and not own.get(VERSION):
-                return own.changed({VERSION: NEWEST})
+                return own.with_overrides({VERSION: NEWEST})
         return own
 
     def validate(self, variables: Result, only: t.Iterable[str] | None = None) -> tuple[Result, TaskVariables]:
@@ -68,14 +68,14 @@ class ValidatingAction(Action):
         spec = read_main_options(str(variables["role_path"]))
         warnings = [*spelling_warnings(spec, variables), *comment_warnings(spec, variables)]
         if only is not None:
-            needed = set(variables_behind(only, variables))
+            needed = set(variables_used_by(only, variables))
             spec = {name: option for name, option in spec.items() if name in needed}
         result: dict[str, t.Any] = {"changed": False}
         if lacks_facts(spec, variables):
             gathered = filter_facts(self._execute_module("ansible.legacy.setup", {}, task_vars=variables))
             if gathered.get("failed"):
                 return gathered, own
-            facts = result["ansible_facts"] = as_data(gathered.get("ansible_facts", {}))
+            facts = result["ansible_facts"] = mark_unsafe(gathered.get("ansible_facts", {}))
             own = self.variables_of(with_facts(variables, facts))
         values: dict[str, t.Any] = {}
         unclear: list[AnsibleError] = []
@@ -87,7 +87,7 @@ class ValidatingAction(Action):
             except AnsibleError as error:  # an invalid variable may be the cause
                 unclear.append(error)
         result.update({"warnings": warnings} if warnings else {})
-        errors = problems(spec, values)
+        errors = find_argument_errors(spec, values)
         check = _CHECKS_BY_ROLE.get(os.path.basename(variables["role_path"]))
         if check and not errors and not unclear:
             errors = check(values)
@@ -102,7 +102,7 @@ class ValidatingAction(Action):
         return result, own
 
 
-def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[str, t.Any]) -> list[str]:
+def find_argument_errors(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[str, t.Any]) -> list[str]:
     """Validate variables against a role's argument spec, and return a message for each error.
 
     Unlike in Ansible, a list or a dictionary may be given as a string or be empty, and an empty string for a number or
@@ -142,7 +142,7 @@ def spelling_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) 
     """
     known = {*names, *_PLAYBOOK_VARIABLES, *list_role_variables("dnsmasq")}
     misspelled = find_misspellings(map(str, variables), known)
-    used = set(variables_behind(known, variables)) if misspelled else set()
+    used = set(variables_used_by(known, variables)) if misspelled else set()
     return [
         f"{name} is not a variable of quorum.etcd, and is ignored. Did you mean {' or '.join(right)}?"
         for name, right in misspelled.items()
@@ -197,7 +197,7 @@ def lacks_facts(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> boo
     :param variables: all variables of the host before templating.
     """
     gathered = variables.get("ansible_facts") or {}
-    for template in templates_behind(names, variables):
+    for template in templates_used_by(names, variables):
         for fact in _FACT.findall(template):
             is_available = f"ansible_{fact}" in variables or f"ansible_{fact}" in _NO_FACTS
             if fact not in gathered and not is_available:

@@ -54,7 +54,7 @@ LookupFailed: type[Exception] = errors.AnsibleError if _HAS_DATA_TAGGING else er
 # --- Templates and variables ---
 
 
-def as_data(value: T) -> T:
+def mark_unsafe(value: T) -> T:
     """Return the value marked as unsafe, so that Ansible never templates its strings.
 
     Since ansible-core 2.19, that is the default, and the value is returned unchanged.
@@ -213,7 +213,7 @@ def command_line_option(name: str) -> t.Any:
     return context.CLIARGS.get(name)
 
 
-def prints_for_people() -> bool:
+def is_output_human_readable() -> bool:
     """Return whether the stdout callback prints human-readable text, and not JSON or a similar format."""
     callback = callback_loader.get(constants.config.get_config_value("DEFAULT_STDOUT_CALLBACK"), class_only=True)
     return callback is None or issubclass(callback, CallbackModule)
@@ -258,7 +258,7 @@ The filters ``vault`` and ``unvault`` need the password, which plugins are not g
 """
 
 
-def run_vault(loader: DataLoader) -> Vault | None:
+def get_vault(loader: DataLoader) -> Vault | None:
     """Return the ``Vault`` that holds this run's vault passwords, or ``None`` if the loader has no vault."""
     return getattr(loader, "_vault", None)
 

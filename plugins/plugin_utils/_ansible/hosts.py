@@ -21,8 +21,8 @@ from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.finding import ObservedPerformance
 from ...module_utils._core.model import ObservedHost, ValidationError, decode
 from ...module_utils._machine.files import read_text
-from .._desired.errors import fatal
-from .._desired.parse import read
+from .._desired.errors import make_fatal_error
+from .._desired.parse import parse_member_spec
 from .._desired.variables import MemberSpec
 from .injected_facts import read_trusted_variables
 
@@ -76,7 +76,7 @@ class PlayHost:
     @functools.cached_property
     def parsed_spec(self) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
         """The ``MemberSpec`` and no errors, or ``None`` and the errors in the variables. An absent host has neither."""
-        return (None, ()) if self.spec is None else read(self.known.host, self.known.machine, self.spec)
+        return (None, ()) if self.spec is None else parse_member_spec(self.known.host, self.known.machine, self.spec)
 
 
 class _HostRecord(t.NamedTuple):
@@ -162,7 +162,7 @@ def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRec
     hosts = tuple(dict.fromkeys(hosts))
     unknown = [host for host in hosts if host not in hostvars]
     if unknown:
-        raise fatal("etcd_hosts/unknown", hosts=", ".join(unknown))
+        raise make_fatal_error("etcd_hosts/unknown", hosts=", ".join(unknown))
     records = {}
     for host in hosts:
         variables = read_trusted_variables(hostvars, host)
@@ -216,7 +216,7 @@ def _known_host(host: str, record: _HostRecord, variables_of: VariablesOf) -> Kn
     try:
         cluster = str(host_variables.get("etcd_cluster_name", "etcd"))
     except AnsibleError as error:
-        raise fatal("etcd_cluster_name/unknown", host=host, error=error) from error
+        raise make_fatal_error("etcd_cluster_name/unknown", host=host, error=error) from error
     return KnownHost(host, cluster, member_name(host, host_variables))
 
 
@@ -237,7 +237,7 @@ def _observed_host(known: KnownHost, record: _HostRecord) -> PlayHost:
     )
 
 
-def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
+def rescued_failure_digest(host_variables: t.Mapping[str, t.Any]) -> str:
     """Return a digest of the host's last failure that led to a ``rescue`` section, or an empty string without one.
 
     ``ansible_play_hosts`` does not show such a failure: it contains the host as if it had not failed.
@@ -246,7 +246,7 @@ def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
     return hashlib.sha256(json.dumps(result, default=str).encode()).hexdigest() if result else ""
 
 
-def unread_variables(
+def find_ignored_variable_files(
     hosts: t.Collection[str], variables: t.Mapping[str, t.Any], started: t.Any, loader: DataLoader
 ) -> t.Iterator[str]:
     """Yield the paths of ``group_vars`` and ``host_vars`` entries for ``hosts`` and their groups that Ansible ignores.

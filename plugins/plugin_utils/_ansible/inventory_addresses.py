@@ -19,7 +19,7 @@ _LOOKUP_TIMEOUT_SECONDS = 2.0
 _LOOKUP_THREADS = 8
 
 
-def name_addresses(variables: t.Mapping[str, t.Any], addresses: t.Collection[str]) -> dict[str, str]:
+def find_hosts_by_address(variables: t.Mapping[str, t.Any], addresses: t.Collection[str]) -> dict[str, str]:
     """Map each of the IP ``addresses`` to the first inventory host that has it, and omit the addresses of no host.
 
     The hosts' names may be resolved on the controller, for at most two seconds in total. Templates are not evaluated,

@@ -20,7 +20,7 @@ def process_mark(process: int) -> str:
     return f"{MARK}{process}"
 
 
-def abandoned(paths: t.Iterable[str]) -> t.Iterator[str]:
+def filter_abandoned(paths: t.Iterable[str]) -> t.Iterator[str]:
     """Yield the paths that end with ``MARK``, which names this machine, and the ID of a process that no longer runs."""
     for path in paths:
         try:
@@ -33,4 +33,4 @@ def abandoned(paths: t.Iterable[str]) -> t.Iterator[str]:
 
 def find_abandoned(pattern: str) -> t.Iterator[str]:
     """Yield the local paths that match the glob ``pattern`` followed by the mark of a process that has ended."""
-    return abandoned(glob.glob(f"{pattern}{glob.escape(MARK)}*"))
+    return filter_abandoned(glob.glob(f"{pattern}{glob.escape(MARK)}*"))

@@ -12,11 +12,11 @@ import typing as t
 
 from ansible.utils.display import Display
 
-from ...module_utils._core.text import printable, variable_option
-from .compat import prints_for_people
+from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
+from .compat import is_output_human_readable
 
 
-def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[str] = ()) -> str:
+def playbook_command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[str] = ()) -> str:
     """Build the ``ansible-playbook`` command line for a playbook, with this run's inventories and optional limit.
 
     :param playbook: the full name, such as ``quorum.etcd.status``.
@@ -31,7 +31,7 @@ def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[s
             *(f"-i {shlex.quote(path)}" for path in inventories),
             playbook,
             *([f"--limit {shlex.quote(','.join(limit))}"] if limit else []),
-            *([variable_option("etcd_inventory_group", group)] if group != "etcd" else []),
+            *([format_extra_vars_option("etcd_inventory_group", group)] if group != "etcd" else []),
         ]
     )
 
@@ -43,5 +43,5 @@ def show(text: str, *, secret: bool = False) -> None:
 
     :param secret: whether to keep the text out of Ansible's log file.
     """
-    if prints_for_people():
-        Display().display(printable(text), screen_only=secret)
+    if is_output_human_readable():
+        Display().display(escape_unprintable(text), screen_only=secret)

@@ -17,16 +17,16 @@ from jinja2 import Environment, TemplateSyntaxError, meta
 
 from ...module_utils._core.errors import Refused
 from .._desired.deployed_paths import deployed_spellings
-from .._desired.errors import fatal
+from .._desired.errors import make_fatal_error
 from .._desired.parse import convert_field, variables_of_fields
 from .._desired.users import without_secrets
 from .._desired.variables import MemberSpec
 from .compat import (
-    as_data,
     copy_templar,
     enclosing_includes,
     evaluate_condition,
     is_vaulted,
+    mark_unsafe,
     play_strategy,
     setting_with_origin,
     task_variables,
@@ -73,7 +73,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
     def __len__(self) -> int:
         return len(self.raw)
 
-    def changed(self, changes: t.Mapping[str, t.Any]) -> TaskVariables:
+    def with_overrides(self, changes: t.Mapping[str, t.Any]) -> TaskVariables:
         """Return a copy with these variables overridden, which evaluates all variables again."""
         return TaskVariables(self._templar, {**self.raw, **changes}, self._conditions)
 
@@ -95,7 +95,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return False
 
 
-def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+def variables_used_by(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield these names, and the names of the variables that they may use, directly or through other variables.
 
     ``variables`` has the values before templating, and any word in a template counts as a possible name.
@@ -110,9 +110,9 @@ def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -
                 waiting += _WORD.findall(str(template))
 
 
-def templates_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+def templates_used_by(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield the templates that these variables use, directly or through other variables."""
-    for name in variables_behind(names, variables):
+    for name in variables_used_by(names, variables):
         yield from map(str, find_templates(variables[name]))
 
 
@@ -146,7 +146,7 @@ def evaluate_spec_fields(
         if field not in only or name not in variables.raw:
             continue
         if field == "version" and not variables.get(name):
-            variables = variables.changed({name: unset_version(fields)})
+            variables = variables.with_overrides({name: unset_version(fields)})
         with contextlib.suppress(KeyError):  # the value is ``omit``
             fields[field] = convert_field(field, without_secrets(field, variables[name]))
     server = (variables.raw.get("__etcd_observed") or {}).get("server") or {}
@@ -170,7 +170,7 @@ def _remove_omitted(omitted: t.Any, value: t.Any) -> t.Any:
     if isinstance(value, list):
         return [_remove_omitted(omitted, item) for item in value if item != omitted]
     # Before ansible-core 2.19, vaulted values inside dictionaries and lists are not strings.
-    return as_data(str(value)) if is_vaulted(value) else value
+    return mark_unsafe(str(value)) if is_vaulted(value) else value
 
 
 @functools.lru_cache(maxsize=None)
@@ -190,10 +190,10 @@ def require_linear_strategy(task: t.Any) -> None:
         configured, origin = setting_with_origin("DEFAULT_STRATEGY")
         case = "everywhere" if configured == strategy and origin != "default" else "play"
         place = origin.replace("env: ", "the environment, ")
-        raise fatal(f"strategy/{case}", Refused, strategy=strategy, place=place)
+        raise make_fatal_error(f"strategy/{case}", Refused, strategy=strategy, place=place)
 
 
-def variables_in(task: t.Any, templar: Templar, hostvars: t.Any) -> t.Callable[[str], TaskVariables]:
+def make_variables_getter(task: t.Any, templar: Templar, hostvars: t.Any) -> t.Callable[[str], TaskVariables]:
     """Return a caching function that maps a host's name to its ``TaskVariables`` in ``task``.
 
     ``hostvars`` is not enough: it lacks the variables of the play and the role, which may set the cluster's name.

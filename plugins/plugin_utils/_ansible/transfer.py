@@ -29,17 +29,23 @@ from ...module_utils._backup.snapshot.files import required_space
 from ...module_utils._core.address import parse_url
 from ...module_utils._core.duration import duration_text
 from ...module_utils._core.errors import Refused
-from ...module_utils._core.model import size_text
+from ...module_utils._core.model import format_size
 from ...module_utils._core.version import Version
 from ...module_utils._deployment.releases.desired import SUMS, archive_base_name, is_on_controller
-from ...module_utils._machine.files import no_space_error, read_text, remove_path, reporting_os_errors, verify_free
+from ...module_utils._machine.files import (
+    no_space_error,
+    read_text,
+    remove_path,
+    reporting_os_errors,
+    require_free_space,
+)
 from ...module_utils._machine.owner_files import open_file
 from ...module_utils._machine.process import descendants
 from .._desired.parse import TYPES
 from .action import Action, Result
 from .compat import RemoteFiles, ansible_setting
 from .inventory_dir import ignore_snapshots_in_git
-from .leftovers import MARK, abandoned, find_abandoned, process_mark
+from .leftovers import MARK, filter_abandoned, find_abandoned, process_mark
 from .team_access import access_error, make_secret_directory, secret_file_mode
 
 _PROGRESS_INTERVAL_SECONDS = 20.0  # shorter than MAX_SILENCE_SECONDS, so that the module's own report comes first
@@ -56,22 +62,22 @@ class _RemoteDirectoryAction(Action):
         return RemoteFiles(self)
 
     @contextlib.contextmanager
-    def _place(self) -> t.Iterator[str]:
+    def _remote_temporary_directory(self) -> t.Iterator[str]:
         """Yield a temporary directory on the host for the duration of the context.
 
         The directory is first marked with this process's ID, and the leftover directories of killed runs are removed.
         """
         with self._remote.temporary_directory() as directory:
-            self._sweep(directory)
+            self._mark_and_remove_leftovers(directory)
             yield directory
 
-    def _sweep(self, directory: str) -> None:
+    def _mark_and_remove_leftovers(self, directory: str) -> None:
         """Mark a directory on the host with this process's ID, and remove the sibling directories of killed runs."""
         quote = shlex.quote
         mark = quote(os.path.join(directory, process_mark(os.getpid())))
         others = quote(os.path.dirname(directory.rstrip("/")))
         listing = self._remote.run(f"touch {mark}; ls -d {others}/*/{quote(MARK)}*")
-        abandoned_directories = [quote(os.path.dirname(path)) for path in abandoned(listing.splitlines())]
+        abandoned_directories = [quote(os.path.dirname(path)) for path in filter_abandoned(listing.splitlines())]
         if abandoned_directories:
             self._remote.run(f"rm -rf {' '.join(abandoned_directories)}")
 
@@ -104,12 +110,12 @@ class TransferringAction(_RemoteDirectoryAction):
         temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
         for path in find_abandoned(join(glob.escape(os.path.dirname(temporary)), "*", "restore-*")):
             shutil.rmtree(path, ignore_errors=True)
-        with self._place() as remote_directory:
+        with self._remote_temporary_directory() as remote_directory:
             all_options = dict(options)
             for option, path in (upload or {}).items():
                 with _as_file(path, temporary) as file:
                     size = os.path.getsize(file)
-                    if self._free(remote_directory) < required_space(size):
+                    if self._remote_free_bytes(remote_directory) < required_space(size):
                         return {"failed": True, "msg": str(no_space_error(path, remote_directory))}
                     with self._progress.activity(functools.partial(_describe_upload, file, size)):
                         all_options[option] = self._remote.upload(file, remote_directory)
@@ -129,7 +135,7 @@ class TransferringAction(_RemoteDirectoryAction):
                     raise access_error(error.filename or directory) from None
             return result
 
-    def _free(self, directory: str) -> float:
+    def _remote_free_bytes(self, directory: str) -> float:
         """Return the free bytes on the file system of a directory on the host, or infinity if that is unknown."""
         listing = self._remote.run(f"df -Pk {shlex.quote(directory)}")
         free = re.search(r"(\d+) +\d+% ", listing)
@@ -189,7 +195,7 @@ class CopyingAction(_RemoteDirectoryAction):
         temporary, copy, source = "", "", ""
         with contextlib.ExitStack() as stack:
             while True:
-                result = self._call_long(options, variables)
+                result = self._call_in_background(options, variables)
                 if copy and result.get("failed"):  # show the configured source in errors, not the temporary copy
                     result["msg"] = str(result.get("msg")).replace(copy, source)
                 wanted = result.pop("wanted", None)
@@ -202,8 +208,8 @@ class CopyingAction(_RemoteDirectoryAction):
                 if path and self._task.check_mode:
                     return {"changed": True, "source": next_source}
                 if path:
-                    temporary = temporary or stack.enter_context(self._place())
-                    copy, source = self._copy(path, temporary), next_source
+                    temporary = temporary or stack.enter_context(self._remote_temporary_directory())
+                    copy, source = self._upload_source(path, temporary), next_source
                     options["sources"] = [copy, *remaining]
                 elif remaining:
                     options["sources"] = remaining
@@ -211,7 +217,7 @@ class CopyingAction(_RemoteDirectoryAction):
                     what = f"no {names[0]}" if names else "no such file"
                     return {"failed": True, "msg": f"The controller has {what}: {next_source}."}
 
-    def _call_long(self, options: Result, variables: Result) -> Result:
+    def _call_in_background(self, options: Result, variables: Result) -> Result:
         """Run the module, poll its background job while showing its progress, and return the final result."""
         began = time.monotonic()
         job: dict[str, str] = {}
@@ -223,7 +229,7 @@ class CopyingAction(_RemoteDirectoryAction):
             passed = duration_text(time.monotonic() - began)
             self._progress.show(f"{variables['inventory_hostname']}: {result['progress']} ({passed})")
 
-    def _copy(self, path: str, temporary: str) -> str:
+    def _upload_source(self, path: str, temporary: str) -> str:
         """Upload a controller file to the host's directory ``temporary``, and return the copy's ``file://`` URL.
 
         A ``SHA256SUMS`` file next to the file is uploaded too.
@@ -247,7 +253,9 @@ def _as_file(path: str, temporary: str) -> t.Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="restore-", suffix=process_mark(os.getpid()), dir=temporary) as directory:
         packed = os.path.join(directory, "data-directory.tar")
         with reporting_os_errors(path, f"packed into {temporary}"):
-            verify_free(temporary, required_space(sum(map(os.path.getsize, files.values()))), f"a copy of {path}")
+            require_free_space(
+                temporary, required_space(sum(map(os.path.getsize, files.values()))), f"a copy of {path}"
+            )
             with tarfile.open(packed, "w", dereference=True) as archive:
                 for name, file in files.items():
                     with open_file(file) as stream:
@@ -257,7 +265,7 @@ def _as_file(path: str, temporary: str) -> t.Iterator[str]:
 
 def _describe_upload(path: str, size: int) -> str:
     """Return a progress line with the bytes read, such as "copying PATH: 1.0 GiB of 2.0 GiB so far"."""
-    return f"copying {path}: {size_text(_read_offset(path))} of {size_text(size)} so far"
+    return f"copying {path}: {format_size(_read_offset(path))} of {format_size(size)} so far"
 
 
 def _describe_download(target: str, partial: str) -> str:
@@ -265,7 +273,7 @@ def _describe_download(target: str, partial: str) -> str:
 
     :raises OSError: the connection has not created the file yet.
     """
-    return f"copying {target}: {size_text(os.path.getsize(partial))} so far"
+    return f"copying {target}: {format_size(os.path.getsize(partial))} so far"
 
 
 def _read_offset(path: str) -> int:

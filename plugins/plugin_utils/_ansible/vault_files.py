@@ -19,7 +19,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._machine.files import read_text
-from .compat import command_line_option, is_vault_data, run_vault
+from .compat import command_line_option, get_vault, is_vault_data
 
 _VARIABLE_DIRECTORIES = ("group_vars", "host_vars")
 # A key at any depth of YAML, JSON or INI. Finding too many names is harmless.
@@ -40,7 +40,7 @@ class VaultFile:
 
 def find_vault_files(loader: DataLoader, variables: t.Mapping[str, t.Any]) -> list[VaultFile]:
     """Read the encrypted files among the run's inventories, ``group_vars``, ``host_vars`` and extra variables."""
-    vault, found = run_vault(loader), []
+    vault, found = get_vault(loader), []
     if vault is None:
         return []
     for owner, path in _list_variable_files(variables):

@@ -23,7 +23,7 @@ import shlex
 import shutil
 import typing as t
 
-from ...module_utils._backup.snapshot.files import snapshots
+from ...module_utils._backup.snapshot.files import list_local_snapshots
 from ...module_utils._core.address import url_host
 from ...module_utils._core.errors import InvalidInput, Refused
 from ...module_utils._core.identity import Identity, known_ids
@@ -72,7 +72,7 @@ def read_directory(path: str) -> Directory:
     return Directory(path, owner, owner_inventory_exists=inventory_exists, is_original=is_original(path))
 
 
-def own_directory(
+def find_cluster_directory(
     path: str,
     cluster: NamedCluster,
     accepts: t.Callable[[str], bool] = lambda _directory: False,
@@ -94,16 +94,18 @@ def own_directory(
         enough evidence.
     :raises InvalidInput: the owner of a directory is uncertain, or a ``cluster.json`` is damaged.
     """
-    if not is_default(path, cluster):
+    if not is_default_directory(path, cluster):
         return path, ""
     directories = [read_directory(sibling) for sibling in _with_siblings(path)]
     choice = choose_directory(cluster, directories, accepts=accepts, is_used=is_used, restored=restored, signs=signs)
     if choice is None:
         restores_old_snapshot = not cluster.ids and restored is not None and is_from_version_1_0(restored)
         shares_ca = accepts(path) or (restores_old_snapshot and is_used(path))
-        return free_directory(path), path if shares_ca else ""
+        return unused_sibling_directory(path), path if shares_ca else ""
     if choice.evidence.verdict is Ownership.UNKNOWN and asks:
-        raise _uncertain_owner_error(cluster, choice.directory.path, choice.directory.owner, free_directory(path))
+        raise _uncertain_owner_error(
+            cluster, choice.directory.path, choice.directory.owner, unused_sibling_directory(path)
+        )
     return choice.directory.path, ""
 
 
@@ -112,17 +114,17 @@ def directory_of_copy(path: str, cluster: NamedCluster, is_used: t.Callable[[str
 
     The name of the inventory file proves nothing here, because a copy's inventory is made from its original's.
     """
-    if not is_default(path, cluster):
+    if not is_default_directory(path, cluster):
         return path
     owners = {sibling: read_owner(sibling) for sibling in _with_siblings(path)}
     for sibling, owner in owners.items():
         is_there = owner is not None and set(cluster.inventory_addresses) <= set(owner.addresses)
         if is_there and compare_with_owner(cluster, read_directory(sibling)).verdict is Ownership.OWN:
             return sibling
-    return free_directory(path) if owners[path] or is_used(path) else path
+    return unused_sibling_directory(path) if owners[path] or is_used(path) else path
 
 
-def free_directory(path: str) -> str:
+def unused_sibling_directory(path: str) -> str:
     """Return the first of ``PATH-2``, ``PATH-3`` and so on that exists at neither its hidden nor its legacy path."""
     return next(
         f"{path}-{number}" for number in itertools.count(2) if not os.path.exists(existing_path(f"{path}-{number}"))
@@ -157,7 +159,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
     :raises InvalidInput: the path can mean several clusters, and the inventory does not decide.
     """
     recorded = {sibling: read_owner(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
-    owners = {directory: owner for directory, owner in recorded.items() if owner and is_default(path, owner)}
+    owners = {directory: owner for directory, owner in recorded.items() if owner and is_default_directory(path, owner)}
     if not owners.keys() - {path} or (path in owners and os.path.basename(path) != owners[path].cluster):
         return path
     reached = {str(variables.get("ansible_host", host)) for host, variables in hostvars.items()}
@@ -182,11 +184,11 @@ def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, 
     :raises InvalidInput: the owner of the directory is uncertain, and ``reads`` is false.
     """
     own = path
-    if is_default(path, cluster) and is_default(authorities, cluster):
+    if is_default_directory(path, cluster) and is_default_directory(authorities, cluster):
         own = os.path.join(os.path.dirname(path), os.path.basename(authorities))
-    own = own_directory(own, cluster, asks=not reads)[0]
+    own = find_cluster_directory(own, cluster, asks=not reads)[0]
     if _is_only_reported(cluster, own):
-        own = free_directory(path)
+        own = unused_sibling_directory(path)
     is_shared = reads and not os.path.exists(existing_path(own)) and (cluster.ids or read_owner(path) is None)
     return path if is_shared and not _is_only_reported(cluster, path) else own
 
@@ -222,7 +224,9 @@ def record_ids(path: str, cluster: NamedCluster) -> None:
     present = read_owner(path)
     if present is None:
         claim(path, cluster)
-    elif is_default(path, cluster) and cluster.shares_id(present) and not set(cluster.ids) <= set(present.ids):
+    elif (
+        is_default_directory(path, cluster) and cluster.shares_id(present) and not set(cluster.ids) <= set(present.ids)
+    ):
         with contextlib.suppress(OSError), _locked_for_change(path) as directory:
             present = read_owner(directory) or present
             record = dataclasses.replace(present, ids=known_ids((*cluster.ids, *present.ids)))
@@ -239,7 +243,9 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
     """
     present = read_owner(path)
-    if not is_default(path, cluster) or (present and (not complete or _merge_record(cluster, present) == present)):
+    if not is_default_directory(path, cluster) or (
+        present and (not complete or _merge_record(cluster, present) == present)
+    ):
         return
     with contextlib.suppress(OSError), _locked_for_change(path) as directory:
         present = read_owner(directory)
@@ -253,7 +259,7 @@ def assign_directory(path: str, cluster: NamedCluster) -> None:
 
     The cluster's record in a sibling directory is deleted. Write errors are ignored.
     """
-    if not is_default(path, cluster):
+    if not is_default_directory(path, cluster):
         return
     for sibling in [read_directory(each) for each in _with_siblings(path)]:
         is_claimed = sibling.owner is not None and cluster.claims_to_be(sibling.owner)
@@ -278,7 +284,7 @@ def _locked_for_change(path: str) -> t.Iterator[str]:
             yield directory
 
 
-def claim_copies(path: str, cluster: NamedCluster) -> None:
+def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
     """Claim a directory for snapshot copies, and move the cluster's snapshots there from the default directory.
 
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
@@ -286,11 +292,11 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
     """
     claim(path, cluster)
     default = os.path.join(os.path.dirname(path), cluster.cluster)
-    if not is_default(path, cluster) or path == default:
+    if not is_default_directory(path, cluster) or path == default:
         return
     # A host can report any ID, including the ID of the cluster that owns the default directory.
     own_ids = set(cluster.ids).difference((read_owner(default) or NamedCluster()).ids)
-    for snapshot in snapshots(existing_path(default)):
+    for snapshot in list_local_snapshots(existing_path(default)):
         if snapshot.cluster_id in own_ids:
             target = os.path.join(path, os.path.basename(snapshot.path))
             # Copy the metadata first, because a snapshot only counts together with its metadata.
@@ -323,7 +329,7 @@ def _merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedC
     return dataclasses.replace(cluster, ids=known_ids((*cluster.ids, *present.ids)), inventories=inventories)
 
 
-def is_default(path: str, cluster: NamedCluster) -> bool:
+def is_default_directory(path: str, cluster: NamedCluster) -> bool:
     """Return whether a path ends in ``.etcd/pki/CLUSTER`` or ``.etcd/backups/CLUSTER``, with an optional ``-N``."""
     pattern = rf".*/{re.escape(HIDDEN)}/(pki|backups)/{re.escape(cluster.cluster)}(-\d+)?"
     return re.fullmatch(pattern, path, re.DOTALL) is not None

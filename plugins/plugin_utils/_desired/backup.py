@@ -16,9 +16,9 @@ import typing as t
 from ...module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, parse_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings.envfile import render_quoted
-from .errors import invalid
+from .errors import make_validation_error
 from .parse import is_off
-from .unit import is_temporary, unit_text
+from .unit import is_temporary, render_template
 from .variables import MemberSpec
 
 _MAX_OFFSET_SECONDS = 600  # The longest delay of a cluster's snapshots after the start of a period.
@@ -35,7 +35,7 @@ def check_backup(spec: MemberSpec) -> t.Iterator[ValidationError]:
     for error in (*schedule_errors, *check_repository(spec.backup_restic)):
         yield dataclasses.replace(error, subject=f"etcd_backup_{error.subject}")
     if spec.backup_every and spec.deployment == "procfile":
-        yield invalid("etcd_backup_every/procfile")
+        yield make_validation_error("etcd_backup_every/procfile")
 
 
 def check_repository(names: t.Collection[str]) -> t.Iterator[ValidationError]:
@@ -50,12 +50,14 @@ def check_repository(names: t.Collection[str]) -> t.Iterator[ValidationError]:
             yield ValidationError("restic", text, f"Set {', '.join(needed[:-1])} or {needed[-1]}.")
 
 
-def check_timers(specs: t.Iterable[MemberSpec], observed: t.Mapping[str, ObservedHost]) -> t.Iterator[ValidationError]:
+def check_foreign_units(
+    specs: t.Iterable[MemberSpec], observed: t.Mapping[str, ObservedHost]
+) -> t.Iterator[ValidationError]:
     """Yield an error for each host where scheduled backups would overwrite the units of another tool."""
     for spec in specs:
         backup = observed[spec.host].backup
         if spec.backup_every and backup is not None and backup.foreign_units:
-            yield invalid(
+            yield make_validation_error(
                 "etcd_backup_every/other-tool", f"{spec.host}: etcd_backup_every", units=", ".join(backup.foreign_units)
             )
 
@@ -76,16 +78,16 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
                 parse_duration(value)
             except ValueError as error:
                 wrong = ValidationError(name, f"{error}.", "Use a number with m, h, d or w.")
-                yield invalid("every", every=every) if name == "every" else wrong
+                yield make_validation_error("every", every=every) if name == "every" else wrong
                 return
     if not every:
         return
     if not directory:
         yield ValidationError("dir", "is empty.", "Set it, for example to /var/backups/etcd.")
     elif is_temporary(directory):
-        yield invalid("dir/hidden", directory=directory)
+        yield make_validation_error("dir/hidden", directory=directory)
     if not calendar_expression(parse_duration(every)):
-        yield invalid("every", every=every)
+        yield make_validation_error("every", every=every)
     if not keep:
         yield ValidationError("keep", "is empty, so the disk would fill up.", "Set it, for example to 7d.")
 
@@ -163,13 +165,13 @@ def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     names["directory"] = _quote(config["directory"]).replace("$", "$$")
     names["sandbox"] = _render_sandbox(config, secrets, private_tmp=names["private_tmp"] == "true")
     numbers = {"every": every, "keep": keep, "offset": offset, **({"log_every": log_every} if log_every else {})}
-    log = {"log_service": unit_text("log.service", **names)} if log_every else {}
+    log = {"log_service": render_template("log.service", **names)} if log_every else {}
     return {
         **log,
         "config": json.dumps({**config, **numbers}, indent=1, sort_keys=True) + "\n",
         "environment": "# Managed by quorum.etcd\n" + render_quoted(secrets),
-        "service": unit_text("backup.service", **names),
-        "timer": unit_text("backup.timer", calendar=calendar_expression(every, offset), **names),
+        "service": render_template("backup.service", **names),
+        "timer": render_template("backup.timer", calendar=calendar_expression(every, offset), **names),
     }
 
 
@@ -184,7 +186,7 @@ def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, s
     paths = " ".join(_quote(f"-{path}") for path in writable if path.startswith("/"))
     uses_restic = any(name in environment for name in _RESTIC_REQUIRED_VARIABLES[0])
     variant = "backup-restic.conf" if uses_restic else "backup-local.conf"
-    return unit_text("backup-sandbox.conf", writable=paths) + unit_text(variant)
+    return render_template("backup-sandbox.conf", writable=paths) + render_template(variant)
 
 
 def _quote(path: str) -> str:

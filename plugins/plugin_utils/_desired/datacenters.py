@@ -16,7 +16,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.version import Version
-from .errors import invalid
+from .errors import make_validation_error
 from .variables import MAX_LEARNERS, MemberSpec, ObservedHosts, Specs
 
 STANDS_BY = "QUORUM_STANDS_BY"
@@ -38,31 +38,37 @@ def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
     names = datacenter_names(specs)
     unset = [spec.host for spec in specs if not spec.datacenter]
     if names and unset:
-        yield invalid("etcd_datacenter/unset", hosts=", ".join(unset))
+        yield make_validation_error("etcd_datacenter/unset", hosts=", ".join(unset))
     if len(names) > 2:
-        yield invalid("etcd_datacenter/many", names=", ".join(names))
+        yield make_validation_error("etcd_datacenter/many", names=", ".join(names))
     if len(names) > 1 and specs[0].bootstrap != "static":
-        yield invalid("etcd_datacenter/bootstrap", bootstrap=specs[0].bootstrap)
+        yield make_validation_error("etcd_datacenter/bootstrap", bootstrap=specs[0].bootstrap)
     versions = [(spec.host, Version.parse_or_none(spec.version)) for spec in specs if spec.datacenter]
     old = [f"{host}: {version}" for host, version in versions if version is not None and version < _MIN_STANDBY_VERSION]
     if old:
-        yield invalid("etcd_datacenter/version", versions=", ".join(old))
+        yield make_validation_error("etcd_datacenter/version", versions=", ".join(old))
 
 
 def check_switchover(specs: Specs) -> tuple[ValidationError, ...]:
     """Return an error unless the hosts are in two data centers and ``etcd_switchover_to`` names one of the two."""
     names = datacenter_names(specs)
     if len(names) < 2:
-        return (invalid("etcd_switchover_to/alone"),)
+        return (make_validation_error("etcd_switchover_to/alone"),)
     if specs[0].switchover_to not in names:
-        return (invalid("etcd_switchover_to/unknown", value=specs[0].switchover_to, names=" or ".join(names)),)
+        return (
+            make_validation_error("etcd_switchover_to/unknown", value=specs[0].switchover_to, names=" or ".join(names)),
+        )
     return ()
 
 
 def check_failover(specs: Specs) -> tuple[ValidationError, ...]:
     """Return an error unless ``etcd_failover_to`` names the data center of at least one of these hosts."""
     names, to = datacenter_names(specs), specs[0].failover_to
-    return () if to in names else (invalid("etcd_failover_to", value=to, names=" or ".join(names) or "one of them"),)
+    return (
+        ()
+        if to in names
+        else (make_validation_error("etcd_failover_to", value=to, names=" or ".join(names) or "one of them"),)
+    )
 
 
 def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:

@@ -16,11 +16,11 @@ import typing as t
 
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ObservedHost, ValidationError, decode
-from .errors import invalid
+from .errors import make_validation_error
 from .parse import tls_mode, to_dict, to_list
 from .tls import NONE, SCHEMES, TLS, USER_TLS_SETTINGS, server_environment
 from .validation.validate_host import check_dns_variables
-from .variables import normalize_host_name, served_addresses, str_list
+from .variables import choose_record_addresses, normalize_host_name, str_list
 
 Variables = t.Mapping[str, t.Any]
 
@@ -28,7 +28,7 @@ Variables = t.Mapping[str, t.Any]
 _OBSERVED = "__etcd_observed"
 
 
-def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
+def build_domain_records(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
     """Return the value of ``dnsmasq_etcd_domains``: an entry for each domain and service name, in host order.
 
     :param hosts: the name and the variables of each inventory host. Hosts that do not bootstrap by DNS are skipped.
@@ -136,7 +136,7 @@ def _read_server_entry(host: str, variables: Variables) -> tuple[list[Validation
         if re.match(r"[0-9]{1,5}\Z", text) and 1 <= int(text) <= 65535:
             ports[kind] = int(text)
         else:
-            errors.append(invalid("port", f"etcd_{kind}", port=repr(text)))
+            errors.append(make_validation_error("port", f"etcd_{kind}", port=repr(text)))
     for variable, reader, kind in (
         ("etcd_tls", tls_mode, "true, optional or false"),
         ("etcd_settings", _settings, "a dictionary of etcd's settings"),
@@ -146,5 +146,9 @@ def _read_server_entry(host: str, variables: Variables) -> tuple[list[Validation
         except ValueError:
             errors.append(ValidationError(variable, f"{variables.get(variable)!r} is not {kind}."))
     reached_at = str(variables.get("ansible_host") or host)
-    server = {"name": normalize_host_name(name), "addresses": list(served_addresses(addresses, reached_at)), **ports}
+    server = {
+        "name": normalize_host_name(name),
+        "addresses": list(choose_record_addresses(addresses, reached_at)),
+        **ports,
+    }
     return errors, domain, service_name, server

@@ -34,7 +34,7 @@ def format_messages(texts: t.Mapping[str, t.Any], code: str, *keys: str, **value
     return [entry[key].format(**values) for key in keys]
 
 
-def invalid(code: str, subject: str = "", **values: object) -> ValidationError:
+def make_validation_error(code: str, subject: str = "", **values: object) -> ValidationError:
     """Build a ``ValidationError`` from the entry ``code`` of ``errors.yml``, formatted with ``values``.
 
     :param code: the name of the entry, or ``NAME/CASE`` if the entry has several cases.
@@ -45,7 +45,7 @@ def invalid(code: str, subject: str = "", **values: object) -> ValidationError:
     )
 
 
-def fatal(code: str, kind: type[QuorumError] = InvalidInput, **values: object) -> QuorumError:
+def make_fatal_error(code: str, kind: type[QuorumError] = InvalidInput, **values: object) -> QuorumError:
     """Build, but do not raise, an exception of class ``kind`` from the entry ``code`` of ``errors.yml``.
 
     :param code: the name of the entry, or ``NAME/CASE`` if the entry has several cases.

@@ -12,7 +12,7 @@ import typing as t
 
 from ...module_utils._core.address import is_loopback, parse_ip, parse_url
 from ...module_utils._core.image_name import ImageName
-from ...module_utils._core.model import Desired, ObservedHost, fill
+from ...module_utils._core.model import Desired, ObservedHost, dataclass_from_mapping
 from ...module_utils._core.settings.unit import DIGEST, digest
 from ...module_utils._core.version import Version
 from .datacenters import STANDS_BY
@@ -70,7 +70,7 @@ def current_member_version(observed: ObservedHost) -> str:
     return str(observed.version or "") if observed.data.initialised and not observed.unused else ""
 
 
-def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
+def default_member_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
     """Return the version to use for a host if ``etcd_version`` is not set, or an empty string if it is unknown.
 
     A joining member usually gets the oldest version in the cluster, which also works during an upgrade or a downgrade.
@@ -137,7 +137,7 @@ def desired_member(spec: MemberSpec) -> Desired:
     environment[DIGEST] = digest(unit)
     if spec.stands_by:
         environment[STANDS_BY] = spec.datacenter
-    return fill(
+    return dataclass_from_mapping(
         Desired,
         vars(spec),
         peer_urls=peer_urls,
@@ -158,7 +158,7 @@ def desired_release(spec: MemberSpec) -> str:
 
     :raises ValueError: the image name is invalid.
     """
-    return str(ImageName.parse(spec.release)) if spec.contained else spec.release
+    return str(ImageName.parse(spec.release)) if spec.runs_in_container else spec.release
 
 
 def _dns_bootstrap_environment(spec: MemberSpec) -> dict[str, str]:

@@ -88,7 +88,7 @@ TYPES: dict[str, t.Callable[[t.Any], t.Any]] = {"list": to_list, "dict": to_dict
 # --- Parsing the variables of a host into a ``MemberSpec`` ---
 
 
-def read(
+def parse_member_spec(
     host: str, machine: str, variables: t.Mapping[str, t.Any]
 ) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
     """Parse a host's variables, and return either its spec and no errors, or ``None`` and all errors.

@@ -11,7 +11,7 @@ import re
 
 from ...module_utils._core.duration import parse_time_or_none
 from ...module_utils._core.errors import InvalidInput
-from .errors import fatal
+from .errors import make_fatal_error
 
 LATEST, SURVIVORS, RESTIC = "latest", "survivors", "restic"
 MOMENT, FILE = "moment", "file"
@@ -53,7 +53,7 @@ def parse_restore_setting(text: str) -> RestoreSetting:
     moment = _parse_point_in_time(when if keyword == RESTIC else text)
     if keyword == RESTIC:
         if moment is None:
-            raise fatal("etcd_restore/time", when=when)
+            raise make_fatal_error("etcd_restore/time", when=when)
         return RestoreSetting(RESTIC, cluster_id, moment)
     return RestoreSetting(FILE, cluster_id, path=text) if moment is None else RestoreSetting(MOMENT, cluster_id, moment)
 

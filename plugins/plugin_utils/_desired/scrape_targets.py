@@ -16,7 +16,7 @@ from .tls import NONE, OPTIONAL, TLS
 from .variables import str_list
 
 
-def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[str, t.Any]]:
+def build_target_groups(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[str, t.Any]]:
     """Return a Prometheus target group, with ``targets`` and ``labels``, for each member.
 
     With a bootstrap by discovery, a cluster's hosts beyond ``etcd_discovery_size`` are skipped, because they run a

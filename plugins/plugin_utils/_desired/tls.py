@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._core.address import certificate_name, is_host, is_loopback, parse_ip
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings import certificate_names as _certificate_names
-from .errors import invalid
+from .errors import make_validation_error
 from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source, connect_options
 
 TLS, OPTIONAL, NONE = "true", "optional", "false"
@@ -86,7 +86,7 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     running = {host: environment for host, environment in environments.items() if environment}
     any_source = _needs_any_source(specs, observed, running)
     managed = [spec.host for spec in specs if is_managed(spec, environments[spec.host])]
-    mode = _mode(specs, running, managed)
+    mode = _choose_mode(specs, running, managed)
     if mode == NONE:
         secure = [host for host in managed if "https:" in running[host].get("ETCD_LISTEN_PEER_URLS", "")]
         cut_off = [host for host in managed if "http:" not in running[host].get("ETCD_LISTEN_CLIENT_URLS", "")]
@@ -158,23 +158,23 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables."""
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
-            yield invalid("etcd_tls_names", name=name)
+            yield make_validation_error("etcd_tls_names", name=name)
     own = [name for name in USER_TLS_SETTINGS if spec.settings.get(name) is not None]
     if spec.tls in (TLS, OPTIONAL) and own:
-        yield invalid("etcd_tls", settings=", ".join(own))
+        yield make_validation_error("etcd_tls", settings=", ".join(own))
     files = {f"etcd_connect_{option}": path for option, path in connect_options(vars(spec)).items()}
     for variable, path in files.items():
         if not path.startswith("/"):
-            yield invalid("etcd_connect/relative", variable, path=path)
+            yield make_validation_error("etcd_connect/relative", variable, path=path)
     if spec.connect_client_key and not spec.connect_client_cert:
-        yield invalid("etcd_connect/pair", "etcd_connect_client_cert", other="etcd_connect_client_key")
+        yield make_validation_error("etcd_connect/pair", "etcd_connect_client_cert", other="etcd_connect_client_key")
     if spec.connect_client_cert and not spec.connect_client_key:
-        yield invalid("etcd_connect/pair", "etcd_connect_client_key", other="etcd_connect_client_cert")
+        yield make_validation_error("etcd_connect/pair", "etcd_connect_client_key", other="etcd_connect_client_cert")
     if files and spec.connections.files:
-        yield invalid("etcd_connect/managed", ", ".join(files))
+        yield make_validation_error("etcd_connect/managed", ", ".join(files))
 
 
-def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
+def _choose_mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
     """Return the cluster's TLS mode: the first host's ``etcd_tls``, or a default if that is unset.
 
     :param running: the environment of each existing server, by host.

@@ -60,7 +60,7 @@ def required_privileges(spec: MemberSpec) -> Privileges:
     """Return the privileges that the server of a valid spec requires."""
     values = settings.environment({name: value for name, value in spec.settings.items() if name != "data-dir"})
     files = [path for value in values.values() for path in _PATH.findall(value)]
-    programs = [] if spec.contained else [spec.config_dir, spec.release]
+    programs = [] if spec.runs_in_container else [spec.config_dir, spec.release]
     return Privileges(
         locked_memory=any(values.get(settings.environment_variable(name)) == "true" for name in _MLOCK_SETTINGS),
         low_ports=bool(_low_ports(spec)),
@@ -154,14 +154,14 @@ _PROCFILE = (
 _NO_LOG_DIR = re.compile(r"/+$|/(dev|proc)(/|$)")
 
 
-def template(file: str) -> str:
+def read_template(file: str) -> str:
     """Read a template from ``units/``, with its ``str.format`` placeholders unfilled."""
     return t.cast("bytes", pkgutil.get_data(__package__, f"units/{file}")).decode()
 
 
-def unit_text(file: str, **values: object) -> str:
+def render_template(file: str, **values: object) -> str:
     """Render a template from ``units/`` with these values."""
-    return template(file).format(**values)
+    return read_template(file).format(**values)
 
 
 def render_unit(spec: MemberSpec) -> str:
@@ -174,15 +174,15 @@ def render_unit(spec: MemberSpec) -> str:
         if seconds
         else ""
     )
-    fence = unit_text("fence.conf", config_dir=spec.config_dir, service=spec.service) if spec.datacenter else ""
+    fence = render_template("fence.conf", config_dir=spec.config_dir, service=spec.service) if spec.datacenter else ""
     needs = required_privileges(spec)
-    if spec.contained:
+    if spec.runs_in_container:
         return _render_container_unit(spec, needs, fence, shutdown)
     logs = _log_dirs(spec)
-    return unit_text(
+    return render_template(
         "etcd.service",
         spec=spec,
-        make_log_dirs="".join(_make_log_dir(log_directory, spec.user, spec.group) for log_directory in logs),
+        make_log_dirs="".join(_render_log_dir_command(log_directory, spec.user, spec.group) for log_directory in logs),
         proxies=" ".join(_PROXIES),
         writable=" ".join([*_writable_dirs(spec), *(f"-{log_directory}" for log_directory in logs)]),
         limits="LimitMEMLOCK=infinity\n" if needs.locked_memory else "",
@@ -194,7 +194,7 @@ def render_unit(spec: MemberSpec) -> str:
     )
 
 
-def _make_log_dir(path: str, user: str, group: str) -> str:
+def _render_log_dir_command(path: str, user: str, group: str) -> str:
     """Return the ``ExecStartPre`` line that creates a missing directory for log files or sockets, with mode 0700."""
     parents = ["/", *(path[:end] for end in range(1, len(path)) if path[end] == "/")]
     return _MAKE_LOG_DIR.format(path=path, parents=" ".join(parents), user=user, group=group)
@@ -220,7 +220,7 @@ def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shut
         *(" ".join(map(_quote_unit_word, _split_option(option.strip()))) for option in spec.container_options),
         " ".join(f"--env={name}=" for name in _PROXIES),
     ]
-    return unit_text(
+    return render_template(
         "container.service",
         spec=spec,
         unit_lines=unit_lines,

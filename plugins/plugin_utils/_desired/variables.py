@@ -182,36 +182,36 @@ class MemberSpec:
         return self.auth is not None or bool(self.users) or bool(self.auth_password and self.auth_new_password)
 
     @property
-    def contained(self) -> bool:
+    def runs_in_container(self) -> bool:
         """Whether the server runs in a container, in which case ``release`` is the name of an image."""
         return self.deployment in CONTAINER_ENGINES
 
     @property
     def managed_release(self) -> bool:
         """Whether the role installs the release or image, instead of using a package or an existing binary."""
-        return self.contained or self.install == "release"
+        return self.runs_in_container or self.install == "release"
 
     @property
     def missing_package(self) -> str:
         """The required package that the distribution lacks, or an empty string."""
-        if self.contained:
+        if self.runs_in_container:
             needed_package = self.deployment if self.engine_install else ""
         else:
             needed_package = "etcd" if self.install == "package" else ""
         return "" if needed_package in self.packages else needed_package
 
     @property
-    def own_addresses(self) -> tuple[str, ...]:
+    def dns_record_addresses(self) -> tuple[str, ...]:
         """The IP addresses for the host's DNS records: ``dns_addresses``, or else the IP address that Ansible uses."""
-        return served_addresses(self.dns_addresses, self.reached_at)
+        return choose_record_addresses(self.dns_addresses, self.reached_at)
 
     @property
     def expected_addresses(self) -> tuple[str, ...]:
-        """The IP addresses that the host's name must resolve to: usually ``own_addresses``.
+        """The IP addresses that the host's name must resolve to: usually ``dns_record_addresses``.
 
         If the collection does not manage the DNS server, only ``dns_addresses`` are expected.
         """
-        return self.own_addresses if self.dns_hosts else self.dns_addresses
+        return self.dns_record_addresses if self.dns_hosts else self.dns_addresses
 
     @property
     def protocol(self) -> str:
@@ -230,14 +230,16 @@ def connect_options(fields: t.Mapping[str, t.Any]) -> dict[str, str]:
 
 def listen_address(spec: MemberSpec) -> str:
     """Return the IP address on which the server listens, or on which its container's ports are published."""
-    named = "::" if spec.bootstrap == "dns" and any(":" in address for address in spec.own_addresses) else "0.0.0.0"
+    named = (
+        "::" if spec.bootstrap == "dns" and any(":" in address for address in spec.dns_record_addresses) else "0.0.0.0"
+    )
     return spec.listen_address or (spec.address if parse_ip(spec.address) else named)
 
 
 def role_settings(spec: MemberSpec) -> dict[str, object]:
     """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied."""
     listen = listen_address(spec)
-    if spec.contained and spec.container_network == "bridge":
+    if spec.runs_in_container and spec.container_network == "bridge":
         listen = "::" if ":" in listen else "0.0.0.0"  # inside the container; the unit publishes the ports
     listens, schemes = [listen], spec.connections.clients
     ip = parse_ip(listen)
@@ -269,7 +271,7 @@ def member_settings(spec: MemberSpec) -> dict[str, object]:
     if not spec.stands_by:
         return merged
     own = _LOOPBACK[6 if ":" in listen_address(spec) else 4]
-    if spec.contained and spec.container_network == "bridge":
+    if spec.runs_in_container and spec.container_network == "bridge":
         own = "::" if ":" in own else "0.0.0.0"  # inside the container; the unit publishes the ports
     urls = [_url(own, spec.client_port, scheme) for scheme in spec.connections.clients]
     return {**merged, "listen-client-urls": urls, "quota-backend-bytes": -1}
@@ -331,7 +333,7 @@ def normalize_host_name(name: str) -> str:
     return name.lower().rstrip(".")
 
 
-def served_addresses(addresses: t.Sequence[str], reached_at: str) -> tuple[str, ...]:
+def choose_record_addresses(addresses: t.Sequence[str], reached_at: str) -> tuple[str, ...]:
     """Return the IP addresses for a host's DNS records: ``addresses``, or else the address that Ansible connects to.
 
     The fallback ``reached_at`` is ignored if it is a host name, a loopback address or a link-local address.

@@ -12,7 +12,7 @@ from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ObservedHost, decode
 from .._ansible.action import Result
 from .._ansible.arguments import VERSION
-from .._ansible.compat import as_data
+from .._ansible.compat import mark_unsafe
 from .._ansible.hosts import OBSERVED
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.member import current_member_version
@@ -52,8 +52,8 @@ def observe_host(
     version = current_member_version(server)
     observed.update(follows=False, version=version, address=observer.choose_default_address(server, known))
 
-    changes = {OBSERVED: as_data(observed), **({} if has_version else {VERSION: written_version})}
-    spec, follows = _evaluate_spec(variables.changed(changes), request.computed, request.needed_fields, version)
+    changes = {OBSERVED: mark_unsafe(observed), **({} if has_version else {VERSION: written_version})}
+    spec, follows = _evaluate_spec(variables.with_overrides(changes), request.computed, request.needed_fields, version)
     return {**observed, "spec": spec, "follows": follows, "for_status": request.for_status}
 
 

@@ -10,7 +10,7 @@ import functools
 import typing as t
 
 from ...module_utils._core.model import Desired
-from .._ansible.inventory_addresses import name_addresses
+from .._ansible.inventory_addresses import find_hosts_by_address
 from .._controller_state.tls.client_ca import ClientCaChange
 from .._planner.clients.client_impact import Circumstances, warn_of_affected_clients, warn_of_dead_urls
 from .._planner.plan import CONVERGE, Plan
@@ -37,7 +37,7 @@ def list_client_notes(
         new_ca_path=f"{spec.tls_dir}/ca.crt" if client_ca.is_new else "",
         dropped_ca=", ".join(client_ca.dropped),
     )
-    names = functools.partial(name_addresses, variables)
+    names = functools.partial(find_hosts_by_address, variables)
     members = [member for member in desired if member.host not in plan.proxies]
     return [
         *warn_of_affected_clients(plan, desired, cluster.observed, circumstances, names),

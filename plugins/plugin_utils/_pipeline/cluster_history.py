@@ -78,10 +78,10 @@ def build_history(observed: ObservedHosts, other_traces: t.Iterable[Trace] = (),
     """
     backups = (backup_trace(backup, name) for _host, backup in list_host_backups(observed))
     now = max((host.clock for host in observed.values()), default=0.0) or math.inf
-    return History([*trace_data(list_data(observed)), *backups, *other_traces], now)
+    return History([*build_data_traces(member_data_by_host(observed)), *backups, *other_traces], now)
 
 
-def list_data(observed: ObservedHosts) -> dict[str, ObservedData]:
+def member_data_by_host(observed: ObservedHosts) -> dict[str, ObservedData]:
     """Return the members' data by host. The staged data of an interrupted restore only counts if there is no other."""
     data_by_host = {
         host: _with_shared_ids(each) for host, each in observed.items() if each.data.cluster_id and not each.unused
@@ -99,7 +99,7 @@ def _with_shared_ids(observed: ObservedHost) -> ObservedData:
     return dataclasses.replace(observed.data, former_ids=observed.fence.record.former_ids)
 
 
-def trace_data(data_by_host: t.Mapping[str, ObservedData]) -> list[Trace]:
+def build_data_traces(data_by_host: t.Mapping[str, ObservedData]) -> list[Trace]:
     """Return what each data directory shows about its cluster.
 
     Early releases did not record the previous IDs. Their restored data follows the data on the other hosts that was
@@ -128,7 +128,7 @@ def find_current_id(observed: ObservedHosts, history: History, cluster_id: str) 
     newer data on a host that never started with that data.
     """
     family = history.family([cluster_id])
-    related = {host: data for host, data in list_data(observed).items() if data.cluster_id in family}
+    related = {host: data for host, data in member_data_by_host(observed).items() if data.cluster_id in family}
     serving = {data.cluster_id for host, data in related.items() if _is_healthy(observed[host])}
     times = {
         data.cluster_id: float(data.restored)
@@ -142,7 +142,7 @@ def _is_healthy(observed: ObservedHost) -> bool:
     return observed.local is not None and observed.local.healthy
 
 
-def describe_wanted(
+def build_wanted_cluster(
     cluster: Identity, history: History, current_id: str, *, seeks_original: bool = False
 ) -> WantedCluster:
     """Return the search for the backups of the inventory's cluster.
@@ -179,7 +179,7 @@ def describe_restore(
         return Restore(declared)
     summary = history.summarize(replaced_id)
     hosts = Trace(Identity(summary.identity.ids, cluster.addresses, cluster.members), summary.branches)
-    on_hosts = [data.cluster_id for data in list_data(observed).values()]
+    on_hosts = [data.cluster_id for data in member_data_by_host(observed).values()]
     seen = [*on_hosts, *(each for host in observed.values() if host.fence for each in host.fence.related_ids)]
     family = history.family([replaced_id])
     rival_ids = [

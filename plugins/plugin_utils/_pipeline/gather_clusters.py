@@ -19,11 +19,11 @@ from ...module_utils._core.version import Version
 from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import common_default_directory
 from .._desired.datacenters import with_standby_roles
-from .._desired.errors import fatal, invalid
-from .._desired.member import joining_address, unset_version, with_newer_data
-from .._desired.parse import read
+from .._desired.errors import make_fatal_error, make_validation_error
+from .._desired.member import default_member_version, joining_address, with_newer_data
+from .._desired.parse import parse_member_spec
 from .._desired.settings.former_settings import translate_settings
-from .._desired.validation.validate_cluster import check_clusters
+from .._desired.validation.validate_cluster import check_conflicts_between_clusters
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER, AbsentHost
 from .._planner.refusals import refusal_headline
@@ -56,7 +56,7 @@ def gather_cluster(
     failed = [host.known.host for host in absent if host.failed]
     if failed:
         headline = refusal_headline(name, again=rounds > 0)
-        raise fatal("etcd_hosts/failed", Refused, headline=headline, failed=", ".join(failed))
+        raise make_fatal_error("etcd_hosts/failed", Refused, headline=headline, failed=", ".join(failed))
     observed = {host.known.host: host.observed for host in members if host.observed is not None}
     present = [host for host in members if host.known.host in observed]
     steps, found = build_specs(present, observed, evaluate, in_steps=operation == CONVERGE)
@@ -95,7 +95,7 @@ def build_specs(
         if (version, address) == (str((host.spec or {}).get("version")), host.address):
             spec, wrong = host.parsed_spec
         else:
-            spec, wrong = read(known.host, known.machine, evaluate(known.host, version, address))
+            spec, wrong = parse_member_spec(known.host, known.machine, evaluate(known.host, version, address))
         errors.update(dict.fromkeys(wrong))
         return spec
 
@@ -103,7 +103,7 @@ def build_specs(
     for host in members:
         spec = spec_of(host, str((host.spec or {}).get("version")))
         if spec is not None and host.follows:
-            spec = spec_of(host, unset_version(spec, observed[spec.host], observed.values()))
+            spec = spec_of(host, default_member_version(spec, observed[spec.host], observed.values()))
         if spec is not None:
             specs.append((host, spec))
     steps = [
@@ -113,13 +113,13 @@ def build_specs(
             for former in [spec_of(host, version_at_step(version, spec.version, host.version))]
             if former is not None
         ]
-        for version in (versions_between(specs) if in_steps else ())
+        for version in (plan_upgrade_versions(specs) if in_steps else ())
     ]
     desired = [with_newer_data(spec, observed[spec.host]) for _host, spec in specs]
     return [*steps, desired], tuple(errors)
 
 
-def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[str, ...]:
+def plan_upgrade_versions(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[str, ...]:
     """Return the intermediate versions of an upgrade from the lowest current version to the highest desired version.
 
     If the cluster has no quorum or has an unmanaged server, a result that is not empty begins with the lowest current
@@ -171,7 +171,10 @@ def find_cluster_conflicts(hosts: t.Sequence[PlayHost]) -> dict[str, list[Valida
     Examples are a shared port, and one running cluster whose hosts have different cluster names.
     """
     errors: dict[str, list[ValidationError]] = {}
-    for found in (check_clusters(list(filter(None, map(read_spec, hosts)))), find_divided_clusters(hosts)):
+    for found in (
+        check_conflicts_between_clusters(list(filter(None, map(read_spec, hosts)))),
+        find_divided_clusters(hosts),
+    ):
         for cluster, problems in found.items():
             errors.setdefault(cluster, []).extend(problems)
     return errors
@@ -194,7 +197,7 @@ def find_divided_clusters(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[Valida
     for names in clusters_by_members.values():
         if len(names) > 1:
             listed = " and ".join(f"{name} ({', '.join(theirs)})" for name, theirs in names.items())
-            error = invalid("etcd_cluster_name/several", listed=listed)
+            error = make_validation_error("etcd_cluster_name/several", listed=listed)
             errors.update(dict.fromkeys(names, (error,)))
     return errors
 
@@ -212,7 +215,7 @@ def raise_if_invalid(cluster: Cluster, errors: t.Sequence[ValidationError]) -> N
         raise InvalidInput(f"{kept}, {count} in the variables:\n{listed}", refusals=refusals)
 
 
-def is_complete(cluster: Cluster) -> bool:
+def is_fully_observed(cluster: Cluster) -> bool:
     """Return whether no host of the cluster is absent, and every listed member has its data on an observed host.
 
     Only member lists from servers with a quorum count, so a cluster without a quorum is complete if no host is absent.

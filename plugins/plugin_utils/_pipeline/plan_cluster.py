@@ -19,9 +19,9 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from .._ansible.compat import command_line_option
-from .._ansible.hosts import PlayHost, read_member_name, unread_variables
-from .._ansible.output import command
-from .._controller_state.ownership import claim_copies
+from .._ansible.hosts import PlayHost, find_ignored_variable_files, read_member_name
+from .._ansible.output import playbook_command
+from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import with_connections
 from .._desired.datacenters import check_failover, check_switchover
@@ -46,12 +46,12 @@ from .._planner.plan import (
 from .._planner.planner import members_text, plan, plan_text
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .client_notes import list_client_notes
-from .gather_clusters import Evaluate, gather_cluster, is_complete, raise_if_invalid, read_spec
+from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
 from .plan_data import encode_host_plan
 from .prepare_tls import (
     OpenDirectory,
     plan_options,
-    prepare_tls,
+    plan_with_tls,
     update_operator_files,
     with_own_backup_directory,
     with_own_ca_directory,
@@ -60,11 +60,11 @@ from .recorded_ids import list_recorded_ids, remember_ids
 from .restore_source import find_source
 from .split_by_host import (
     Cluster,
+    build_host_plan,
     collect_members,
-    host_plan,
-    is_at_once,
     is_idle,
     is_install_only,
+    runs_on_all_hosts_at_once,
     without_turns,
     without_users_and_schedule,
 )
@@ -163,7 +163,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
             return _plan_operation(cluster, run)
     if cluster.operation == SWITCHOVER:
         raise_if_invalid(cluster, check_switchover(cluster.specs))
-    refuse_shared_names(cluster, run.hosts)
+    refuse_ambiguous_member_names(cluster, run.hosts)
     return _plan_with_desired_settings(cluster, run, open_directory)
 
 
@@ -189,14 +189,14 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     raise_if_invalid(cluster, cluster.errors)
     specs = with_connections(cluster.specs, next_change(cluster.specs, cluster.observed), {})
     members = collect_members(cluster, map(desired_member, specs))
-    running = [as_observed(desired, cluster.observed[host]) for host, desired in members.desired.items()]
+    running = [with_observed_settings(desired, cluster.observed[host]) for host, desired in members.desired.items()]
     cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, cluster.specs[0], ()))
     if cluster.operation == BACKUP and not run.check_mode:
-        claim_copies(specs[0].backup_fetch_dir, cluster.owner)
+        claim_snapshot_directory(specs[0].backup_fetch_dir, cluster.owner)
     notes = [*cluster_plan.warnings, *list_client_notes(cluster, cluster_plan, running, run.variables)]
     text = plan_text(cluster_plan, notes) if cluster.operation != USAGE else ""
     cluster = cluster._replace(specs=specs)
-    hosts = [host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
+    hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
     return _make_cluster_plan(cluster, run, text, hosts)
 
 
@@ -212,7 +212,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if cluster.specs[0].datacenter:
         cluster = cluster._replace(absent=tuple(with_datacenters(cluster.absent, run.variables["hostvars"])))
     others = list_other_member_names(cluster, run)
-    secured, desired, cluster_plan, directory = prepare_tls(
+    secured, desired, cluster_plan, directory = plan_with_tls(
         cluster, open_directory, now, others, check_mode=run.check_mode
     )
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
@@ -231,21 +231,21 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if cluster.operation == CONVERGE and specs[0].backup_every:
         notes += describe_omitted_v2_keys(cluster.observed, desired)
     install_only = is_install_only(run.variables)
-    if secured.unfinished and not is_complete(cluster):
+    if secured.unfinished and not is_fully_observed(cluster):
         notes.append("connections between members are changed once every member is available")
     if install_only:
         notes.append("with --tags install the run only installs releases and changes no server")
     if "https" in specs[0].connections.clients and not run.check_mode:
         notes += update_operator_files(directory, cluster, desired, now)
-    at_once = is_at_once(run.variables, throttle=run.throttle)
+    at_once = runs_on_all_hosts_at_once(run.variables, throttle=run.throttle)
     members = collect_members(cluster, desired)
-    hosts = [host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
+    hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
     # Later rounds only print a plan if something remains to be done.
     text = plan_text(cluster_plan, notes, diff=run.diff) if cluster_plan.turns or notes or not cluster.round else ""
     if install_only:
         return _make_cluster_plan(cluster, run, text, list(map(without_turns, hosts)))
     ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
-    done = done_text(cluster, desired, cluster_plan, run.variables) if ends else ""
+    done = format_final_summary(cluster, desired, cluster_plan, run.variables) if ends else ""
     return _make_cluster_plan(cluster, run, text, hosts, done)
 
 
@@ -296,11 +296,13 @@ def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:
     return [
         f"Ansible does not read {path}, since this play is in another playbook: move it next to the inventory, "
         "or use the role quorum.etcd.etcd in a play of your own"
-        for path in unread_variables(list(cluster.observed), run.variables, command_line_option("args"), run.loader)
+        for path in find_ignored_variable_files(
+            list(cluster.observed), run.variables, command_line_option("args"), run.loader
+        )
     ]
 
 
-def done_text(
+def format_final_summary(
     cluster: Cluster, desired: t.Sequence[Desired], cluster_plan: Plan, variables: t.Mapping[str, t.Any]
 ) -> str:
     """Return the summary to print after the plan is carried out."""
@@ -312,11 +314,11 @@ def done_text(
         for member in desired
         if member.host not in cluster_plan.proxies and member.name not in cluster.specs[0].remove
     ]
-    status = command("quorum.etcd.status", {**variables, "etcd_inventory_group": group})
+    status = playbook_command("quorum.etcd.status", {**variables, "etcd_inventory_group": group})
     return members_text(cluster_plan.cluster, members, cluster_plan.proxies, status)
 
 
-def as_observed(desired: Desired, observed: ObservedHost) -> Desired:
+def with_observed_settings(desired: Desired, observed: ObservedHost) -> Desired:
     """Return the desired member with its environment, unit and client URLs replaced by the observed values."""
     environment = observed.environment
     if not environment:
@@ -364,7 +366,7 @@ def refuse_empty_keys(cluster: Cluster) -> None:
         )
 
 
-def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
+def refuse_ambiguous_member_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
     """Raise ``InvalidInput`` if a name to remove or replace would apply to members of several clusters."""
     spec = cluster.specs[0]
     named = {*spec.remove, *spec.replace} & {member.name for member in cluster.specs}

@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.model import decode, encode, fill
+from ...module_utils._core.model import dataclass_from_mapping, decode, encode
 from .._planner.plan import BACKUP, RESTORE_KEYS, HostPlan, HostStep, Step
 from .option_data import decode_options, encode_options
 
@@ -67,7 +67,7 @@ def decode_host_step(data: t.Mapping[str, t.Any]) -> HostStep | None:
     if not data:
         return None
     return HostStep(
-        fill(Step, data, options=decode_options(data["action"], data["options"])),
+        dataclass_from_mapping(Step, data, options=decode_options(data["action"], data["options"])),
         turn_hosts=tuple(data["hosts"]),
         required_hosts=tuple(data["needs"]),
         simultaneous=data["simultaneous"],

@@ -12,11 +12,11 @@ import typing as t
 from ansible.errors import AnsibleError
 
 from ...module_utils._core.errors import QuorumError, Refused
-from .._ansible.compat import as_data, raw_variables
+from .._ansible.compat import mark_unsafe, raw_variables
 from .._ansible.hosts import OBSERVED, PlayHost
 from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, move_out_of_inventory
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
-from .._desired.errors import fatal
+from .._desired.errors import make_fatal_error
 from .._desired.settings.settings_table import NEWEST
 from .._planner.refusals import refusal_headline
 from .plan_cluster import Run, plan_cluster
@@ -68,7 +68,7 @@ def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_install
 
 def fail_all_hosts(error: QuorumError, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a result in which the error is the plan of every host."""
-    return {"hosts": dict.fromkeys(variables["ansible_play_batch"], failure(error)), "tasks": [_TAKE_PART]}
+    return {"hosts": dict.fromkeys(variables["ansible_play_batch"], to_failed_result(error)), "tasks": [_TAKE_PART]}
 
 
 def evaluate_spec_again(
@@ -76,8 +76,8 @@ def evaluate_spec_again(
 ) -> dict[str, t.Any]:
     """Evaluate a host's spec again with the given etcd version and default address."""
     own = variables_of(host)
-    observed = {**own.raw[OBSERVED], "address": as_data(address)}
-    changed = own.changed({"etcd_version": version, OBSERVED: observed})
+    observed = {**own.raw[OBSERVED], "address": mark_unsafe(address)}
+    changed = own.with_overrides({"etcd_version": version, OBSERVED: observed})
     fields = evaluate_spec_fields(changed, own.raw[spec_variable], lambda _fields: NEWEST)
     return {**fields, "version": version}
 
@@ -92,7 +92,7 @@ def _group_by_cluster(run: Run) -> dict[str, list[PlayHost]]:
         if host.spec is not None:
             clusters.setdefault(host.known.cluster, []).append(host)
     if not clusters:
-        raise fatal("etcd_hosts/absent", Refused, host=run.variables["inventory_hostname"])
+        raise make_fatal_error("etcd_hosts/absent", Refused, host=run.variables["inventory_hostname"])
     return clusters
 
 
@@ -119,7 +119,7 @@ def refuse_unlisted_hosts(hosts: t.Iterable[PlayHost], variables: t.Mapping[str,
     """Map each observed host of the play that is not in ``hosts`` (from ``etcd_hosts``) to a failed result."""
     known, hostvars = {host.known.host for host in hosts}, variables["hostvars"]
     return {
-        host: failure(fatal("etcd_hosts/incomplete", Refused, host=host))
+        host: to_failed_result(make_fatal_error("etcd_hosts/incomplete", Refused, host=host))
         for host in map(str, variables["ansible_play_batch"])
         if host not in known and (raw_variables(hostvars, host).get(OBSERVED) or {}).get("spec")
     }
@@ -145,13 +145,13 @@ def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exceptio
     :param again: whether the run has planned the cluster before. This only affects the headline.
     """
     first, *others = (member.known.host for member in members)
-    part = failure(error)
+    part = to_failed_result(error)
     if not isinstance(error, QuorumError):
         part["msg"] = f"{refusal_headline(cluster, again=again)}: {part['msg']}"
     return {first: part, **{host: {**part, "msg": f"cluster {cluster}: refused, see {first}"} for host in others}}
 
 
-def failure(error: Exception) -> dict[str, t.Any]:
+def to_failed_result(error: Exception) -> dict[str, t.Any]:
     """Convert an error to a failed task result, with its ``details``, or with the traceback if it is unexpected.
 
     Call this function while the error is being handled, because the traceback is that of the current exception.

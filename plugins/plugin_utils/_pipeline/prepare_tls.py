@@ -16,26 +16,26 @@ import typing as t
 from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.branches import COPY
 from ...module_utils._core.identity import peer_addresses
-from ...module_utils._core.model import Desired, fill
-from .._controller_state.ownership import claim, own_directory, snapshot_copy_directory, with_recorded_ids
+from ...module_utils._core.model import Desired, dataclass_from_mapping
+from .._controller_state.ownership import claim, find_cluster_directory, snapshot_copy_directory, with_recorded_ids
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory
 from .._controller_state.tls.evidence import is_certified
 from .._controller_state.tls.operator import controller_client_urls, with_etcdctl_environment, write_operator_files
 from .._controller_state.tls.own import check_user_certificates
-from .._controller_state.tls.secure import Secured, secure, with_connections
+from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_connections
 from .._controller_state.tls.shared import find_ca_directory
-from .._desired.backup import check_timers
+from .._desired.backup import check_foreign_units
 from .._desired.member import desired_member
 from .._desired.tls import NONE, TlsChange, inventory_address, next_change
-from .._desired.validation.validate_cluster import check_steps
+from .._desired.validation.validate_cluster import check_upgrade_steps
 from .._desired.variables import MemberSpec, cluster_identity
 from .._planner.datacenters.lost_members import find_lost_members
 from .._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from .._planner.refusals import Refusals
-from .._planner.upgrades.upgrade_steps import plan_steps
-from .gather_clusters import is_complete, raise_if_invalid
+from .._planner.upgrades.upgrade_steps import plan_upgrade_steps
+from .gather_clusters import is_fully_observed, raise_if_invalid
 from .split_by_host import Cluster
 
 OpenDirectory = t.Callable[[str], Directory]
@@ -50,7 +50,7 @@ class SecuredPlan(t.NamedTuple):
     directory: Directory
 
 
-def prepare_tls(
+def plan_with_tls(
     cluster: Cluster,
     open_directory: OpenDirectory,
     now: dt.datetime,
@@ -68,16 +68,16 @@ def prepare_tls(
     :raises InvalidInput: the variables or the user's certificates are invalid.
     :raises PlanRefused: the TLS change or the plan is refused.
     """
-    complete = is_complete(cluster)
+    complete = is_fully_observed(cluster)
     change = next_change(cluster.specs, cluster.observed, complete=complete)
     cluster = cluster._replace(specs=with_connections(cluster.specs, change, {}))
     schedules = cluster.operation == CONVERGE and not cluster.round
-    timers = check_timers(cluster.specs, cluster.observed) if schedules else ()
+    timers = check_foreign_units(cluster.specs, cluster.observed) if schedules else ()
     steps = [with_connections(specs, change, {}) for specs in (cluster.specs, *cluster.later)]
-    raise_if_invalid(cluster, [*cluster.errors, *check_steps(steps), *timers])
+    raise_if_invalid(cluster, [*cluster.errors, *check_upgrade_steps(steps), *timers])
     errors, notes = check_user_certificates(cluster.specs, cluster.observed, now)
     raise_if_invalid(cluster, errors)
-    refuse_cut_off(cluster, change)
+    refuse_cutting_off_clients(cluster, change)
     spec = cluster.specs[0]
     directory = open_directory(spec.tls_dir)
     joining = map(desired_member, cluster.specs) if spec.datacenter else ()
@@ -85,7 +85,7 @@ def prepare_tls(
 
     def secured_and_planned() -> tuple[Secured, tuple[Desired, ...], Plan]:
         """Return the TLS settings for the CA directory as it is now, the desired members, and their plan."""
-        secured = secure(
+        secured = plan_cluster_tls(
             cluster.specs,
             cluster.observed,
             change,
@@ -133,7 +133,7 @@ def make_plan(
         [desired_member(dataclasses.replace(spec, connections=specs[spec.host].connections)) for spec in step]
         for step in cluster.later
     ]
-    cluster_plan = plan_steps([desired, *later], cluster.observed, cluster.absent, options, rename)
+    cluster_plan = plan_upgrade_steps([desired, *later], cluster.observed, cluster.absent, options, rename)
     return with_certificates(cluster_plan, secured.needed.reasons)
 
 
@@ -144,7 +144,7 @@ def plan_options(
 
     :param others: the names of other clusters' members.
     """
-    return fill(
+    return dataclass_from_mapping(
         PlanOptions,
         vars(spec),
         cluster=cluster.name,
@@ -162,7 +162,7 @@ def plan_options(
     )
 
 
-def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
+def refuse_cutting_off_clients(cluster: Cluster, change: TlsChange) -> None:
     """Raise ``PlanRefused`` if a TLS change would cut off the cluster's clients, unless downtime is allowed."""
     if cluster.specs[0].allow_downtime:
         return
@@ -196,7 +196,7 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     is_new_copy = cluster.operation == RESTORE and spec.restore_as == COPY and not owner.ids
     if cluster.operation not in (BACKUP, RESTORE) or is_new_copy:  # a copy must not inherit its original's record
         return cluster._replace(owner=owner)
-    authorities = own_directory(spec.tls_dir, owner, asks=False)[0]
+    authorities = find_cluster_directory(spec.tls_dir, owner, asks=False)[0]
     owner = with_recorded_ids(owner, authorities)
     copies = snapshot_copy_directory(spec.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
     specs = tuple(dataclasses.replace(member_spec, backup_fetch_dir=copies) for member_spec in cluster.specs)
@@ -243,7 +243,7 @@ def update_operator_files(
     """
     if not directory.is_kept:
         return
-    claim(cluster.specs[0].tls_dir, cluster.owner, complete=is_complete(cluster))
+    claim(cluster.specs[0].tls_dir, cluster.owner, complete=is_fully_observed(cluster))
     if directory.encrypt_keys():
         yield (
             f"the keys in {directory.path} were in clear text, and are now encrypted with the vault password. If "

@@ -14,7 +14,7 @@ from ...module_utils._deployment.host_tool.launcher import drain_command_name
 from ...module_utils._machine.reboot import INITIAL_PID_NAMESPACE, boot_id, pid_namespace
 from .._ansible.compat import raw_variables
 from .._ansible.hosts import PlayHost
-from .._desired.errors import fatal
+from .._desired.errors import make_fatal_error
 from .._planner.maintenance.reboots import ALL, Group, Place, Reboots, plan_reboots
 from .gather_clusters import read_spec
 
@@ -65,7 +65,9 @@ def plan_host_reboots(hosts: t.Sequence[PlayHost], request: RebootRequest, hostv
     names = {name for place in places for name in (place.host, place.name)} | {ALL}
     unknown = sorted(set(request.selected) - names)
     if unknown:
-        raise fatal("etcd_reboot/unknown", names=", ".join(unknown), all=ALL, hosts=", ".join(p.host for p in places))
+        raise make_fatal_error(
+            "etcd_reboot/unknown", names=", ".join(unknown), all=ALL, hosts=", ".join(p.host for p in places)
+        )
     reboots = plan_reboots(places, request.selected, with_tasks=request.with_tasks)
     return Reboots(reboots.steps, "\n".join([reboots.text, *notes]).strip("\n"), reboots.refused, reboots.turns)
 

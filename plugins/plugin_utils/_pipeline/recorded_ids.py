@@ -13,7 +13,7 @@ from __future__ import annotations
 import contextlib
 
 from ...module_utils._core.errors import QuorumError
-from .._controller_state.ownership import own_directory, read_recorded_ids, record_ids, snapshot_copy_directory
+from .._controller_state.ownership import find_cluster_directory, read_recorded_ids, record_ids, snapshot_copy_directory
 from .split_by_host import Cluster
 
 
@@ -33,7 +33,7 @@ def _list_directories(cluster: Cluster) -> list[str]:
     spec = cluster.specs[0]
     if not spec.datacenter or not cluster.owner.ids:
         return []
-    directories = [own_directory(spec.tls_dir, cluster.owner, asks=False)[0]]
+    directories = [find_cluster_directory(spec.tls_dir, cluster.owner, asks=False)[0]]
     with contextlib.suppress(QuorumError):  # a recovery must not depend on this record
         directories.append(snapshot_copy_directory(spec.backup_fetch_dir, cluster.owner, directories[0]))
     return directories

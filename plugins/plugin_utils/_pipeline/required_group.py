@@ -23,10 +23,10 @@ def require_hosts(
     others = {host for group in instead for host in groups.get(group, ())}
     if groups.get(name) or (hosts and hosts <= others) or any(map(command_line_option, _LIST_ONLY_OPTIONS)):
         return
-    raise LookupFailed(f"Nothing was done: {_reason(name, sources, hosts)}")
+    raise LookupFailed(f"Nothing was done: {_explain_empty_group(name, sources, hosts)}")
 
 
-def _reason(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> str:
+def _explain_empty_group(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> str:
     """Return a message that explains why the group has no hosts, and how to correct the inventory.
 
     :param hosts: all hosts of the inventory.

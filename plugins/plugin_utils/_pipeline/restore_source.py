@@ -16,7 +16,7 @@ import re
 import typing as t
 
 from ...module_utils._backup.formats.recognize import needs_conversion
-from ...module_utils._backup.snapshot.files import Snapshot, snapshots
+from ...module_utils._backup.snapshot.files import Snapshot, list_local_snapshots
 from ...module_utils._backup.wal_archive.candidates import clusters_text
 from ...module_utils._backup.wal_archive.pieces import restorable_text
 from ...module_utils._backup.wal_archive.stored import list_cluster_backups
@@ -30,7 +30,7 @@ from ...module_utils._instance.backups import backup_trace
 from .._ansible.compat import ansible_setting
 from .._ansible.inventory_dir import existing_path
 from .._ansible.leftovers import process_mark
-from .._desired.errors import fatal
+from .._desired.errors import make_fatal_error
 from .._desired.restore_setting import LATEST, MOMENT, RESTIC, SURVIVORS, parse_restore_setting
 from .._desired.variables import ObservedHosts
 from .._planner.plan import Source
@@ -38,8 +38,8 @@ from .cluster_history import (
     HostBackup,
     OwnBackups,
     build_history,
+    build_wanted_cluster,
     describe_restore,
-    describe_wanted,
     find_current_id,
     list_host_backups,
     select_backups,
@@ -103,7 +103,7 @@ def find_source(
     search = _Search(cluster, observed, passing, max(host.clock for host in observed.values()), log_every)
     history = build_history(observed, name=cluster)
     current_id = find_current_id(observed, history, identity.ids[0]) if identity.ids else ""
-    wanted = describe_wanted(identity, history, current_id, seeks_original=declared == COPY)
+    wanted = build_wanted_cluster(identity, history, current_id, seeks_original=declared == COPY)
     if selected.kind == SURVIVORS:
         source = find_survivor_source(observed, history, named, passing, search.now)
         current_id = source.origin.cluster_id
@@ -130,7 +130,7 @@ def _find_backup_source(
     if moment is None:
         _verify_readable(directory)
     copied = [group for family in list_cluster_backups(directory, search.name) for group in family.split_by_id()]
-    newest_copies = [("", _describe_copy(group.snapshots[0])) for group in copied if group.snapshots]
+    newest_copies = [("", _copy_as_backup(group.snapshots[0])) for group in copied if group.snapshots]
     traces = [snapshot.trace for group in copied for snapshot in group.snapshots]
     history = build_history(search.observed, [*traces, *wanted.traces], search.name)
     chosen = history.choose(WantedCluster((named,)) if named else wanted)
@@ -142,29 +142,31 @@ def _find_backup_source(
             return Source(text=clusters_text(map(history.summarize, listed), search.now))
         own, chosen = OwnBackups(history, {}, ()), [""]
     others = [history.summarize(each) for each in history.current_clusters() if each not in own.periods]
-    source = _find_latest_source(search, own) if moment is None else _find_moment_source(search, own, moment, others)
+    source = (
+        _find_latest_source(search, own) if moment is None else _find_point_in_time_source(search, own, moment, others)
+    )
     if not source.kind:
         return source
     source = _with_cluster(source, history.summarize(chosen[0]), wanted, history)
-    note = f" ({_others_text(others, search.now, 'latest@ID')})" if others else ""
+    note = f" ({_describe_other_backups(others, search.now, 'latest@ID')})" if others else ""
     return dataclasses.replace(source, text=source.text + note)
 
 
 def _find_file_source(search: _Search, setting: str, wanted: WantedCluster) -> Source:
     """Return the source for the path of a snapshot on the controller."""
     if not setting:
-        raise fatal("etcd_restore/empty")
+        raise make_fatal_error("etcd_restore/empty")
     if _DAY.match(setting):
-        raise fatal("etcd_restore/day", day=setting)
+        raise make_fatal_error("etcd_restore/day", day=setting)
     path = existing_path(os.path.abspath(os.path.expanduser(setting)))
     try:
         file = os.stat(path)
     except OSError as error:
-        raise fatal("etcd_restore/unreadable", path=path, error=error.strerror) from error
-    for snapshot in snapshots(os.path.dirname(path)):
+        raise make_fatal_error("etcd_restore/unreadable", path=path, error=error.strerror) from error
+    for snapshot in list_local_snapshots(os.path.dirname(path)):
         if snapshot.path == path:
             history = build_history(search.observed, [snapshot.trace, *wanted.traces])
-            source = _make_snapshot_source(search, "", _describe_copy(snapshot))
+            source = _make_snapshot_source(search, "", _copy_as_backup(snapshot))
             return _with_cluster(source, snapshot.trace, wanted, history)
     text = _describe_snapshot(path, search.now - file.st_mtime, 0)
     # A file without a description is most likely from the cluster that the controller has recorded.
@@ -184,16 +186,16 @@ def _verify_readable(directory: str) -> None:
     except FileNotFoundError:
         return
     except OSError as error:
-        raise fatal("etcd_restore/copies", path=directory, error=error.strerror) from error
+        raise make_fatal_error("etcd_restore/copies", path=directory, error=error.strerror) from error
 
 
-def _describe_copy(snapshot: Snapshot) -> ObservedBackup:
+def _copy_as_backup(snapshot: Snapshot) -> ObservedBackup:
     """Describe a snapshot on the controller like a backup on a host."""
     shown = {name: getattr(snapshot, name) for name in ("path", "member", "time", "revision", "version", "size")}
     return ObservedBackup(**shown, identity=snapshot.trace.identity, branches=snapshot.trace.branches)
 
 
-def _others_text(others: t.Iterable[Trace], now: float, setting: str) -> str:
+def _describe_other_backups(others: t.Iterable[Trace], now: float, setting: str) -> str:
     """Return sentences that list the backups of other clusters, and the option that chooses among them.
 
     :param setting: the value of ``etcd_restore`` to suggest, such as ``latest@ID``.
@@ -282,7 +284,7 @@ def _is_archive_newer(archive: ObservedBackup, snapshot: ObservedBackup, own: Ow
     return is_live or archive.moments[-1][1] > snapshot.time
 
 
-def _find_moment_source(search: _Search, own: OwnBackups, moment: float, others: t.Sequence[Trace]) -> Source:
+def _find_point_in_time_source(search: _Search, own: OwnBackups, moment: float, others: t.Sequence[Trace]) -> Source:
     """Return the source for a point-in-time recovery from the WAL archive of the cluster that served at ``moment``.
 
     Among equal archives, the host whose newest snapshot is closest before ``moment`` wins, because it has the least WAL
@@ -300,8 +302,8 @@ def _find_moment_source(search: _Search, own: OwnBackups, moment: float, others:
     if not covering:
         kept = restorable_text(own.spans)
         older = [other for other in others if other.first <= moment]
-        kept += f" {_others_text(older, search.now, 'TIME@ID')}." if older else ""
-        raise fatal("etcd_restore/moment", moment=time_text(moment), kept=kept)
+        kept += f" {_describe_other_backups(older, search.now, 'TIME@ID')}." if older else ""
+        raise make_fatal_error("etcd_restore/moment", moment=time_text(moment), kept=kept)
     best = _sort_archives(covering, own, lambda archive: archive.time if archive.time <= moment else 0.0)[0]
     return _make_archive_source(search, moment, *best)
 

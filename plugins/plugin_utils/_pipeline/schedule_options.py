@@ -14,14 +14,14 @@ from ...module_utils._client.transport import Connection
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
 from .._desired import backup
-from .._desired.validation.validate_host import check_directory, check_line, check_service
+from .._desired.validation.validate_host import check_control_characters, check_directory, check_service
 
 _FILES = ("ca_path", "client_cert", "client_key")
 
 
 def require_valid_options(options: t.Mapping[str, t.Any]) -> None:
     """Raise ``InvalidInput`` if an option is invalid or missing."""
-    text = " ".join(map(str, validate_options(options))) or missing_options(options)
+    text = " ".join(map(str, validate_options(options))) or describe_missing_options(options)
     if text:
         raise InvalidInput(text)
 
@@ -53,13 +53,13 @@ def validate_options(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationErr
     yield from backup.check_repository([name for name, value in options["restic"].items() if value])
     yield from check_service("service", options["service"])
     yield from check_directory("config_dir", options["config_dir"])
-    yield from check_line("cluster", options["cluster"])
+    yield from check_control_characters("cluster", options["cluster"])
     for name in ("metrics_dir", "data_dir", "wal_dir", "programs", *_FILES):
         if options[name] and not options[name].startswith("/"):
             yield ValidationError(name, f"{options[name]!r} is not an absolute path.", "Begin it with /.")
 
 
-def missing_options(options: t.Mapping[str, t.Any]) -> str:
+def describe_missing_options(options: t.Mapping[str, t.Any]) -> str:
     """Return an error message that names the missing options for an unmanaged server, or an empty string."""
     needed = ("data_dir", "programs", "endpoint")
     missing = [name for name in needed if not options[name]]

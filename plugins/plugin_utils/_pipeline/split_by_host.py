@@ -18,7 +18,7 @@ from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
-from .._controller_state.tls.secure import Secured, host_files
+from .._controller_state.tls.secure import Secured, certificate_files_options
 from .._desired.backup import timer_options
 from .._desired.datacenters import STANDS_BY
 from .._desired.member import desired_release
@@ -112,7 +112,7 @@ def collect_members(cluster: Cluster, desired: t.Iterable[Desired]) -> Members:
     return Members({member.host: member for member in desired}, listed)
 
 
-def host_plan(
+def build_host_plan(
     desired: Desired,
     cluster_plan: Plan,
     cluster: Cluster,
@@ -134,12 +134,16 @@ def host_plan(
         make_host_step(desired.host, cluster_plan, number, everyone, at_once=at_once)
         for number in range(len(cluster_plan.turns))
     ]
-    login = {**credentials(desired), **connect_options(vars(spec))}
-    others = peers(desired, cluster_plan, cluster, members)
+    login = {**client_tls_options(desired), **connect_options(vars(spec))}
+    others = list_other_voters_client_urls(desired, cluster_plan, cluster, members)
     observed = cluster.observed[desired.host]
     local = observed.local
     runs_proxy = desired.host in cluster_plan.proxies
-    proxied = peers(desired, cluster_plan, cluster, members, leaving=spec.remove) if runs_proxy else []
+    proxied = (
+        list_other_voters_client_urls(desired, cluster_plan, cluster, members, leaving=spec.remove)
+        if runs_proxy
+        else []
+    )
     staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and spec.name not in spec.remove]
     first_member = next((spec.host for spec in staying), "")  # a member that is not removed
     replaces = _has_wrong_version(desired, cluster_plan)
@@ -153,12 +157,12 @@ def host_plan(
         again=hosts_needed_for_next_round(cluster_plan, cluster, unfinished=unfinished),
         steps=tuple(steps),
         upgrade=_find_upgrade_step(cluster),
-        releases=tuple(new_releases(desired, cluster_plan, cluster, replaces=replaces)),
+        releases=tuple(list_releases_to_install(desired, cluster_plan, cluster, replaces=replaces)),
         # The settings are in the desired environment.
         spec={name: value for name, value in encode(spec).items() if name != "settings"},
         closed_ports=closed_ports(spec, cluster, cluster_plan),
-        new_peers=new_peers(spec, cluster, cluster_plan, members),
-        new_log_dir=new_log_dir(spec, desired, cluster_plan),
+        new_peers=list_new_peer_urls(spec, cluster, cluster_plan, members),
+        new_log_dir=find_new_wal_dir(spec, desired, cluster_plan),
         desired=desired,
         etcdctl=etcdctl_environment(desired, login, others),
         peers=tuple(others),
@@ -183,7 +187,7 @@ def host_plan(
         proxy=runs_proxy,
         users=spec.manages_users and desired.host == first_member,
         users_through=first_member,
-        schedule=timer_options(vars(scheduled)) if not runs_proxy and _needs_schedule(scheduled, observed) else {},
+        schedule=timer_options(vars(scheduled)) if not runs_proxy and _needs_timer_change(scheduled, observed) else {},
         proxy_endpoints=tuple(proxy_endpoints(desired, proxied)),
         proxy_certificates=login if spec.connections.clients == ("https",) and spec.connections.files else {},
         has_proxy=observed.files.proxy,
@@ -224,7 +228,7 @@ def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
     return min(versions).line, str(desired)
 
 
-def new_releases(
+def list_releases_to_install(
     desired: Desired, cluster_plan: Plan, cluster: Cluster, *, replaces: bool
 ) -> t.Iterator[dict[str, t.Any]]:
     """Yield ``version``, ``release`` (a path or an image) and ``sources`` for each release that the host must install.
@@ -240,7 +244,7 @@ def new_releases(
         path = desired_release(spec) if number else desired.release
         if (number or starts) and ((path, spec.version) not in present or (replaces and not number)):
             # Sources may contain the version.
-            sources = list(spec.image_sources if spec.contained else spec.release_sources)
+            sources = list(spec.image_sources if spec.runs_in_container else spec.release_sources)
             yield {"version": spec.version, "release": path, "sources": sources}
 
 
@@ -304,14 +308,14 @@ def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict
     firewall = cluster.observed[spec.host].firewall
     if firewall is None:
         return {}
-    addresses = {spec.address, listen_address(spec), *spec.own_addresses}
+    addresses = {spec.address, listen_address(spec), *spec.dns_record_addresses}
     zone = next((zone for zone in firewall.zones if addresses.intersection(zone.addresses)), None)
     needed = (spec.client_port,) if spec.host in cluster_plan.proxies else (spec.client_port, spec.peer_port)
     ports = [port for port in needed if port in (zone or firewall).closed]
     return {"firewall": firewall.name, "ports": ports, **({"zone": zone.name} if zone else {})} if ports else {}
 
 
-def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: Members) -> dict[str, str]:
+def list_new_peer_urls(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: Members) -> dict[str, str]:
     """Return the peer URLs, by host, to which this member is going to connect for the first time.
 
     A member that starts for the first time connects to all others, and they connect to it. Members on the same machine
@@ -330,7 +334,7 @@ def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: M
     }
 
 
-def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
+def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
     """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``."""
     steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
     if not any(step.starts_new_member for step in steps):
@@ -338,7 +342,7 @@ def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
     return posixpath.join(spec.procfile_dir, desired.environment.get("ETCD_WAL_DIR") or desired.data_dir)
 
 
-def _needs_schedule(spec: MemberSpec, observed: ObservedHost) -> bool:
+def _needs_timer_change(spec: MemberSpec, observed: ObservedHost) -> bool:
     """Return whether the host's backup timer must be written or removed."""
     backup = observed.backup
     if not spec.backup_every:
@@ -364,7 +368,7 @@ def certificate_options(
     """Return the ``HostPlan`` fields ``certificate_files``, ``certificates`` and ``certificate_names`` for a host."""
     observed = cluster.observed[desired.host]
     return {
-        "certificate_files": host_files(spec, observed, desired.environment),
+        "certificate_files": certificate_files_options(spec, observed, desired.environment),
         "certificates": needs.leaves.get(desired.host, ()),
         "certificate_names": tuple(sorted(needs.names[desired.host].signed)) if desired.host in needs.leaves else (),
     }
@@ -381,7 +385,7 @@ def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
     return {name: value for name, value in options.items() if value != ""}
 
 
-def is_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:
+def runs_on_all_hosts_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:
     """Return whether tasks run on all hosts of the play at the same time, given ``forks`` and ``throttle``.
 
     Any ``throttle`` other than 0 makes the result false, even if it exceeds the number of hosts.
@@ -510,7 +514,7 @@ def _find_required_hosts(own: Step, cluster_plan: Plan, number: int, everyone: t
     return required
 
 
-def credentials(desired: Desired) -> dict[str, str]:
+def client_tls_options(desired: Desired) -> dict[str, str]:
     """Return the module options ``ca_path``, ``client_cert`` and ``client_key`` for connecting to the cluster.
 
     The result is empty if the server has no trusted CA file or no HTTPS client URL. A server without a client
@@ -546,7 +550,7 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
     return {**variables, **{names[option]: path for option, path in login.items()}}
 
 
-def peers(
+def list_other_voters_client_urls(
     desired: Desired, cluster_plan: Plan, cluster: Cluster, members: Members, *, leaving: t.Container[str] = ()
 ) -> list[str]:
     """Return the client URLs of the other voters without duplicates: first the desired URLs, then the listed URLs.

@@ -13,10 +13,10 @@ from ...module_utils._cluster.quorum import cluster_id
 from ...module_utils._core.branches import Position
 from ...module_utils._core.lineage import History
 from ...module_utils._core.model import ObservedData, ObservedHost, ObservedSalvage
-from .._desired.errors import fatal
+from .._desired.errors import make_fatal_error
 from .._desired.variables import ObservedHosts
 from .._planner.plan import Source
-from .cluster_history import list_data
+from .cluster_history import member_data_by_host
 
 
 def with_recoverable_data(observed: ObservedHosts) -> ObservedHosts:
@@ -35,7 +35,7 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
     :param now: the current time, in seconds since the epoch, which becomes the source's ``time``.
     :raises InvalidInput: ``named`` is empty, and the hosts have data of unrelated clusters.
     """
-    data_by_host = list_data(
+    data_by_host = member_data_by_host(
         {
             host: each
             for host, each in observed.items()
@@ -47,7 +47,7 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
     newest_id = _find_newest_id(list(data_by_host.values()), history)
     if not named and not history.family([newest_id]).issuperset(data.cluster_id for data in data_by_host.values()):
         listed = ", ".join(f"{data.cluster_id} on {host}" for host, data in data_by_host.items())
-        raise fatal("etcd_restore/clusters", listed=listed)
+        raise make_fatal_error("etcd_restore/clusters", listed=listed)
     newest = {host: _end_of(data) for host, data in data_by_host.items() if data.cluster_id == newest_id}
     host = max(newest, key=newest.__getitem__)
     end = newest[host]

@@ -41,8 +41,10 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
     messages += map(PlanWarning, address_warnings(view.desired, view.observed, new_hosts))
 
     turns = [
-        dataclasses.replace(turn, steps=tuple(_prepare(view, step, draft.version_paths) for step in turn.steps))
-        for turn in (*_free_proxy_ports(view), *draft.turns)
+        dataclasses.replace(
+            turn, steps=tuple(_with_preparations(view, step, draft.version_paths) for step in turn.steps)
+        )
+        for turn in (*_make_turns_to_free_proxy_ports(view), *draft.turns)
     ]
     return Plan(
         view.options.cluster,
@@ -57,14 +59,14 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
     )
 
 
-def _free_proxy_ports(view: ClusterView) -> list[Turn]:
+def _make_turns_to_free_proxy_ports(view: ClusterView) -> list[Turn]:
     """Return a list with the turn that removes unused servers from proxy hosts, or an empty list."""
     hosts = [host for host in view.unused if host in view.proxies]
     steps = tuple(Step(host, "remove", _UNUSED_SERVER_REASON, decommission=True, unused=True) for host in hosts)
     return [Turn(steps, "proxies need the ports of unused servers")] if steps else []
 
 
-def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:
+def _with_preparations(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:
     """Return the step with its preparations added to its fields and its reason."""
     if step.decommission and step.host not in view.unused:
         # Only this member's data may be moved aside: another run may put a new member on the host in the meantime.

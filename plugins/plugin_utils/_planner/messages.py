@@ -39,7 +39,7 @@ def select_refusals(messages: t.Iterable[Message]) -> list[Refusal]:
     return list(dict.fromkeys(message for message in messages if isinstance(message, Refusal)))
 
 
-def refused(view: ClusterView, *messages: Message) -> PlanRefused:
+def make_refusal_error(view: ClusterView, *messages: Message) -> PlanRefused:
     """Return the exception that reports the refusals among the messages."""
     return PlanRefused(refusal_headline(view.options.cluster, again=view.options.again), select_refusals(messages))
 
@@ -51,7 +51,7 @@ def raise_if_refused(view: ClusterView, messages: t.Iterable[Message]) -> None:
     """
     refusals = select_refusals(messages)
     if refusals:
-        raise refused(view, *refusals)
+        raise make_refusal_error(view, *refusals)
 
 
 def warn_of_absent_hosts(view: ClusterView) -> list[Message]:

@@ -24,7 +24,7 @@ from ...module_utils._core.model import (
     ObservedService,
     UnsafePath,
 )
-from ...module_utils._core.settings.environment import changes as environment_changes
+from ...module_utils._core.settings.environment import diff_environments as environment_changes
 from ...module_utils._core.settings.flags import flag_changes
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
@@ -401,7 +401,7 @@ class HostPlan:
     spec: dict[str, t.Any] = dataclasses.field(default_factory=dict)
 
 
-def condition(observed: ObservedHost) -> str:
+def classify_host(observed: ObservedHost) -> str:
     """Classify a host by its etcd data and the collection's files, and return the first of these words that applies.
 
     * ``waiting``: the bootstrap settings of an unfinished bootstrap or join, with or without data.
@@ -419,7 +419,7 @@ def condition(observed: ObservedHost) -> str:
     return "blank" if observed.files.environment is None else "lost"
 
 
-def decommissioned(observed: ObservedHost) -> ObservedHost:
+def as_decommissioned(observed: ObservedHost) -> ObservedHost:
     """Return the observation that a host would give after it is decommissioned."""
     ports = {port for _address, port in listen_addresses(observed.files.unit or "", observed.running)}
     return dataclasses.replace(
@@ -541,11 +541,11 @@ def find_current_name(desired: Desired, observed: ObservedHost, member: Member |
     """Return the current name of a host's member: from the member list, else its configuration, else as desired."""
     if member is not None and member.name:
         return member.name
-    formed = condition(observed) in ("formed", "lost")
+    formed = classify_host(observed) in ("formed", "lost")
     return (formed and (observed.files.environment or {}).get("ETCD_NAME")) or desired.name
 
 
-def kept_names(
+def find_names_to_keep(
     desired_hosts: t.Iterable[Desired], present: t.Mapping[str, str], listed: t.Iterable[str], options: PlanOptions
 ) -> dict[str, str]:
     """Return the current names, by host, of the members that must not be renamed in this run.

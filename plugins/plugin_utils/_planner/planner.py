@@ -19,19 +19,25 @@ import typing as t
 
 from ...module_utils._core.model import Desired, Member, ObservedHost
 from .changes.member_changes import find_member_changes
-from .changes.membership_checks import allow_for_unknown_members, check_foreign_cluster, check_learner_limit
+from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
 from .changes.removals import find_removals, separate_leaving_hosts
 from .checks.peer_tls import check_peer_trust, check_tls_transition
-from .checks.preflight import check_data, check_loopback_names, check_named_members, check_paths, check_quorum_is_lost
+from .checks.preflight import (
+    check_data,
+    check_loopback_names,
+    check_named_members,
+    check_paths,
+    check_servers_are_observable,
+)
 from .datacenters.failover import (
     check_lost_members_stay_fenced,
     describe_unreached_hosts,
     draft_failover,
     has_all_votes,
-    has_stragglers,
+    has_survivors_with_other_cluster_id,
     select_survivors,
-    share_fence_record,
+    with_merged_fence_record,
 )
 from .datacenters.lost_members import describe_problems
 from .datacenters.switchover import draft_switchover
@@ -40,13 +46,13 @@ from .finish import finish_plan
 from .hosts.cluster_identity import (
     choose_cluster_by_data,
     find_hosts_with_quorum,
-    leave_other_clusters,
-    leave_split_clusters,
-    read_member_list,
+    ignore_other_clusters,
+    resolve_split_clusters,
+    with_member_list,
 )
 from .hosts.matching import check_copies, match_members
 from .hosts.participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
-from .maintenance.alarms import handle_alarms
+from .maintenance.alarms import plan_alarm_disarming
 from .maintenance.defragment import draft_defragmentation
 from .maintenance.destroy import draft_destruction
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused, select_refusals, warn_of_absent_hosts
@@ -63,7 +69,7 @@ from .plan import (
     PlanOptions,
     Step,
     Turn,
-    condition,
+    classify_host,
     find_restart_changes,
     with_name,
 )
@@ -73,7 +79,7 @@ from .snapshots.restore import draft_restore
 from .startup.bootstrap import draft_bootstrap
 from .startup.cold_start import draft_cold_start
 from .text import members_text, plan_text, step_text
-from .upgrades.downgrade import cancel_downgrade
+from .upgrades.downgrade import plan_downgrade_cancellation
 from .upgrades.version_checks import check_join_versions, check_version_changes, warn_of_removal_bug
 from .view import ClusterView
 
@@ -83,7 +89,7 @@ __all__ = (
     "PlanOptions",
     "Step",
     "Turn",
-    "condition",
+    "classify_host",
     "find_restart_changes",
     "members_text",
     "plan",
@@ -109,7 +115,7 @@ def plan(
     view = ClusterView(tuple(desired), observed, tuple(absent), options)
     messages: list[Message] = []
     if options.operation == CONVERGE:
-        view, found = leave_split_clusters(view)
+        view, found = resolve_split_clusters(view)
         messages += found
     if options.operation in (CONVERGE, RESTORE):
         view, found = postpone_renames(view, rename)
@@ -134,8 +140,8 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     """
     messages = [*earlier_messages, *map(PlanWarning, describe_problems(view.observed, repairs=True))]
     view = ignore_unused_servers(view)
-    view = read_member_list(view)
-    view, found = leave_other_clusters(view, find_hosts_with_quorum(view))
+    view = with_member_list(view)
+    view, found = ignore_other_clusters(view, find_hosts_with_quorum(view))
     messages += found
 
     raise_if_refused(view, check_loopback_names(view))
@@ -155,7 +161,7 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     messages += found
     if not view.desired:
         return finish_plan(Draft(view, "nothing"), messages)
-    raise_if_refused(view, check_quorum_is_lost(view))
+    raise_if_refused(view, check_servers_are_observable(view))
     return finish_plan(draft_bootstrap(view) or draft_cold_start(view), messages)
 
 
@@ -164,7 +170,7 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
 
     :raises PlanRefused: a change is not safe, or no order of the changes keeps the quorum.
     """
-    view, fence_record = share_fence_record(view)
+    view, fence_record = with_merged_fence_record(view)
     messages = [*check_lost_members_stay_fenced(view, fence_record), *warn_of_removal_bug(view)]
 
     # Match hosts to members.
@@ -189,7 +195,7 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
     messages += found
     messages += check_learner_limit(view, listed, changes)
     messages += check_foreign_cluster(view, listed, changes)
-    changes, found = allow_for_unknown_members(view, listed, changes)
+    changes, found = mark_joins_if_unknown_members(view, listed, changes)
     messages += found
     messages += warn_of_absent_hosts(view)
     raise_if_refused(view, messages)
@@ -198,9 +204,9 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
     turns, found = order_changes(view, listed, changes)
     messages += found
     raise_if_refused(view, messages)
-    turns, found = handle_alarms(view, turns, listed)
+    turns, found = plan_alarm_disarming(view, turns, listed)
     messages += found
-    turns, found = cancel_downgrade(view, turns, staying, listed)
+    turns, found = plan_downgrade_cancellation(view, turns, staying, listed)
     messages += found
     return Draft(view, CONVERGE if turns else "nothing", turns, messages, version_paths, fence_record=fence_record)
 
@@ -211,14 +217,14 @@ def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> 
     :raises PlanRefused: the other data center is not lost, or the restore or the convergence is refused.
     """
     datacenter = view.options.failover_to
-    view = read_member_list(view)
+    view = with_member_list(view)
     survivors = select_survivors(view)
     if not has_all_votes(survivors):
         failover = finish_plan(draft_failover(view), [*earlier_messages, PlanNote(f"{datacenter} takes over")])
         return dataclasses.replace(failover, warnings=(*failover.warnings, *describe_unreached_hosts(view)))
 
     messages = [*earlier_messages, PlanNote(f"{datacenter} serves already")]
-    if not has_stragglers(survivors):
+    if not has_survivors_with_other_cluster_id(survivors):
         return finish_plan(Draft(survivors, "nothing"), messages)
     # The hosts that the interrupted run did not reach join as new members.
     options = dataclasses.replace(view.options, operation=CONVERGE)
@@ -232,7 +238,7 @@ def _draft_operation(view: ClusterView) -> Draft:
     """
     operation = view.options.operation
     if operation in (BACKUP, DEFRAGMENT, SWITCHOVER, USAGE) or view.options.keys:
-        view = read_member_list(view)
+        view = with_member_list(view)
     elif operation == RESTORE:
         view = choose_cluster_by_data(view, only_healthy=True)
     drafters: dict[str, t.Callable[[ClusterView], Draft]] = {

@@ -14,7 +14,7 @@ import typing as t
 import yaml
 
 from ...module_utils._core.errors import Refused
-from ...module_utils._core.text import printable
+from ...module_utils._core.text import escape_unprintable
 from .._desired.errors import format_messages
 
 
@@ -61,7 +61,7 @@ class PlanRefused(Refused):
             lines.append(f"  * {refusal.reason}. [{refusal.code}]")
             if refusal.remedy and (following is None or following.remedy != refusal.remedy):
                 lines.append(f"    → {refusal.remedy}")
-        return printable("\n".join(lines))
+        return escape_unprintable("\n".join(lines))
 
 
 class Refusals:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.model import Desired
-from ...module_utils._core.text import aligned
+from ...module_utils._core.text import format_table
 from .plan import Plan, Step
 
 _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}
@@ -47,5 +47,5 @@ def members_text(cluster: str, members: t.Sequence[Desired], proxies: t.Sequence
     lines = [(member.name, member.version, ",".join(member.client_urls)) for member in members]
     also = [f"  proxies for clients: {', '.join(proxies)}"] if proxies else []
     title = f"cluster {cluster}: all turns are done"
-    table = aligned([("NAME", "VERSION", "CLIENTS CONNECT TO"), *lines])
+    table = format_table([("NAME", "VERSION", "CLIENTS CONNECT TO"), *lines])
     return "\n".join([title, *table, *also, f"  next: {command}"])

@@ -21,7 +21,7 @@ def find_mixed_clusters(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[st
     }
 
 
-def summary(
+def summarize_run(
     stats: t.Any, failures: t.Mapping[str, t.Mapping[str, t.Any]], *, check_mode: bool = False
 ) -> dict[str, t.Any]:
     """Return the outcome of the run with its changed, failed and unreachable hosts, its refusals and its errors.

@@ -16,8 +16,8 @@ from ..._core.errors import QuorumError, Refused
 from ..._core.version import Version
 from ..._data_directory import datadir
 from ..._data_directory.bolt import Database
-from ..._machine.files import reporting_os_errors, verify_free
-from ..salvage import Salvaged, snapshot_of_data
+from ..._machine.files import reporting_os_errors, require_free_space
+from ..salvage import Salvaged, salvage_snapshot
 from ..snapshot.binaries import Binaries
 from ..snapshot.database import open_database, read_cluster_version, verify_structure
 from ..snapshot.files import DAMAGED, PARTIAL, DamagedBackup, SnapshotError, is_intact, pack_snapshot
@@ -120,10 +120,10 @@ def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> Sal
         installed = Version.parse_or_none(programs.version)
     except QuorumError as error:
         return f"Its WAL cannot be replayed: {error}"
-    needed_bytes = _measure(backup.directory) + _REPLAY_RESERVE_BYTES
-    verify_free(os.path.realpath(backup.directory), needed_bytes, "replaying the WAL", SnapshotError)
+    needed_bytes = _directory_size_bytes(backup.directory) + _REPLAY_RESERVE_BYTES
+    require_free_space(os.path.realpath(backup.directory), needed_bytes, "replaying the WAL", SnapshotError)
     try:
-        return snapshot_of_data(programs, backup.directory, "", file, allow_data_loss=True)
+        return salvage_snapshot(programs, backup.directory, "", file, allow_data_loss=True)
     except Refused:  # the disk is full
         raise
     except QuorumError as error:
@@ -138,7 +138,7 @@ def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> Sal
         return f"Its WAL cannot be replayed: {error.message}"
 
 
-def _measure(directory: str) -> int:
+def _directory_size_bytes(directory: str) -> int:
     """Return the size of all files below a directory in bytes."""
     return sum(os.path.getsize(os.path.join(folder, name)) for folder, _, names in os.walk(directory) for name in names)
 

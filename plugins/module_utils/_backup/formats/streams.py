@@ -18,8 +18,8 @@ import typing as t
 import zipfile
 import zlib
 
-from ..._core.model import size_text
-from ..._core.text import printable
+from ..._core.model import format_size
+from ..._core.text import escape_unprintable
 from ..._machine.files import reporting_os_errors
 from ..._machine.owner_files import open_file
 from ..snapshot.files import DamagedBackup, SnapshotError, required_space
@@ -69,7 +69,7 @@ class Location:
     @property
     def name(self) -> str:
         """The printable names, from the innermost archive outwards, such as ``etcd.db in monday.zip``."""
-        return printable(" in ".join(reversed(self.names)))
+        return escape_unprintable(" in ".join(reversed(self.names)))
 
     def __str__(self) -> str:
         return f"{self.name} in {self.path}" if self.names else self.path
@@ -109,7 +109,7 @@ class Entry:
                 if available < required_space(size):
                     raise SnapshotError(
                         f"{self.location} cannot be unpacked, because it does not fit into the "
-                        f"{size_text(available)} that are free on the disk of {os.path.realpath(directory)}.",
+                        f"{format_size(available)} that are free on the disk of {os.path.realpath(directory)}.",
                         remedy="Free space there.",
                     )
                 stream.write(block)
@@ -198,7 +198,7 @@ def _walk_zip(stream: t.BinaryIO, location: Location, scratch: str, depth: int) 
                     with archive.open(member.filename) as content:
                         yield from _walk(Entry(content, location.inside(member.filename)), scratch, depth + 1)
     except (RuntimeError, UnicodeError) as error:  # a password, an unknown compression method, or an invalid name
-        raise _unsupported(location, printable(str(error))) from None
+        raise _unsupported(location, escape_unprintable(str(error))) from None
 
 
 @contextlib.contextmanager
@@ -209,7 +209,7 @@ def _reporting_read_errors(location: Location) -> t.Iterator[None]:
             yield
         except _DAMAGE_ERRORS as error:
             raise DamagedBackup(
-                f"{location} is damaged or incomplete: {printable(str(error) or 'it ends too early')}.",
+                f"{location} is damaged or incomplete: {escape_unprintable(str(error) or 'it ends too early')}.",
                 remedy="Use another backup. If there is none, unpack what is still readable, and name the snapshot or "
                 "the data directory from it.",
             ) from None

@@ -78,8 +78,8 @@ def unpack(path: str, scratch: str) -> Unpacked:
                 else:
                     found[entry.location] = single
             # Stop early, because an archive of many snapshots could fill the disk.
-            _refuse_several(path, [each for each in _backups(found.values()) if not _is_aside(each)])
-    backups = _backups(found.values())
+            _refuse_several(path, [each for each in _filter_backups(found.values()) if not _is_aside(each)])
+    backups = _filter_backups(found.values())
     backups = [each for each in backups if not _is_aside(each)] or backups
     _refuse_several(path, backups)
     if not backups:
@@ -122,7 +122,7 @@ def _save(entry: Entry, backup: Unpacked, name: str) -> None:
     entry.save(target)
 
 
-def _backups(found: t.Iterable[Unpacked]) -> list[Unpacked]:
+def _filter_backups(found: t.Iterable[Unpacked]) -> list[Unpacked]:
     """Return the copies that have a database, or that are a directory ``member``, which may only have a WAL left."""
     return [
         each

@@ -17,7 +17,7 @@ import json
 import typing as t
 
 from ..._data_directory.bolt import Database
-from ..._data_directory.wal_record import Fields, fields, message, number, parts
+from ..._data_directory.wal_record import Fields, as_integer, bytes_field, decode_fields, iter_fields
 from .requests import Request
 
 _ROOT = b"root"  # both a user and a role
@@ -57,7 +57,7 @@ class Access:
         change = _CHANGES.get(request.field)
         if change is None or (self.enabled and _ROOT not in self.users.get(request.user.encode(), ())):
             return False
-        has_changed = change(self, fields(request.body))
+        has_changed = change(self, decode_fields(request.body))
         self.revision += has_changed and request.field != _ENABLE
         return has_changed
 
@@ -75,16 +75,16 @@ class Access:
 
     def delete_user(self, asked: Fields) -> bool:
         """Delete a user, except for root while authentication is enabled. Return whether a user was deleted."""
-        name = message(asked, 1)
+        name = bytes_field(asked, 1)
         return not (self.enabled and name == _ROOT) and self.users.pop(name, None) is not None
 
     def change_password(self, asked: Fields) -> bool:
         """Return whether a password change succeeds, which it does if the user exists. Passwords are not modelled."""
-        return message(asked, 1) in self.users
+        return bytes_field(asked, 1) in self.users
 
     def grant_role(self, asked: Fields) -> bool:
         """Grant a role to an existing user, and return whether the user gained the role."""
-        name, role = message(asked, 1), message(asked, 2)
+        name, role = bytes_field(asked, 1), bytes_field(asked, 2)
         if name not in self.users or role in self.users[name] or (role != _ROOT and role not in self.roles):
             return False
         self.users[name] |= {role}
@@ -92,12 +92,12 @@ class Access:
 
     def revoke_role(self, asked: Fields) -> bool:
         """Revoke a user's role, except root's role root while authentication is enabled. Return whether it did."""
-        name, role = message(asked, 1), message(asked, 2)
+        name, role = bytes_field(asked, 1), bytes_field(asked, 2)
         return not (self.enabled and name == role == _ROOT) and _revoke(self.users, name, role)
 
     def delete_role(self, asked: Fields) -> bool:
         """Delete a role from the store and from all users, and return whether it was deleted."""
-        name = message(asked, 1)
+        name = bytes_field(asked, 1)
         if (self.enabled and name == _ROOT) or self.roles.pop(name, None) is None:
             return False
         self.users = {user: roles - {name} for user, roles in self.users.items()}
@@ -105,7 +105,7 @@ class Access:
 
     def grant_permission(self, asked: Fields) -> bool:
         """Add a key range to a role, and return true, even if the role already had the range."""
-        role, keys = message(asked, 1), _permission_range(message(asked, 2))
+        role, keys = bytes_field(asked, 1), _permission_range(bytes_field(asked, 2))
         first, end = keys
         is_valid = bool(first) and (end in (b"", b"\0") or end > first)
         if role not in self.roles or not (is_valid or self.any_range):
@@ -133,27 +133,29 @@ def _revoke(entries: dict[bytes, frozenset[t.Any]], name: bytes, granted: t.Any)
 _CHANGES: dict[int, t.Callable[[Access, Fields], bool]] = {
     _ENABLE: Access.enable,
     1011: Access.disable,
-    1100: lambda access, asked: _add(access.users, message(asked, 1)),
+    1100: lambda access, asked: _add(access.users, bytes_field(asked, 1)),
     1101: Access.delete_user,
     1103: Access.change_password,
     1104: Access.grant_role,
     1105: Access.revoke_role,
-    1200: lambda access, asked: _add(access.roles, message(asked, 1)),
+    1200: lambda access, asked: _add(access.roles, bytes_field(asked, 1)),
     1201: Access.delete_role,
     1203: Access.grant_permission,
-    1204: lambda access, asked: _revoke(access.roles, message(asked, 1), (message(asked, 2), message(asked, 3))),
+    1204: lambda access, asked: _revoke(
+        access.roles, bytes_field(asked, 1), (bytes_field(asked, 2), bytes_field(asked, 3))
+    ),
 }
 
 
 def _repeated(data: bytes, field: int) -> t.Iterator[bytes]:
     """Yield the values of a repeated string or message field in a protobuf message."""
-    return (value for of, value in parts(data) if of == field and isinstance(value, bytes))
+    return (value for of, value in iter_fields(data) if of == field and isinstance(value, bytes))
 
 
 def _permission_range(permission: bytes) -> tuple[bytes, bytes]:
     """Return the key and the range end of an encoded ``Permission`` message."""
-    keys = fields(permission)
-    return message(keys, 2), message(keys, 3)
+    keys = decode_fields(permission)
+    return bytes_field(keys, 2), bytes_field(keys, 3)
 
 
 @dataclasses.dataclass
@@ -180,9 +182,9 @@ class Membership:
         A learner that is added while there is another learner is recorded, but the result is ``None``, because etcd's
         setting ``max-learners`` decides in that case.
         """
-        change = fields(request.body)
-        kind, identifier = number(change.get(2)), number(change.get(3))
-        about = json.loads(message(change, 4) or b"{}")
+        change = decode_fields(request.body)
+        kind, identifier = as_integer(change.get(2)), as_integer(change.get(3))
+        about = json.loads(bytes_field(change, 4) or b"{}")
         urls = frozenset(about.get("peerURLs") or ())
         if identifier in self.removed:
             return False

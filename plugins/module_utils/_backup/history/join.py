@@ -21,7 +21,7 @@ import typing as t
 
 from ..._data_directory.bolt import Database
 from ..._data_directory.revisions import KeyRevision, revisions
-from .requests import REVOKE, Outcome, Request, Write, outcome
+from .requests import REVOKE, Outcome, Request, Write, determine_outcome
 
 _MAX_COMPARED_CHANGES = 1000  # how many changes of one write are compared with a request
 MAX_SHOWN_CHANGES = 100  # how many changes of one write are shown
@@ -33,7 +33,7 @@ _NOTHING = Outcome(made=False, silent=True)
 _MAX_AMBIGUOUS_WRITES = 6  # how many consecutive writes may be ambiguous between an earlier and a later request
 
 
-def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.Iterator[Write]:
+def group_into_writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.Iterator[Write]:
     """Group key changes that are sorted by revision, and yield one ``Write`` for each revision."""
     for revision, of_write in itertools.groupby(changes, key=lambda change: change.revision):
         first: list[KeyRevision] = []
@@ -85,9 +85,9 @@ def match_writes(
     """Yield each write, in order, with the requests that can have made it: usually one, or none if no request fits.
 
     Requests and writes are both in the order in which etcd applied them, and a request makes at most one write.
-    ``outcome`` says whether a request can have made the next write, or can have changed nothing. If both are possible,
-    both interpretations are followed until later requests decide, up to a difference of ``_MAX_AMBIGUOUS_WRITES``
-    writes. At the end, the interpretations that explain the most writes count.
+    ``determine_outcome`` says whether a request can have made the next write, or can have changed nothing. If both are
+    possible, both interpretations are followed until later requests decide, up to a difference of
+    ``_MAX_AMBIGUOUS_WRITES`` writes. At the end, the interpretations that explain the most writes count.
 
     :param leases: the lease ID by key before the first write. This dictionary is updated.
     :param read: a function that reads bytes from the database file by offset and size.
@@ -106,7 +106,7 @@ def match_writes(
             of_keys = collections.ChainMap(
                 {change.key: change.lease for write in before for change in write.changes}, leases
             )
-        found = outcome(request, ahead[made], of_keys, read, accepted=accepted)
+        found = determine_outcome(request, ahead[made], of_keys, read, accepted=accepted)
         return found if ahead[made] is not _NONE else _NOTHING
 
     def made_before(end: int, possible: t.Collection[int]) -> t.Iterator[Made]:

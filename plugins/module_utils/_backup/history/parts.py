@@ -13,7 +13,7 @@ import typing as t
 
 from ..point_in_time import Replay, choose_intact_replay, choose_replay
 from ..snapshot.files import Snapshot, SnapshotError
-from ..wal_archive.pieces import PRECISION_SECONDS, Chain, find_untimed_period, read_content, restorable
+from ..wal_archive.pieces import PRECISION_SECONDS, Chain, find_untimed_period, read_content, restorable_spans
 from ..wal_archive.stored import ClusterBackups, State, state_at
 
 _read_cached_content = functools.lru_cache(maxsize=8)(read_content)  # consecutive changes are in the same pieces
@@ -46,14 +46,14 @@ def choose_parts(
         spans = []
         for chain in remaining:
             # A chain that starts at the bootstrap has all entries, although its first entries have no timestamps.
-            known = [(0.0, chain.pieces[-1].until)] if chain.is_whole else restorable([chain], taken)
+            known = [(0.0, chain.pieces[-1].until)] if chain.is_whole else restorable_spans([chain], taken)
             spans += [(max(begin, reached), -end, chain) for begin, end in known if end > reached and begin < until]
         if not spans:
             gaps.append((reached, until))
             break
         begin, end, chain = min(spans, key=lambda span: span[:2])
         remaining.remove(chain)
-        replay = _replay(chain, taken, begin, until)
+        replay = _plan_part_replay(chain, taken, begin, until)
         if replay is None:
             continue
         if begin > reached:
@@ -63,13 +63,13 @@ def choose_parts(
     return found, [(begin, end) for begin, end in gaps if end - begin >= 1]
 
 
-def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: float) -> Replay | None:
+def _plan_part_replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: float) -> Replay | None:
     """Plan a chain's replay from the last intact snapshot before ``since``, or return ``None`` if there is no base."""
     first = None
     with contextlib.suppress(SnapshotError):
         # A snapshot is saved slightly later than its timestamp, so a snapshot from just before can have wanted changes.
         earlier, requested = (max(moment, chain.pieces[0].until) for moment in (since - PRECISION_SECONDS, since))
-        first = _first_replay(chain, taken, earlier) or _first_replay(chain, taken, requested)
+        first = _plan_replay_to_start(chain, taken, earlier) or _plan_replay_to_start(chain, taken, requested)
     if first is None:
         return None
     bases = [first.base] if first.base.path else []
@@ -81,7 +81,7 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
     return choose_replay([chain], bases, None)
 
 
-def _first_replay(chain: Chain, taken: t.Sequence[Snapshot], since: float) -> Replay | None:
+def _plan_replay_to_start(chain: Chain, taken: t.Sequence[Snapshot], since: float) -> Replay | None:
     """Plan a replay to ``since``, or to an end of the period without exact times that contains ``since``.
 
     The start of that period is preferred, because any change in the period may be later than ``since``.
@@ -116,7 +116,7 @@ def measure_coverage(kept: ClusterBackups, since: float, until: float) -> dict[s
     ``_MAX_READ_LAG_SECONDS`` before ``until``. Both positions are in the cluster ``cluster_id``. A position is a list
     of the number of IDs that the cluster has had, the raft term and the raft index.
     """
-    seconds = sum(max(0.0, min(end, until) - max(begin, since)) for begin, end in restorable(*kept))
+    seconds = sum(max(0.0, min(end, until) - max(begin, since)) for begin, end in restorable_spans(*kept))
     earlier, last = (state_at(kept.chains, moment) for moment in (until - _MAX_READ_LAG_SECONDS, until))
     cluster_id = last.cluster_id or earlier.cluster_id
     states = (state if state.cluster_id == cluster_id else State() for state in (earlier, last))

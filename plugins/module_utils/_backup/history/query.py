@@ -21,10 +21,10 @@ from ..._core.lineage import Trace, WantedCluster
 from ..._core.model import RunCommand
 from ..._data_directory.datadir import observe
 from ..._machine.unresponsive import require_responsive
-from ..point_in_time import compatible_binaries
+from ..point_in_time import find_compatible_binaries
 from ..schedule import Schedule
 from ..snapshot.binaries import Binaries, instance_binaries, read_variables
-from ..snapshot.directory import locked, make_directory
+from ..snapshot.directory import lock_backup_directory, make_directory
 from ..snapshot.files import PARTIAL, SnapshotError
 from ..wal_archive.candidates import clusters_text
 from ..wal_archive.own_backups import OwnBackups
@@ -129,7 +129,7 @@ def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple
     """
     others: list[Trace] = []
     with contextlib.suppress(SnapshotError):
-        others = repository.others() if repository is not None else []
+        others = repository.list_other_clusters() if repository is not None else []
     older = [other for other in others if any(since <= other.last and other.first <= until for since, until in gaps)]
     if repository is None or not older:
         return []
@@ -177,7 +177,7 @@ def read_history(request: HistoryRequest, run: RunCommand) -> Result:
     span: Result = {"since": wanted.since, "until": wanted.until}
     require_responsive([request.path])
     if request.service and request.config_dir:
-        Schedule(request.service, request.config_dir, run).flush_log()
+        Schedule(request.service, request.config_dir, run).flush_wal_archive()
     backups, ids = request.path, find_cluster_ids(request)
     if request.entries is not None:
         kept = find_cluster_backups(backups, request.cluster, ids)
@@ -188,7 +188,7 @@ def read_history(request: HistoryRequest, run: RunCommand) -> Result:
     make_directory(backups)
     parts: list[Part] = []
     gaps = [(wanted.since, wanted.until)]
-    with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as directory:
+    with lock_backup_directory(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as directory:
         try:
             for kept in iter_backup_sets(request, ids, repository, directory, wanted.since):
                 found = choose_parts(kept.chains, kept.snapshots, wanted.since, wanted.until)
@@ -198,7 +198,7 @@ def read_history(request: HistoryRequest, run: RunCommand) -> Result:
         except SnapshotError:
             if not parts:
                 raise
-        reader = Reader(lambda version: compatible_binaries(own, version), directory, wanted)
+        reader = Reader(lambda version: find_compatible_binaries(own, version), directory, wanted)
         for part in parts:
             reader.read(part)
     changes = list(reader.changes)

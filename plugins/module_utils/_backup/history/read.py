@@ -25,15 +25,15 @@ import typing as t
 from ..._core.text import key_text
 from ..._data_directory.bolt import Database
 from ..._data_directory.revisions import KeyRevision, revisions
-from ..._data_directory.wal_record import Fields, number
+from ..._data_directory.wal_record import Fields, as_integer
 from ..._data_directory.wal_tail import adapt_for_replay
 from ..point_in_time import Replay
 from ..snapshot.binaries import Binaries
 from ..snapshot.unprivileged import scratch_directory
-from ..wal_archive.pieces import PRECISION_SECONDS, Content, Piece, committed_index, raft_index, read_content
+from ..wal_archive.pieces import PRECISION_SECONDS, Content, Piece, committed_index, read_applied_index, read_content
 from ..wal_archive.replay import apply_wal, create_data_dir, write_next_portion
 from .applied import Access, Membership, State, find_applied, is_simulated
-from .join import Made, match_writes, previous_revisions, update_leases, writes
+from .join import Made, group_into_writes, match_writes, previous_revisions, update_leases
 from .parts import Part
 from .requests import (
     KEY_FIELDS,
@@ -170,7 +170,7 @@ class _Portion:
         self._begun, self._index, self._revision = part.begun, index, revision
         self._times: list[_Time] = []
 
-    def adapt(self, _piece: Piece, content: Content, records: bytes) -> bytes:
+    def record_and_filter_piece(self, _piece: Piece, content: Content, records: bytes) -> bytes:
         """Record the requests, member names and times of a piece, and return its records for the replay.
 
         The requests and times of entries that a new leader has replaced are dropped. Compactions that would remove
@@ -183,11 +183,13 @@ class _Portion:
             dated = max(moment, content.timed_from)
             read_at = min(next_moment, moment + PRECISION_SECONDS) if next_last == last else moment
             self._times.append(_Time(last, dated, exact, max(dated, read_at)))
-        return adapt_for_replay(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
+        return adapt_for_replay(
+            records, content.checksum, bytes.fromhex(content.metadata), self._record_and_filter_entry
+        )
 
-    def _keeps(self, entry: Fields) -> bool:
+    def _record_and_filter_entry(self, entry: Fields) -> bool:
         """Record an entry's request and member name. Return false if it compacts revisions of this portion."""
-        index = number(entry.get(3))
+        index = as_integer(entry.get(3))
         while index and self.requests and self.requests[-1].entry >= index:
             self.requests.pop()  # a new leader has replaced this entry
         request = decode_request(entry) if index > self._index else None
@@ -235,24 +237,24 @@ class Reader:
             data_dir = os.path.join(temporary, "data")
             create_data_dir(replay.base.path, replay.raft, data_dir)
             path = os.path.join(data_dir, "member", "snap", "db")
-            reached = self._skip(programs, replay, data_dir, max(raft_index(path), 0))
+            reached = self._replay_early_pieces(programs, replay, data_dir, max(read_applied_index(path), 0))
             (index, revision), state, leases = self._read_initial_state(path)
             while reached < replay.index and not self.is_full:
                 portion = _Portion(part, index, revision)
-                reached = write_next_portion(data_dir, replay.pieces, replay.index, portion.adapt)
+                reached = write_next_portion(data_dir, replay.pieces, replay.index, portion.record_and_filter_piece)
                 with apply_wal(programs, data_dir, reached, ETCD_LOG_LEVEL="warn", ETCD_LOGGER="zap") as server:
-                    refusals = Refusals.of(server.logged())
+                    refusals = Refusals.of(server.read_log_lines())
                 with contextlib.closing(Database(path)) as database:
                     self._record_names(portion.names)
                     self._record_database_names(database)
                     before_it, state = state, State.of(database)
                     done = find_applied(portion.requests, before_it, state)
-                    events = self._events(portion.requests, refusals, done, database, revision, leases)
-                    self._add(portion, events, database)
-                    index, revision = database.applied()  # perhaps one more than etcd was asked for
+                    events = self._find_events(portion.requests, refusals, done, database, revision, leases)
+                    self._collect_matching_events(portion, events, database)
+                    index, revision = database.read_index_and_revision()  # perhaps one more than etcd was asked for
             self._reached[replay.base.cluster_id] = replay.index
 
-    def _skip(self, programs: Binaries, replay: Replay, data_dir: str, reached: int) -> int:
+    def _replay_early_pieces(self, programs: Binaries, replay: Replay, data_dir: str, reached: int) -> int:
         """Replay the pieces from before the wanted time without reading their changes. Return the index reached.
 
         :param reached: the raft index that ``data_dir`` has already applied.
@@ -281,7 +283,7 @@ class Reader:
         with contextlib.closing(Database(path)) as database:
             self._record_database_names(database)
             update_leases(leases, revisions(database))
-            return database.applied(), State.of(database), leases
+            return database.read_index_and_revision(), State.of(database), leases
 
     def _record_database_names(self, database: Database) -> None:
         """Record the names of the members in a database."""
@@ -294,7 +296,7 @@ class Reader:
             if name:
                 self._names.update({member_id: name, member_id.zfill(16)[-4:]: name})
 
-    def _events(
+    def _find_events(
         self,
         asked: t.Iterable[Request],
         refusals: Refusals,
@@ -311,7 +313,7 @@ class Reader:
         :param revision: the revision before the first request.
         """
         requests = [request for request in asked if request.id not in refusals.ids]
-        all_writes = writes(revisions(database, since=revision + 1), self._wanted.prefixes)
+        all_writes = group_into_writes(revisions(database, since=revision + 1), self._wanted.prefixes)
         others = (
             _Event(
                 request.entry,
@@ -329,7 +331,7 @@ class Reader:
             key=lambda event: event.entry,
         )
 
-    def _add(self, portion: _Portion, events: t.Iterable[_Event], database: Database) -> None:
+    def _collect_matching_events(self, portion: _Portion, events: t.Iterable[_Event], database: Database) -> None:
         """Convert the events that match the filter to ``Effect`` objects, and add them to ``changes``."""
         picked: collections.deque[tuple[_Event, _Time, int]] = collections.deque(maxlen=self._wanted.limit)
         revision, former_part = 0, self._reached.get(portion.cluster_id, -1)

@@ -18,7 +18,7 @@ import typing as t
 from ..._client.key_range import KeyRange
 from ..._core.text import key_text
 from ..._data_directory.revisions import KeyRevision
-from ..._data_directory.wal_record import Fields, fields, message, number, parts
+from ..._data_directory.wal_record import Fields, as_integer, bytes_field, decode_fields, iter_fields
 
 KEYS, USERS, MEMBERS, ALARMS, COMPACTIONS = KINDS = ("keys", "users", "members", "alarms", "compactions")
 
@@ -97,17 +97,17 @@ def decode_request(entry: Fields) -> Request | None:
     A raft configuration change gives a request with the ``field`` 0 and no user. Any other entry without a request
     header, such as an empty entry or a v2 request, gives ``None``.
     """
-    index, data = number(entry.get(3)), message(entry, 4)
-    if number(entry.get(1)):
-        return Request(index, number(fields(data).get(1)), "", 0, data)
-    request = fields(data)
-    header = message(request, _HEADER)
+    index, data = as_integer(entry.get(3)), bytes_field(entry, 4)
+    if as_integer(entry.get(1)):
+        return Request(index, as_integer(decode_fields(data).get(1)), "", 0, data)
+    request = decode_fields(data)
+    header = bytes_field(request, _HEADER)
     if not header:
         return None
-    about = fields(header)
+    about = decode_fields(header)
     field = next((field for field in request if field not in (1, _HEADER)), 0)
-    user = sys.intern(message(about, 2).decode())  # a long WAL has many requests, but few users
-    return Request(index, number(about.get(1)), user, field, message(request, field))
+    user = sys.intern(bytes_field(about, 2).decode())  # a long WAL has many requests, but few users
+    return Request(index, as_integer(about.get(1)), user, field, bytes_field(request, field))
 
 
 def decode_member_name(entry: Fields) -> tuple[str, str]:
@@ -115,19 +115,21 @@ def decode_member_name(entry: Fields) -> tuple[str, str]:
 
     A value that the entry does not have is an empty string.
     """
-    data = fields(message(entry, 4))
-    published, former = fields(message(data, PUBLISHED)), _V2_PUBLISH_PATH.match(message(data, 3))
+    data = decode_fields(bytes_field(entry, 4))
+    published, former = decode_fields(bytes_field(data, PUBLISHED)), _V2_PUBLISH_PATH.match(bytes_field(data, 3))
     if published:
-        return format(number(published.get(1)), "x"), message(fields(message(published, 2)), 1).decode()
-    if number(entry.get(1)) or former:
-        member = former[1].decode() if former else format(number(data.get(3)), "x")
-        return member, str(json.loads(message(data, 4) or b"{}").get("name", ""))
+        return format(as_integer(published.get(1)), "x"), bytes_field(
+            decode_fields(bytes_field(published, 2)), 1
+        ).decode()
+    if as_integer(entry.get(1)) or former:
+        member = former[1].decode() if former else format(as_integer(data.get(3)), "x")
+        return member, str(json.loads(bytes_field(data, 4) or b"{}").get("name", ""))
     return "", ""
 
 
 def compaction_revision(request: Request) -> int:
     """Return the revision up to which a request compacts the history, or 0 if it is not a compaction."""
-    return number(fields(request.body).get(1)) if request.field == _COMPACTION else 0
+    return as_integer(decode_fields(request.body).get(1)) if request.field == _COMPACTION else 0
 
 
 # --- Changes of keys ---
@@ -140,7 +142,7 @@ class Outcome(t.NamedTuple):
     silent: bool
 
 
-def outcome(
+def determine_outcome(
     request: Request,
     write: Write,
     leases: t.Mapping[bytes, int],
@@ -155,7 +157,7 @@ def outcome(
     :param accepted: whether it is certain that etcd did not reject the request.
     """
     if request.field == REVOKE:
-        lease = number(fields(request.body).get(1))
+        lease = as_integer(decode_fields(request.body).get(1))
         made = all(change.deleted and leases.get(change.key) == lease for change in write.changes)
         return Outcome(made, not made)
     if request.field == _PUT:
@@ -171,7 +173,7 @@ def outcome(
 
 def _is_always_accepted(request: Request) -> bool:
     """Return whether etcd can only reject a request for a reason that the database shows too."""
-    needs_key = request.field == _PUT and not {5, 6}.isdisjoint(fields(request.body))
+    needs_key = request.field == _PUT and not {5, 6}.isdisjoint(decode_fields(request.body))
     return request.user in ("", "root") and not needs_key
 
 
@@ -183,8 +185,8 @@ def _after_put(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, i
 
     The positions are indexes into ``write.changes``.
     """
-    put = fields(body)
-    key, value, lease = message(put, 1), message(put, 2), number(put.get(3))
+    put = decode_fields(body)
+    key, value, lease = bytes_field(put, 1), bytes_field(put, 2), as_integer(put.get(3))
     return {
         begin + 1
         for begin in begins
@@ -196,8 +198,8 @@ def _after_put(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, i
 
 def _after_delete(body: bytes, write: Write, begins: Ends) -> Ends:
     """Advance each position in ``begins`` past the write's consecutive deletions in this delete's key range."""
-    asked = fields(body)
-    keys = KeyRange(message(asked, 1), message(asked, 2))
+    asked = decode_fields(body)
+    keys = KeyRange(bytes_field(asked, 1), bytes_field(asked, 2))
     ends = set()
     for begin in begins:
         end = begin
@@ -212,12 +214,12 @@ def _after_transaction(body: bytes, write: Write, begins: Ends, read: t.Callable
 
     The positions are indexes into ``write.changes``. The transaction's conditions are not evaluated.
     """
-    operations = list(parts(body))
+    operations = list(iter_fields(body))
     ends = set()
     for branch in _BRANCHES:
         reached = begins
         for operation in (value for field, value in operations if field == branch and isinstance(value, bytes)):
-            ((kind, inner),) = list(parts(operation))[:1] or ((0, b""),)
+            ((kind, inner),) = list(iter_fields(operation))[:1] or ((0, b""),)
             inner = inner if isinstance(inner, bytes) else b""
             if kind == _OP_PUT:
                 reached = _after_put(inner, write, reached, read)
@@ -237,23 +239,29 @@ def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str,
 
     ``names`` are the member names by hexadecimal ID. The kind is one of ``KINDS``.
     """
-    asked = fields(request.body)
+    asked = decode_fields(request.body)
     if request.field == 0:
         return MEMBERS, _describe_member_change(asked, names)
     if request.field in _DESCRIPTIONS:
         kind, text = _DESCRIPTIONS[request.field]
-        return kind, text.format(*(key_text(message(asked, field)) for field in (1, 2)))
+        return kind, text.format(*(key_text(bytes_field(asked, field)) for field in (1, 2)))
     if request.field == _GRANT_PERMISSION:
-        permission = fields(message(asked, 2))
-        keys, may = KeyRange(message(permission, 2), message(permission, 3)), _PERMISSIONS[number(permission.get(1))]
-        return USERS, f"role {key_text(message(asked, 1))} may {may} {key_text(str(keys).encode())}"
+        permission = decode_fields(bytes_field(asked, 2))
+        keys, may = (
+            KeyRange(bytes_field(permission, 2), bytes_field(permission, 3)),
+            _PERMISSIONS[as_integer(permission.get(1))],
+        )
+        return USERS, f"role {key_text(bytes_field(asked, 1))} may {may} {key_text(str(keys).encode())}"
     if request.field == _REVOKE_PERMISSION:
-        keys = KeyRange(message(asked, 2), message(asked, 3))
-        return USERS, f"role {key_text(message(asked, 1))} lost its permission for {key_text(str(keys).encode())}"
+        keys = KeyRange(bytes_field(asked, 2), bytes_field(asked, 3))
+        return USERS, f"role {key_text(bytes_field(asked, 1))} lost its permission for {key_text(str(keys).encode())}"
     if request.field == _ALARM and asked.get(1):
-        member = format(number(asked.get(2)), "x")
-        done = "raised" if number(asked.get(1)) == 1 else "disarmed"
-        return ALARMS, f"alarm {_ALARMS.get(number(asked.get(3)), 'of a member')} {done}, {names.get(member, member)}"
+        member = format(as_integer(asked.get(2)), "x")
+        done = "raised" if as_integer(asked.get(1)) == 1 else "disarmed"
+        return (
+            ALARMS,
+            f"alarm {_ALARMS.get(as_integer(asked.get(3)), 'of a member')} {done}, {names.get(member, member)}",
+        )
     if request.field == _COMPACTION:
         return COMPACTIONS, f"history before revision {compaction_revision(request):,} discarded"
     return "", ""
@@ -261,8 +269,8 @@ def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str,
 
 def _describe_member_change(change: Fields, names: t.Mapping[str, str]) -> str:
     """Describe a membership change for users, such as ``member etcd3 added as a learner``."""
-    member = format(number(change.get(3)), "x")
-    about = json.loads(message(change, 4) or b"{}")
+    member = format(as_integer(change.get(3)), "x")
+    about = json.loads(bytes_field(change, 4) or b"{}")
     name = about.get("name") or names.get(member) or ", ".join(about.get("peerURLs") or ()) or member
-    done = "is a voter now" if about.get("isPromote") else _MEMBER_CHANGES.get(number(change.get(2)), "changed")
+    done = "is a voter now" if about.get("isPromote") else _MEMBER_CHANGES.get(as_integer(change.get(2)), "changed")
     return f"member {name} {done}"

@@ -18,7 +18,7 @@ from ..._machine.owner_files import copy_stream, open_file
 from ..schedule import read_backup_config
 from ..snapshot.binaries import Binaries
 from ..snapshot.directory import is_safe
-from ..snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, pack_snapshot, plain_name
+from ..snapshot.files import RESTORED_FROM, Snapshot, move_snapshot_into, pack_snapshot, safe_file_name
 from ..wal_archive.pieces import format_timestamp
 from .staging import NEW_WAL_BYTES, NewMember
 
@@ -54,18 +54,18 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
     if shutil.disk_usage(waiting).free < os.path.getsize(database) + NEW_WAL_BYTES:
         return
     now = time.time()
-    path = os.path.join(waiting, f"{plain_name(cluster)}-{format_timestamp(now)}-{plain_name(member.name)}.db")
+    path = os.path.join(waiting, f"{safe_file_name(cluster)}-{format_timestamp(now)}-{safe_file_name(member.name)}.db")
     copy = os.path.join(waiting, "member", "snap")
     os.makedirs(copy)
     with open_file(database) as source:
         copy_stream(source, os.path.join(copy, "db"))
     pack_snapshot(waiting, path)
     with contextlib.closing(Database(path)) as content:
-        revision = content.applied()[1]
-    _member_id, cluster_id = wal.identity(
+        revision = content.read_index_and_revision()[1]
+    _member_id, cluster_id = wal.read_member_and_cluster_id(
         datadir.staging_path(wal_dir) if wal_dir else os.path.join(prepared, "member", "wal")
     )
-    keep_snapshot(
+    move_snapshot_into(
         Snapshot(
             path,
             cluster,

@@ -11,7 +11,7 @@ import os
 import shutil
 
 from ..._core.model import RunCommand
-from ..module_binaries import release_binaries
+from ..module_binaries import load_release_binaries
 from ..snapshot.binaries import Binaries
 from ..snapshot.files import SnapshotError
 from ..snapshot.unprivileged import Ids, find_owner
@@ -24,7 +24,7 @@ def find_binaries(request: RestoreRequest, run: RunCommand) -> Binaries | None:
     :raises SnapshotError: outside check mode, the release is not found.
     """
     try:
-        programs = release_binaries(request.release, request.config_dir, run, _service_ids(request))
+        programs = load_release_binaries(request.release, request.config_dir, run, _service_ids(request))
     except SnapshotError:
         if request.check_mode:
             return None

@@ -11,9 +11,9 @@ import os
 import tempfile
 import typing as t
 
-from ..point_in_time import snapshot_from_archive
+from ..point_in_time import write_snapshot_from_archive
 from ..snapshot.binaries import Binaries
-from ..snapshot.directory import locked
+from ..snapshot.directory import lock_backup_directory
 from ..snapshot.files import PARTIAL
 from ..snapshot.verification import Cluster
 from .staging import is_staged_snapshot
@@ -42,7 +42,7 @@ def temporary_snapshot(programs: Binaries, backups: str, cluster: str, moment: f
     :param moment: the point in time, in seconds since the epoch.
     :raises SnapshotError: the point in time cannot be restored.
     """
-    with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as temporary:
+    with lock_backup_directory(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as temporary:
         file = os.path.join(temporary, "moment.db")
-        snapshot_from_archive(programs, backups, cluster, file, moment, ids=Cluster.known_ids(programs))
+        write_snapshot_from_archive(programs, backups, cluster, file, moment, ids=Cluster.known_ids(programs))
         yield file

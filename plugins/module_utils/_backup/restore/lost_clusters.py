@@ -10,7 +10,7 @@ import time
 import typing as t
 
 from ..._core.lineage import Trace
-from ..._core.text import variable_option
+from ..._core.text import format_extra_vars_option
 from ..snapshot.files import RepositoryMissing, SnapshotError
 from ..wal_archive.candidates import describe_cluster
 from .request import RestoreRequest, Result
@@ -18,7 +18,7 @@ from .request import RestoreRequest, Result
 _LIST_TIMEOUT_SECONDS = 20.0  # how long a repository may be unresponsive before a bootstrap
 
 
-def list_backups(request: RestoreRequest) -> Result:
+def check_for_previous_backups(request: RestoreRequest) -> Result:
     """Search the restic repository for backups with the cluster's name or identity, and describe them in ``progress``.
 
     An unreadable repository must not prevent the bootstrap, so its error is only described.
@@ -27,15 +27,15 @@ def list_backups(request: RestoreRequest) -> Result:
     repository = request.open_repository(silence=_LIST_TIMEOUT_SECONDS, patience=0.0)
     try:
         repository.identify()
-        found = repository.like()
+        found = repository.list_similar_clusters()
     except RepositoryMissing:
         pass
     except (SnapshotError, OSError, LookupError, TypeError, ValueError) as error:  # other tools may store any data
         problem = str(error)
-    return {"changed": False, "actions": [], "progress": first_start_text(request.cluster, found, problem)}
+    return {"changed": False, "actions": [], "progress": format_bootstrap_notice(request.cluster, found, problem)}
 
 
-def first_start_text(cluster: str, found: t.Sequence[Trace], problem: str = "") -> str:
+def format_bootstrap_notice(cluster: str, found: t.Sequence[Trace], problem: str = "") -> str:
     """Return the notice that a new, empty cluster is starting although the repository has the backups in ``found``.
 
     ``problem`` is why the repository could not be checked. The notice is empty if there is neither a problem nor a
@@ -46,8 +46,11 @@ def first_start_text(cluster: str, found: t.Sequence[Trace], problem: str = "") 
     if not found:
         return ""
     newest = found[0]
-    command = ["quorum.etcd.restore", variable_option("etcd_restore", "@".join(["restic", *newest.identity.ids[:1]]))]
-    command += [variable_option("etcd_cluster_name", newest.name)] if newest.name != cluster else []
+    command = [
+        "quorum.etcd.restore",
+        format_extra_vars_option("etcd_restore", "@".join(["restic", *newest.identity.ids[:1]])),
+    ]
+    command += [format_extra_vars_option("etcd_cluster_name", newest.name)] if newest.name != cluster else []
     now = time.time()
     return "\n".join(
         [

@@ -16,7 +16,14 @@ from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
 from .provided_files import history_path, read_history, remove_kept_snapshot
 from .request import RestoreRequest, Result
-from .staging import NewMember, discard, prepare, staged_snapshot_path, verify_quota, verify_space
+from .staging import (
+    NewMember,
+    discard_staged_data,
+    stage_restored_data,
+    staged_snapshot_path,
+    verify_quota,
+    verify_space,
+)
 
 
 def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
@@ -43,22 +50,22 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
     member = _describe_member(request, former_ids, branches)
     try:
         verify_quota(Space(os.path.getsize(snapshot), request.quota))
-        content = prepare(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=request.rehearse)
+        content = stage_restored_data(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=request.rehearse)
         if not request.check_mode:
             stage_base_snapshot(programs, request.config_dir, data_dir, wal_dir, member)
     except BaseException:
-        discard(data_dir, wal_dir)
+        discard_staged_data(data_dir, wal_dir)
         raise
     finally:
         remove_kept_snapshot(data_dir)
     if request.check_mode:
-        discard(data_dir, wal_dir)
+        discard_staged_data(data_dir, wal_dir)
     return result if content is None else {**result, "revision": content.revision}
 
 
 def _ensure_owner(request: RestoreRequest, run: RunCommand) -> Owner:
     """Return the owner of the new data. A missing user is created, or in check mode replaced by the current user."""
-    if request.owner.missing():
+    if request.owner.is_missing():
         if request.check_mode:
             return Owner.current()
         request.owner.create(run, home=request.data_dir)

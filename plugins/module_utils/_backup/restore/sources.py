@@ -17,8 +17,8 @@ from ..._core.errors import InvalidInput, Refused
 from ..._core.lineage import CLOCK_SKEW_SECONDS, is_in_future
 from ..._core.model import RunCommand
 from ..formats.convert import convert
-from ..point_in_time import snapshot_from_archive, snapshot_from_repository
-from ..salvage import snapshot_of_data
+from ..point_in_time import write_snapshot_from_archive, write_snapshot_from_repository
+from ..salvage import salvage_snapshot
 from ..schedule import Schedule
 from ..snapshot.binaries import Binaries, instance_binaries
 from ..snapshot.files import Snapshot
@@ -48,7 +48,7 @@ def _build_from_data(request: RestoreRequest, programs: Binaries, file: str) -> 
     """Build the snapshot from the surviving data of this host's member."""
     data_dir = request.backups or request.data_dir
     allow_data_loss = request.allow_data_loss or request.check_mode
-    salvaged = snapshot_of_data(programs, data_dir, request.wal_dir, file, allow_data_loss=allow_data_loss)
+    salvaged = salvage_snapshot(programs, data_dir, request.wal_dir, file, allow_data_loss=allow_data_loss)
     text = f"cluster {request.cluster}: revision {salvaged.revision:,} comes back from the {salvaged.source}"
     return {"progress": text + (f". Later writes may be lost, because {salvaged.loss}" if salvaged.loss else "")}
 
@@ -60,8 +60,8 @@ def _build_from_archive(request: RestoreRequest, programs: Binaries, file: str, 
     """
     began = time.time()
     if request.moment is None or request.moment > _archived_until(request):
-        Schedule(request.service, request.config_dir, run).flush_log()
-    snapshot = snapshot_from_archive(
+        Schedule(request.service, request.config_dir, run).flush_wal_archive()
+    snapshot = write_snapshot_from_archive(
         programs,
         request.backups,
         request.cluster,
@@ -72,7 +72,7 @@ def _build_from_archive(request: RestoreRequest, programs: Binaries, file: str, 
     )
     if request.complete:
         verify_timeline(snapshot, _archived_until(request), began)
-        verify_age(snapshot.time, began, request.service)
+        verify_archive_age(snapshot.time, began, request.service)
     return {"snapshot": dataclasses.asdict(snapshot)}
 
 
@@ -106,7 +106,7 @@ def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> No
         )
 
 
-def verify_age(reached: float, now: float, service: str) -> None:
+def verify_archive_age(reached: float, now: float, service: str) -> None:
     """Check that the WAL archive, which ends at the time ``reached``, is at most a minute behind ``now``.
 
     :param reached: a time in seconds since the epoch, like ``now``.
@@ -132,19 +132,19 @@ def _build_from_repository(request: RestoreRequest, programs: Binaries, file: st
         )
     name, moment = request.cluster, request.moment
     repository, planned = request.open_repository(), request.planned
-    source = repository.own()
+    source = repository.find_own_cluster()
     if planned.overwrites_original(source):
         raise Refused(
             f"The hosts have data of the cluster {planned.hosts.cluster_id}, so the copy would overwrite its original.",
             remedy="Use an inventory with other hosts, or name another cluster: -e etcd_restore=restic@ID",
         )
-    snapshot = snapshot_from_repository(programs, repository, name, file, moment)
+    snapshot = write_snapshot_from_repository(programs, repository, name, file, moment)
     source = dataclasses.replace(source, identity=dataclasses.replace(snapshot.trace.identity, ids=source.identity.ids))
-    former_ids, branches = planned.record(source, Position(snapshot.trace.cluster_id, snapshot.revision))
+    former_ids, branches = planned.build_lineage(source, Position(snapshot.trace.cluster_id, snapshot.revision))
     write_history(history_path(file), former_ids, branches)
     text = f"cluster {name}: the snapshot belongs to {snapshot.trace.identity.label}"
     text += later_backup_text(snapshot, repository.compared) if moment is None else ""
-    others = repository.others()
+    others = repository.list_other_clusters()
     if others:
         text += f". The repository also has backups of {clusters_text(others, time.time())}. {repository.remedy}"
     return {"snapshot": dataclasses.asdict(snapshot), "progress": text}

@@ -17,13 +17,13 @@ import shutil
 import typing as t
 
 from ..._core.errors import DataError, Refused
-from ..._core.model import Space, size_text
+from ..._core.model import Space, format_size
 from ..._data_directory import datadir
-from ..._data_directory.restore_note import date_last_restore
-from ..._machine.files import remove_path, sync, verify_free
+from ..._data_directory.restore_note import set_last_restore_time
+from ..._machine.files import remove_path, require_free_space, sync
 from ..._machine.owner_files import create_private_directory, open_directory
 from ..._machine.pinned_paths import descriptor_path
-from ..._machine.service_user import Owner, make_directory
+from ..._machine.service_user import Owner, ensure_private_directory
 from ..snapshot.binaries import Binaries
 from ..snapshot.server import Hash
 from ..snapshot.verification import hash_snapshot
@@ -61,7 +61,7 @@ class NewMember:
         )
 
 
-def prepare(
+def stage_restored_data(
     programs: Binaries, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
 ) -> Hash | None:
     """Restore a snapshot file into the staging directories of a member's data and WAL.
@@ -77,7 +77,7 @@ def prepare(
     :raises Refused: there is not enough disk space for the snapshot, or for two copies with ``rehearse``.
     """
     prepared = datadir.staging_path(data_dir)
-    discard(data_dir, wal_dir)
+    discard_staged_data(data_dir, wal_dir)
     verify_space(data_dir, os.path.getsize(snapshot), copies=2 if rehearse else 1)
     content = None
     if rehearse:
@@ -93,7 +93,7 @@ def prepare(
         history = (*member.former_ids, *member.branches)
         datadir.mark_restored(staging, history, member.former_end, datadir.known_members(data_dir))
     for prepared_path in filter(os.path.isdir, (prepared, datadir.staging_path(wal_dir) if wal_dir else "")):
-        make_directory(prepared_path, owner)
+        ensure_private_directory(prepared_path, owner)
     return content
 
 
@@ -116,7 +116,7 @@ def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
     """
     directory = os.path.dirname(datadir.staging_path(data_dir))
     os.makedirs(directory, exist_ok=True)
-    verify_free(directory, copies * (size + NEW_WAL_BYTES), "restoring next to the current data")
+    require_free_space(directory, copies * (size + NEW_WAL_BYTES), "restoring next to the current data")
 
 
 def verify_quota(space: Space) -> None:
@@ -126,8 +126,8 @@ def verify_quota(space: Space) -> None:
     """
     if not space.has_room:
         raise Refused(
-            f"The snapshot's size is {size_text(space.size)}. With quota-backend-bytes of {space.limit} "
-            f"({size_text(space.limit)}), the restored cluster would accept no writes.",
+            f"The snapshot's size is {format_size(space.size)}. With quota-backend-bytes of {space.limit} "
+            f"({format_size(space.limit)}), the restored cluster would accept no writes.",
             remedy=f"Set quota-backend-bytes in etcd_settings to {space.least_quota} at least.",
         )
 
@@ -151,7 +151,7 @@ def work_directory(data_dir: str) -> t.Iterator[str]:
     restore removes the directory. The service user may own the parent directory, so the path that is yielded does not
     lead through that parent.
     """
-    discard(data_dir, "")
+    discard_staged_data(data_dir, "")
     path = datadir.staging_path(data_dir)
     os.makedirs(os.path.dirname(path), exist_ok=True)
     try:
@@ -160,10 +160,10 @@ def work_directory(data_dir: str) -> t.Iterator[str]:
             os.mkdir(work, 0o700)
             yield work
     finally:
-        discard(data_dir, "")
+        discard_staged_data(data_dir, "")
 
 
-def discard(data_dir: str, wal_dir: str) -> None:
+def discard_staged_data(data_dir: str, wal_dir: str) -> None:
     """Remove the staging directories of ``data_dir`` and, unless it is empty, of ``wal_dir``, ignoring errors."""
     for path in filter(None, (data_dir, wal_dir)):
         parent, name = os.path.split(datadir.staging_path(path))
@@ -181,12 +181,12 @@ def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
     """
     if not os.path.isdir(datadir.staging_path(data_dir)):
         raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")
-    date_last_restore(datadir.staging_path(data_dir), now)
+    set_last_restore_time(datadir.staging_path(data_dir), now)
     done = []
     for path in filter(None, (wal_dir, data_dir)):  # the data last, because it marks the member as restored
         if not os.path.isdir(datadir.staging_path(path)):
             continue
         aside = datadir.move_aside(path, now=now)
-        datadir.move_in(path)
+        datadir.move_staged_data_into_place(path)
         done.append(f"restore {path}" + (f", the former data is in {aside}" if aside else ""))
     return done

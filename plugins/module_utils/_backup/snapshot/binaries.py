@@ -26,10 +26,18 @@ from ..._core.duration import DAY_SECONDS
 from ..._core.errors import Refused
 from ..._core.settings.envfile import parse
 from ..._machine.files import move_atomically, read_text, sync
-from ..._machine.progress import STALL_TIMEOUT_SECONDS, run
+from ..._machine.progress import STALL_TIMEOUT_SECONDS, run_until_stalled
 from ..._machine.trust import require_trusted
 from .files import DAMAGED, PARTIAL, SnapshotError
-from .unprivileged import Ids, Shared, end_with_parent, executable_file, find_owner, lent_directory, readable_file
+from .unprivileged import (
+    Ids,
+    Shared,
+    find_owner,
+    lend_directory,
+    set_user_and_parent_death_signal,
+    share_for_execution,
+    share_for_reading,
+)
 
 _TRACE = re.compile(r"^(?:goroutine \d.*|\S.*\n\t\S+:\d+.*)$", re.MULTILINE)  # the lines of a Go stack trace
 _REVISION_OPTIONS = ("--bump-revision", "--mark-compacted")
@@ -52,7 +60,7 @@ def find_executable(name: str, path: str | None = None) -> str:
     return shutil.which(name, path=path) or shutil.which(name, path=_USUAL_PATH) or ""
 
 
-def leave_network() -> None:
+def isolate_network() -> None:
     """Move the calling child process into a new network namespace, in which it only reaches Unix sockets in files.
 
     A user other than root also needs a new user namespace for that. If the kernel allows neither, nothing changes.
@@ -94,7 +102,7 @@ class Binaries:
         """Return the path of the binary with this name."""
         return os.path.join(self.directory, name)
 
-    def ask(self, *words: str, endpoint: str = "") -> t.Any:
+    def run_etcdctl(self, *words: str, endpoint: str = "") -> t.Any:
         """Run ``etcdctl`` with these arguments, and return its parsed JSON output.
 
         The exit code is ignored, so if some endpoints fail, the answers of the other endpoints are returned.
@@ -113,7 +121,7 @@ class Binaries:
         match = _VERSION_LINE.search(self._run_unprivileged("etcd", "--version")[1])
         return match.group(1) if match else ""
 
-    def knows(self, value: str) -> bool:
+    def help_mentions(self, value: str) -> bool:
         """Return whether ``etcd --help`` mentions ``value``, which shows that this release supports the value."""
         _code, out, problem = self._run_unprivileged("etcd", "--help")
         return value in out + problem
@@ -145,10 +153,10 @@ class Binaries:
             os.mkdir(output, 0o700)
             with contextlib.ExitStack() as stack:
                 try:
-                    source = stack.enter_context(readable_file(path, self.owner, scratch))
+                    source = stack.enter_context(share_for_reading(path, self.owner, scratch))
                 except OSError as error:
                     raise SnapshotError(f"{path} cannot be read: {error.strerror}.") from None
-                target = stack.enter_context(lent_directory(output, self.owner))
+                target = stack.enter_context(lend_directory(output, self.owner))
                 call = (program, "snapshot", "restore", source.path, "--data-dir", os.path.join(target.path, "data"))
                 code, _out, problem = self._run_unprivileged(*call, *options, shared=(source, target))
                 if code and "unknown flag: --bump-revision" in problem:
@@ -171,7 +179,9 @@ class Binaries:
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
         with self._reporting(name, words[0]):
             require_trusted_binary(self.path(name))
-            done = run([self.path(name), *words], env=variables, preexec_fn=end_with_parent)
+            done = run_until_stalled(
+                [self.path(name), *words], env=variables, preexec_fn=set_user_and_parent_death_signal
+            )
         return done.returncode, done.stdout, done.stderr
 
     def _run_unprivileged(self, name: str, *words: str, shared: t.Iterable[Shared] = ()) -> tuple[int, str, str]:
@@ -181,8 +191,8 @@ class Binaries:
 
         :param shared: the files and directories whose descriptors the process inherits.
         """
-        with self._reporting(name, words[0]), executable_file(self.path(name), self.owner) as binary:
-            done = run(
+        with self._reporting(name, words[0]), share_for_execution(self.path(name), self.owner) as binary:
+            done = run_until_stalled(
                 [self.path(name), *words],
                 executable=binary.path,
                 env={"PATH": _USUAL_PATH},
@@ -190,7 +200,7 @@ class Binaries:
                 stdin=subprocess.DEVNULL,
                 pass_fds=[descriptor for each in (binary, *shared) for descriptor in each.descriptors],
                 start_new_session=True,
-                preexec_fn=lambda: end_with_parent(self.owner),
+                preexec_fn=lambda: set_user_and_parent_death_signal(self.owner),
             )
         return done.returncode, done.stdout, done.stderr
 
@@ -358,7 +368,7 @@ def _remove_unused(directory: str) -> None:
 def _run_engine(name: str, *words: str) -> tuple[int, str, str]:
     """Run ``podman`` or ``docker``, and return the exit code, stdout without surrounding whitespace, and stderr."""
     try:
-        done = run([name, *words], _ENGINE_STALL_SECONDS)
+        done = run_until_stalled([name, *words], _ENGINE_STALL_SECONDS)
     except subprocess.TimeoutExpired:
         text = (
             f"{name} {words[0]} made no progress for {_ENGINE_STALL_SECONDS:.0f} s, and was killed. "

@@ -45,7 +45,7 @@ def verify_structure(path: str, shown_name: str) -> int:
         size = os.path.getsize(path)
         if size < database.size:
             problem = f"it ends after {size:,} of {database.size:,} bytes"
-        elif database.free() >= 0 and all(each.revision > 0 for each in revisions(database)):
+        elif database.count_free_bytes() >= 0 and all(each.revision > 0 for each in revisions(database)):
             return database.size
     raise DamagedBackup(f"{shown_name} is damaged: {problem}.", remedy="Use another backup.")
 

@@ -113,7 +113,7 @@ def service_user_name(owner: tuple[int, int] | None) -> str:
 
 
 @contextlib.contextmanager
-def locked(directory: str, service_user: str = "") -> t.Iterator[None]:
+def lock_backup_directory(directory: str, service_user: str = "") -> t.Iterator[None]:
     """Hold the lock of a backup directory for a ``with`` block, and remove the partial files of killed processes.
 
     The directory is first verified, and is given to root if ``service_user`` owns it.

@@ -125,7 +125,7 @@ def is_intact(path: str) -> bool:
     return True
 
 
-def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
+def list_local_snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
     """List the snapshots in a directory by timestamp, newest first: all, or those with the cluster name ``cluster``.
 
     A file is ignored if it has no valid description (``NAME.db.json`` next to ``NAME.db``), or a different size than
@@ -186,7 +186,7 @@ def _prunable_snapshots(directory: str, newest: Snapshot, keep: float, now: floa
     Another cluster name is still in use if it has snapshots from the last ``keep`` seconds. It belongs to a cluster
     that was cloned with its IDs, and all its snapshots are omitted.
     """
-    everything = snapshots(directory)
+    everything = list_local_snapshots(directory)
     history = History((snapshot.trace for snapshot in (newest, *everything)), now)
     own_ids = history.prunable(newest.trace.cluster_id, keep)
     taken = [snapshot for snapshot in everything if snapshot.ids and snapshot.ids[0] in own_ids]
@@ -195,13 +195,13 @@ def _prunable_snapshots(directory: str, newest: Snapshot, keep: float, now: floa
     return [snapshot for snapshot in taken if snapshot.cluster in names]
 
 
-def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
+def move_snapshot_into(snapshot: Snapshot, directory: str) -> Snapshot:
     """Move a snapshot into ``directory`` with mode 0600, write its description, and return it with its new path.
 
     The description is written first, and the snapshot only counts once both files exist.
     """
     target_path = os.path.join(directory, os.path.basename(snapshot.path))
-    of_others = {other.path for other in snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
+    of_others = {other.path for other in list_local_snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
     if target_path in of_others or not snapshot.cluster_id:
         target_path = "-".join([target_path[: -len(".db")], *snapshot.ids[:1]]) + ".db"
     described = dataclasses.asdict(dataclasses.replace(snapshot, path=target_path))
@@ -214,7 +214,7 @@ def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     return Snapshot(**json.loads(text))
 
 
-def plain_name(name: str) -> str:
+def safe_file_name(name: str) -> str:
     """Convert a cluster or member name to a string that is safe in file names.
 
     A name with unusual characters gets a digest, because names in non-Latin scripts would otherwise all look the same.

@@ -18,6 +18,6 @@ def read_position(snapshot: Snapshot) -> Position:
     """Read a snapshot's revision and applied raft index. If the file is damaged, use only its described revision."""
     cluster_id = snapshot.trace.cluster_id
     with contextlib.suppress(DataError), contextlib.closing(Database(snapshot.path)) as database:
-        index, revision = database.applied()
+        index, revision = database.read_index_and_revision()
         return Position(cluster_id, revision or snapshot.revision, index=index)
     return Position(cluster_id, snapshot.revision)

@@ -43,12 +43,12 @@ _CHECK_STALL_SECONDS = 20.0  # how long a repository may be unresponsive during 
 
 
 @contextlib.contextmanager
-def storing(
+def verify_and_record_store(
     repository: Restic, programs: Binaries, note: str, *, metrics: Config | None = None, new: bool = False
 ) -> t.Iterator[None]:
     """Verify the repository before a ``with`` block that stores a backup, and record the outcome afterwards.
 
-    The verification may create the repository and write its ID to the cluster, see ``verify``.
+    The verification may create the repository and write its ID to the cluster, see ``ensure_own_repository``.
 
     :param note: the path of the file that records the outcome, see ``note_path``.
     :param metrics: the content of ``backup.json``, if the outcome should also be written as metrics.
@@ -56,13 +56,19 @@ def storing(
     :raises SnapshotError: the repository is not the cluster's own.
     """
     try:
-        identity = verify(repository, programs, begun=bool(read_store_outcome(note).time), used=_used_id(note), new=new)
+        identity = ensure_own_repository(
+            repository,
+            programs,
+            begun=bool(read_store_outcome(note).time),
+            used=_read_last_repository_id(note),
+            new=new,
+        )
         yield
     except SnapshotError as error:
         _record_outcome(StoreOutcome(read_store_outcome(note).time, str(error)), note, metrics)
         raise
     _record_outcome(StoreOutcome(time.time()), note, metrics)
-    if identity != _used_id(note):
+    if identity != _read_last_repository_id(note):
         write_atomically(_id_file(note), identity, 0o600)
 
 
@@ -81,7 +87,9 @@ def check_new_variables(
     if is_repository_configured(environment) and find_executable("restic", environment.get("PATH")):
         try:
             repository = Restic(config["cluster"], environment, silence=_CHECK_STALL_SECONDS)
-            exists = verify(repository, programs, begun=bool(former.time), used=_used_id(note), looks=True)
+            exists = ensure_own_repository(
+                repository, programs, begun=bool(former.time), used=_read_last_repository_id(note), looks=True
+            )
             if exists and not check_mode:
                 repository.verify_writable()
         except SnapshotError as error:
@@ -101,7 +109,7 @@ def _id_file(note: str) -> str:
     return os.path.join(directory, f".{name}.id")
 
 
-def _used_id(note: str) -> str:
+def _read_last_repository_id(note: str) -> str:
     """Return the ID of the repository in which this host has last stored a backup, or an empty string."""
     return read_text(_id_file(note))
 
@@ -114,7 +122,7 @@ def _record_outcome(outcome: StoreOutcome, note: str, metrics: Config | None) ->
         write_gauges(metrics, "repository", values)
 
 
-def verify(
+def ensure_own_repository(
     repository: Restic, programs: Binaries, *, begun: bool, used: str = "", new: bool = False, looks: bool = False
 ) -> str:
     """Check that a repository is the one that the cluster remembers. Return its ID, or ``""`` if there is none yet.
@@ -148,7 +156,7 @@ def verify(
         raise SnapshotError(f"{location} has another restic repository than before: {present[:8]}. {_IF_OTHER}")
     if present != remembered and known is not None and not looks:
         with contextlib.suppress(SnapshotError):  # for example while the database is full
-            programs.ask("put", key, present)
+            programs.run_etcdctl("put", key, present)
     return present
 
 
@@ -174,7 +182,7 @@ def _read_repository_ids(programs: Binaries) -> dict[str, str] | None:
     collection's format are ignored.
     """
     try:
-        entries = programs.ask("get", "--prefix", KEYS, f"--limit={_MAX_KEYS}").get("kvs", ())
+        entries = programs.run_etcdctl("get", "--prefix", KEYS, f"--limit={_MAX_KEYS}").get("kvs", ())
     except SnapshotError:
         return None
     pairs = ((_decode(entry.get("key", "")), _decode(entry.get("value", ""))) for entry in entries)

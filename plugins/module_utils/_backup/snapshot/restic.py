@@ -33,12 +33,12 @@ from ..._core.duration import DAY_SECONDS, parse_time
 from ..._core.identity import Identity
 from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future
 from ..._core.url_passwords import has_ambiguous_password, mask_password_in
-from ..._machine.progress import run
+from ..._machine.progress import run_until_stalled
 from ..._machine.waiting import Waiting
 from .binaries import failure_reason, find_executable
 from .files import RepositoryMissing, Snapshot, SnapshotError, minimum_to_keep
 from .order import read_position
-from .unprivileged import end_with_parent
+from .unprivileged import set_user_and_parent_death_signal
 
 _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
 _MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
@@ -186,12 +186,12 @@ class Restic:
             back end's "not found" message is the evidence.
         :raises SnapshotError: the repository cannot be opened for another reason.
         """
-        code, out, problem = self._open()
+        code, out, problem = self._read_config()
         reason, question, _place = problem.partition(self._QUESTION)
         if code == self._EXIT_MISSING or (
             question and self._NOT_FOUND.search(reason) and not self._has_missing_exit_code()
         ):
-            raise RepositoryMissing(self._reason(problem, code))
+            raise RepositoryMissing(self._extract_masked_reason(problem, code))
         if code:
             raise self._failure("The restic repository cannot be opened", problem, code)
         return str(parse_json_output(out)["id"])
@@ -241,7 +241,7 @@ class Restic:
         """
         history = _history_options(snapshot.ids, snapshot.branches)
         options = (*self._named, *history, *_numbers_option(read_position(snapshot).numbers))
-        self._call("backup", *options, snapshot.path, f"{snapshot.path}.json")
+        self._run_with_lock_retries("backup", *options, snapshot.path, f"{snapshot.path}.json")
         if not keep:
             return None
         try:
@@ -256,7 +256,7 @@ class Restic:
 
         :raises SnapshotError: restic failed, or did not remove all of the old snapshots.
         """
-        listed = self._latest_first()
+        listed = self._list_snapshot_entries()
         # Entries from a clock that was ahead stay, and must not count as today's entries.
         entries = [entry for entry in listed if _snapshot_time(entry) <= newest.time + CLOCK_SKEW_SECONDS]
         until = newest.time - keep
@@ -274,12 +274,12 @@ class Restic:
         least = minimum_to_keep([stored.time for stored in own], keep, newest.time, least)
         old = [stored.path for stored in own[least:] if stored.time < until]
         if old:
-            self._call("forget", *old)
+            self._run_with_lock_retries("forget", *old)
             # restic 0.17 and 0.18 exit with 0 if they cannot remove a snapshot, and --prune would continue anyway.
-            left = {entry["id"] for entry in self._latest_first()}.intersection(old)
+            left = {entry["id"] for entry in self._list_snapshot_entries()}.intersection(old)
             if left:
                 raise SnapshotError(f"restic forget has not removed {len(left)} of {len(old)} snapshots.")
-            self._call("prune")
+            self._run_with_lock_retries("prune")
         return ""
 
     def store_log(
@@ -299,7 +299,9 @@ class Restic:
         :raises SnapshotError: there is no repository yet, or restic failed.
         """
         tags = [word for tag in (member, timeline) if tag for word in ("--tag", tag)]
-        self._call("backup", *self._logs, *tags, *_history_options(ids, branches), *_numbers_option(numbers), directory)
+        self._run_with_lock_retries(
+            "backup", *self._logs, *tags, *_history_options(ids, branches), *_numbers_option(numbers), directory
+        )
 
     def list_logs(self, member: str = "") -> list[dict[str, t.Any]]:
         """List the entries with WAL archives under this cluster name.
@@ -319,7 +321,7 @@ class Restic:
 
     def read_history(self, logs: t.Sequence[Entry]) -> History:
         """Return the history that the snapshots under this cluster name and the WAL entries ``logs`` show."""
-        return History(self.read_traces(self._latest_first(), logs), time.time())
+        return History(self.read_traces(self._list_snapshot_entries(), logs), time.time())
 
     def read_traces(
         self, latest_first: t.Sequence[Entry], logs: t.Sequence[Entry], *, with_members: bool = False
@@ -356,7 +358,7 @@ class Restic:
             traces.append(Trace(identity, tagged_branches(entry), stored_at, stored_at, revision, self._cluster))
         return traces
 
-    def _latest_first(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
+    def _list_snapshot_entries(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
         """List the snapshot entries with this cluster name, or with ``of_all`` any name, the latest first."""
         return sorted(
             self._list_entries(*(("--tag", self._TAG) if of_all else self._named)), key=_snapshot_time, reverse=True
@@ -364,7 +366,7 @@ class Restic:
 
     def _list_entries(self, *of: str) -> list[dict[str, t.Any]]:
         """Return the entries that ``restic snapshots`` lists with these filter arguments."""
-        return parse_json_output(self._call("snapshots", "--json", "--no-lock", *of)) or []
+        return parse_json_output(self._run_with_lock_retries("snapshots", "--json", "--no-lock", *of)) or []
 
     def _snapshot_from_tags(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
         """Describe an entry as a ``Snapshot`` from the list of entries alone, without a call of restic.
@@ -401,11 +403,11 @@ class Restic:
         """
         if entry["id"] not in self._descriptions:
             path = next(path for path in entry["paths"] if path.endswith(".json"))
-            text = self._call("dump", "--no-lock", entry["id"], path)
+            text = self._run_with_lock_retries("dump", "--no-lock", entry["id"], path)
             self._descriptions[entry["id"]] = dataclasses.replace(Snapshot(**json.loads(text)), path=entry["id"])
         return self._descriptions[entry["id"]]
 
-    def _open(self, *options: str) -> tuple[int, str, str]:
+    def _read_config(self, *options: str) -> tuple[int, str, str]:
         """Read the repository's configuration without a lock. Return restic's exit code, stdout and stderr."""
         return self._run("cat", "config", "--no-lock", *options)
 
@@ -420,7 +422,7 @@ class Restic:
         waiting = Waiting("the removal of other keys", time.monotonic(), self._patience)
         while other := self._blocking_key():
             candidates = _key_prefixes(other, first=hint)
-            hint = next((prefix for prefix in candidates if not self._open("--key-hint", prefix)[0]), "")
+            hint = next((prefix for prefix in candidates if not self._read_config("--key-hint", prefix)[0]), "")
             if not hint:
                 if self._blocking_key() == other:  # otherwise, another host has removed keys during the search
                     raise SnapshotError("No key opens the restic repository. Remove it, then run again.")
@@ -433,9 +435,9 @@ class Restic:
 
     def _blocking_key(self) -> str:
         """Try to open the repository, and return the ID of the key that restic calls damaged, or an empty string."""
-        return next(iter(self.OTHER_KEY.findall(self._open()[2])), "")
+        return next(iter(self.OTHER_KEY.findall(self._read_config()[2])), "")
 
-    def _call(self, *words: str) -> str:
+    def _run_with_lock_retries(self, *words: str) -> str:
         """Run restic and return its stdout. While the repository is locked, retry, and remove abandoned locks."""
         waiting: Waiting | None = None
         while True:
@@ -459,9 +461,9 @@ class Restic:
 
     def _failure(self, what: str, problem: str, code: int) -> SnapshotError:
         """Build the error for a failed call from the introduction ``what`` and restic's stderr and exit code."""
-        return SnapshotError(f"{what}: {self._reason(problem, code)}")
+        return SnapshotError(f"{what}: {self._extract_masked_reason(problem, code)}")
 
-    def _reason(self, problem: str, code: int) -> str:
+    def _extract_masked_reason(self, problem: str, code: int) -> str:
         """Extract the reason for a failure from restic's stderr (``problem``), with secrets masked."""
         lines = [line for line in problem.splitlines() if line.startswith("Fatal: ") or self._LOCKED in line]
         reason = failure_reason("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
@@ -488,13 +490,15 @@ class Restic:
 
         def prepare() -> None:
             """Make the child process receive SIGINT when its parent ends, and give it its own hostname if permitted."""
-            end_with_parent(by=signal.SIGINT)  # restic then removes its lock
+            set_user_and_parent_death_signal(by=signal.SIGINT)  # restic then removes its lock
             if not ctypes.CDLL(None).unshare(_NEW_HOSTNAME):
                 socket.sethostname(hostname or _lock_hostname(os.getpid()))
 
         command = [self._program, *words]
         try:
-            done = run(command, self._silence, env=self._environment, stdin=subprocess.DEVNULL, preexec_fn=prepare)
+            done = run_until_stalled(
+                command, self._silence, env=self._environment, stdin=subprocess.DEVNULL, preexec_fn=prepare
+            )
         except OSError as error:
             raise SnapshotError(f"{self._program} cannot be run: {error.strerror}. Install restic.") from None
         except subprocess.TimeoutExpired as error:

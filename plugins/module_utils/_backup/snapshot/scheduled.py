@@ -19,13 +19,13 @@ import typing as t
 
 from ..._machine.files import modification_time
 from .binaries import Binaries, scheduled_binaries
-from .files import Snapshot, SnapshotError, prune, snapshots
+from .files import Snapshot, SnapshotError, list_local_snapshots, prune
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
-from .repository import storing
+from .repository import verify_and_record_store
 from .restic import Restic, is_repository_configured
 from .stored_note import note_path
-from .unprivileged import end_with_parent
-from .verification import NO_SPACE_REMEDY, Cluster, take
+from .unprivileged import set_user_and_parent_death_signal
+from .verification import NO_SPACE_REMEDY, Cluster, take_verified_snapshot
 
 _LATE = "late"  # marks a snapshot that is stored after a newer snapshot
 _WATCHED_FILES = (
@@ -47,23 +47,23 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
         config = json.load(stream)
     programs = scheduled_binaries(path, config)
     if taken:
-        snapshot = next((file for file in snapshots(config["directory"]) if file.path == taken), None)
+        snapshot = next((file for file in list_local_snapshots(config["directory"]) if file.path == taken), None)
         if snapshot is None:
             return f"{taken} was removed before it could be stored in the repository"
         store(config, programs, snapshot, is_late=mark == _LATE)
         return f"{taken} is stored in the repository"
     write_certificate_metrics(config, os.path.dirname(path))
-    snapshot = take_turn(config, programs)
+    snapshot = take_snapshot_if_own_turn(config, programs)
     if snapshot is None:
         return "another member takes this snapshot"
     if is_repository_configured(os.environ):
-        _store_all(path, config, programs, snapshot)
+        _upload_and_keep_schedule(path, config, programs, snapshot)
     else:
         store(config, programs, snapshot)
     return _describe_snapshot(snapshot)
 
 
-def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, first: Snapshot) -> None:
+def _upload_and_keep_schedule(path: str, config: t.Mapping[str, t.Any], programs: Binaries, first: Snapshot) -> None:
     """Upload a snapshot to the repository, and take and upload the snapshots that become due in the meantime.
 
     The timer cannot take those snapshots, because it cannot start a unit that is still running.
@@ -77,11 +77,16 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, fir
     while waiting:
         snapshot = waiting.pop()
         command = host_tool_command("snapshot", path, snapshot.path, *([] if snapshot is newest else [_LATE]))
-        with subprocess.Popen(command, preexec_fn=lambda: end_with_parent(by=signal.SIGINT)) as process:  # noqa: PLW1509
-            while not _ends_in_this_period(process, config):
+        with subprocess.Popen(
+            command,
+            preexec_fn=lambda: set_user_and_parent_death_signal(by=signal.SIGINT),  # noqa: PLW1509
+        ) as process:
+            while not _wait_for_exit_in_period(process, config):
                 try:
                     taken = (
-                        take_turn(config, programs) if written == [modification_time(file) for file in files] else None
+                        take_snapshot_if_own_turn(config, programs)
+                        if written == [modification_time(file) for file in files]
+                        else None
                     )
                 except (SnapshotError, OSError) as error:  # the next snapshot may succeed
                     sys.stderr.write(f"{error}\n")
@@ -96,7 +101,7 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, fir
             sys.stderr.write(f"{len(waiting)} snapshots wait for the repository: uploads take longer than a period.\n")
 
 
-def _ends_in_this_period(process: subprocess.Popen[bytes], config: t.Mapping[str, t.Any]) -> bool:
+def _wait_for_exit_in_period(process: subprocess.Popen[bytes], config: t.Mapping[str, t.Any]) -> bool:
     """Wait until a process ends or the next period begins. Return whether the process has ended."""
     try:
         process.wait(config["every"] - (time.time() - config["offset"]) % config["every"])
@@ -110,7 +115,7 @@ def host_tool_command(*words: str) -> list[str]:
     return [sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], *words]
 
 
-def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | None:
+def take_snapshot_if_own_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | None:
     """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn.
 
     The snapshot is not stored in the repository or reported yet.
@@ -121,9 +126,9 @@ def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | N
     # Metrics with a cluster ID from before a restore would look overdue until it is this member's turn.
     remove_metrics(config, "backup", except_of=seen.ids[0])
     # The timer fires ``offset`` seconds after the start of a period. Rounding allows for clocks that differ a little.
-    if not seen.is_next(round((time.time() - config["offset"]) / config["every"])):
+    if not seen.is_own_turn(round((time.time() - config["offset"]) / config["every"])):
         return None
-    return _take(config, programs, seen.voters)
+    return _take_with_retention(config, programs, seen.voters)
 
 
 def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> str:
@@ -132,7 +137,7 @@ def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> s
     :param voters: the number of voters, which share the snapshots that must be kept whatever their age.
     :raises SnapshotError: the snapshot could not be taken or stored.
     """
-    snapshot = _take(config, programs, voters)
+    snapshot = _take_with_retention(config, programs, voters)
     store(config, programs, snapshot)
     return _describe_snapshot(snapshot)
 
@@ -148,7 +153,7 @@ def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot,
     cluster, keep = config["cluster"], 0 if is_late else config["keep"]
     if is_repository_configured(os.environ):
         repository = Restic(cluster, os.environ)
-        with storing(
+        with verify_and_record_store(
             repository, programs, note_path(config["directory"], cluster, config["config_dir"]), metrics=config
         ):
             unpruned = repository.store(snapshot, keep, _retained_periods(config))
@@ -160,7 +165,7 @@ def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot,
         write_metrics(config, snapshot)
 
 
-def _take(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> Snapshot:
+def _take_with_retention(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> Snapshot:
     """Take a snapshot, and prune old snapshots by the schedule's retention.
 
     Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are
@@ -185,15 +190,15 @@ def take_and_prune(
     """
     removed: list[str] = []
     try:
-        snapshot = take(programs, directory, cluster, prove=prove)
+        snapshot = take_verified_snapshot(programs, directory, cluster, prove=prove)
     except SnapshotError as error:
         if keep and error.remedy == NO_SPACE_REMEDY:
             own_id = Cluster.known_ids(programs)[:1]
-            previous = next((each for each in snapshots(directory, cluster) if each.ids[:1] == own_id), None)
+            previous = next((each for each in list_local_snapshots(directory, cluster) if each.ids[:1] == own_id), None)
             removed = prune(directory, previous, keep, time.time(), least) if previous else []
         if not removed:
             raise
-        snapshot = take(programs, directory, cluster, prove=prove)
+        snapshot = take_verified_snapshot(programs, directory, cluster, prove=prove)
     return snapshot, removed + (prune(directory, snapshot, keep, time.time(), least) if keep else [])
 
 

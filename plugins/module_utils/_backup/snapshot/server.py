@@ -32,9 +32,9 @@ from ..._machine.progress import (
     measure_server_work,
 )
 from ..._machine.waiting import attempts
-from .binaries import Binaries, failure_reason, leave_network
+from .binaries import Binaries, failure_reason, isolate_network
 from .files import SnapshotError
-from .unprivileged import Shared, end_with_parent, executable_file, lent_directory
+from .unprivileged import Shared, lend_directory, set_user_and_parent_death_signal, share_for_execution
 
 _POLL_SECONDS = 0.05
 
@@ -80,7 +80,7 @@ class _UnixConnection(http.client.HTTPConnection):
 
 
 class TemporaryServer:
-    """A running etcd server that only this process can reach, see ``serving``."""
+    """A running etcd server that only this process can reach, see ``run_temporary_server``."""
 
     def __init__(self, directory: str, process: subprocess.Popen[bytes], log: t.IO[bytes], uid: int) -> None:
         """Store the directory, process, log file and user ID of a server that has already been started."""
@@ -96,23 +96,23 @@ class TemporaryServer:
             log = self._log.read().decode("utf-8", "replace")
             reason = failure_reason(fatal_error(log.splitlines()) or log, self._process.returncode)
             raise SnapshotError(f"etcd does not start with this data: {reason}")
-        if progress is not None and progress.stalled(time.monotonic(), measure_server_work(self._process.pid)):
+        if progress is not None and progress.check_stalled(time.monotonic(), measure_server_work(self._process.pid)):
             raise SnapshotError(
                 f"etcd does not answer with this data, and has done nothing for {STALL_TIMEOUT_SECONDS:.0f} s."
             )
 
-    def logged(self) -> t.Iterator[str]:
+    def read_log_lines(self) -> t.Iterator[str]:
         """Yield the lines that the server has logged so far."""
         with open(os.path.join(self._place, _LOG), encoding="utf-8", errors="replace") as lines:
             yield from lines
 
-    def answers(self) -> bool:
+    def is_responding(self) -> bool:
         """Return whether the server answers peer requests, which it does once it has read all keys.
 
         :raises SnapshotError: the server has exited or stalled.
         """
         with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
-            return self._ask("/members") is not None
+            return self._request_peer_api("/members") is not None
         return False
 
     def hash(self, revision: int = 0) -> Hash:
@@ -122,7 +122,7 @@ class TemporaryServer:
         """
         before = cpu_seconds(self._process.pid)
         try:
-            answer = self._ask("/members/hashkv", json.dumps({"revision": revision}))
+            answer = self._request_peer_api("/members/hashkv", json.dumps({"revision": revision}))
         except ValueError:  # etcd sends errors as plain text
             raise SnapshotError(f"etcd returns no hash of revision {revision}.") from None
         values = (revision or int(answer["header"]["revision"]), int(answer["hash"]), int(answer["compact_revision"]))
@@ -130,9 +130,11 @@ class TemporaryServer:
 
     def peer_urls(self) -> dict[str, tuple[str, ...]]:
         """Return the peer URLs of all members by hexadecimal ID, from this server's member list."""
-        return {format(int(member["id"]), "x"): tuple(member["peerURLs"]) for member in self._ask("/members")}
+        return {
+            format(int(member["id"]), "x"): tuple(member["peerURLs"]) for member in self._request_peer_api("/members")
+        }
 
-    def _ask(self, path: str, body: str | None = None) -> t.Any:
+    def _request_peer_api(self, path: str, body: str | None = None) -> t.Any:
         """Send a GET request to the peer API, which needs no login, and return the parsed JSON response.
 
         :raises ValueError: the response is not JSON, like etcd's error messages.
@@ -149,7 +151,7 @@ class TemporaryServer:
     def healthy(self) -> bool:
         """Return whether the server passes its health check: it has a leader and has applied its WAL.
 
-        Unlike ``answers``, this method returns false instead of raising an error if the server has exited.
+        Unlike ``is_responding``, this method returns false instead of raising an error if the server has exited.
         """
         connection = _UnixConnection(os.path.join(self._place, _SOCKETS, _CLIENT), self._uid)
         with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(connection):
@@ -159,7 +161,7 @@ class TemporaryServer:
 
 
 @contextlib.contextmanager
-def serving(
+def run_temporary_server(
     programs: Binaries,
     data_dir: str,
     *,
@@ -186,8 +188,8 @@ def serving(
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="etcd-"))
         log = stack.enter_context(open(os.path.join(directory, _LOG), "wb+"))
-        binary = stack.enter_context(executable_file(programs.path("etcd"), owner))
-        data = Shared(data_dir) if connected else stack.enter_context(lent_directory(data_dir, owner))
+        binary = stack.enter_context(share_for_execution(programs.path("etcd"), owner))
+        data = Shared(data_dir) if connected else stack.enter_context(lend_directory(data_dir, owner))
         environment = {
             "ETCD_DATA_DIR": data.path,
             # sockets in the working directory
@@ -212,10 +214,10 @@ def serving(
         def prepare() -> None:
             """Isolate the child process and drop its privileges, before it executes etcd."""
             if not connected:
-                leave_network()
+                isolate_network()
             with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:
                 stream.write("1000")  # if memory runs out, the kernel kills this server rather than the member
-            end_with_parent(owner)
+            set_user_and_parent_death_signal(owner)
 
         with subprocess.Popen(
             [programs.path("etcd")],
@@ -233,7 +235,7 @@ def serving(
                 server = TemporaryServer(directory, process, log, os.geteuid() if owner is None else owner[0])
                 progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
                 for _attempt in attempts(math.inf, _POLL_SECONDS):
-                    if server.answers():
+                    if server.is_responding():
                         break
                     server.verify_running(progress)
                 yield server

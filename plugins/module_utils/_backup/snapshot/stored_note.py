@@ -11,7 +11,7 @@ import json
 import os
 import typing as t
 
-from .files import plain_name
+from .files import safe_file_name
 
 
 class StoreOutcome(t.NamedTuple):
@@ -30,7 +30,7 @@ def note_path(directory: str, cluster: str, config_dir: str) -> str:
 
     The file name includes the instance, because another instance may belong to a cluster with the same name.
     """
-    return os.path.join(directory, f"{plain_name(cluster)}-{plain_name(os.path.basename(config_dir))}.stored")
+    return os.path.join(directory, f"{safe_file_name(cluster)}-{safe_file_name(os.path.basename(config_dir))}.stored")
 
 
 def read_store_outcome(note: str) -> StoreOutcome:

@@ -26,7 +26,7 @@ import subprocess
 import tempfile
 import typing as t
 
-from ..._machine.files import list_directory, reporting_os_errors, verify_free
+from ..._machine.files import list_directory, reporting_os_errors, require_free_space
 from ..._machine.locks import file_lock
 from ..._machine.owner_files import change_tree_owner, copy_stream, open_directory, open_file
 from ..._machine.pinned_paths import descriptor_path
@@ -55,7 +55,7 @@ def find_owner(data_dir: str) -> Ids | None:
     return _unassigned_id(), _unassigned_id()
 
 
-def end_with_parent(owner: Ids | None = None, by: int = signal.SIGKILL) -> None:
+def set_user_and_parent_death_signal(owner: Ids | None = None, by: int = signal.SIGKILL) -> None:
     """Switch the calling child process to ``owner``, and have it receive the signal ``by`` when its parent ends.
 
     Without the signal, etcd would run forever, and etcdutl would write to a directory that the next run uses. The IDs
@@ -89,7 +89,7 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
             yield temporary
             return
     with local_scratch_directory() as temporary:
-        verify_free(_LOCAL_SCRATCH, needed_bytes, f"a temporary copy of the data in {directory}", SnapshotError)
+        require_free_space(_LOCAL_SCRATCH, needed_bytes, f"a temporary copy of the data in {directory}", SnapshotError)
         yield temporary
 
 
@@ -109,7 +109,7 @@ def local_scratch_directory(parent: str = "") -> t.Iterator[str]:
 
 
 @contextlib.contextmanager
-def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
+def lend_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
     """Give a directory to ``owner`` for a ``with`` block. If the block fails, the caller must remove the directory.
 
     The change is recursive, and sets the modes to 0700 and 0600. A successful block returns the directory to the
@@ -127,7 +127,7 @@ def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
 
 
 @contextlib.contextmanager
-def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shared]:
+def share_for_reading(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shared]:
     """Let ``owner`` read a file for a ``with`` block: through an ACL entry, or else as a copy in ``scratch``.
 
     :raises SnapshotError: there is no space for the copy.
@@ -139,10 +139,10 @@ def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shar
     with open_file(path) as source, contextlib.ExitStack() as stack:
         shared = Shared(descriptor_path(source.fileno()), (source.fileno(),))
         with contextlib.suppress(OSError):  # the file system is read-only, or has no ACLs
-            stack.enter_context(_read_permission(source.fileno(), owner[0]))
-        if not _succeeds(["head", "-c1", shared.path], shared, owner):
+            stack.enter_context(_grant_read_permission(source.fileno(), owner[0]))
+        if not _try_command(["head", "-c1", shared.path], shared, owner):
             size = os.fstat(source.fileno()).st_size
-            verify_free(scratch, size + required_space(size), "restoring a copy of the snapshot", SnapshotError)
+            require_free_space(scratch, size + required_space(size), "restoring a copy of the snapshot", SnapshotError)
             copy_path = os.path.join(stack.enter_context(tempfile.TemporaryDirectory(dir=scratch)), "snapshot")
             copy_stream(source, copy_path)
             copy = stack.enter_context(open(copy_path, "rb")).fileno()
@@ -152,7 +152,7 @@ def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shar
 
 
 @contextlib.contextmanager
-def executable_file(path: str, owner: Ids | None) -> t.Iterator[Shared]:
+def share_for_execution(path: str, owner: Ids | None) -> t.Iterator[Shared]:
     """Let ``owner`` run a binary for a ``with`` block. A binary that not all users may run is copied."""
     if owner is None:
         yield Shared(os.path.abspath(path))
@@ -181,16 +181,16 @@ def _can_lend(directory: str, owner: Ids) -> bool:
     """Test whether ``owner`` can write to a lent subdirectory. Some shares accept chown, but ignore it."""
     probe = tempfile.mkdtemp(dir=directory)
     try:
-        with lent_directory(probe, owner) as shared:
+        with lend_directory(probe, owner) as shared:
             is_owner = os.stat(probe).st_uid == owner[0]
-            return is_owner and _succeeds(["mkdir", os.path.join(shared.path, "probe")], shared, owner)
+            return is_owner and _try_command(["mkdir", os.path.join(shared.path, "probe")], shared, owner)
     except SnapshotError:
         return False
     finally:
         shutil.rmtree(probe, ignore_errors=True)
 
 
-def _succeeds(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
+def _try_command(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
     """Run a command as ``owner`` with access to ``shared``, and return whether it exits with 0."""
     done = subprocess.run(
         command,
@@ -199,14 +199,14 @@ def _succeeds(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
         capture_output=True,
         pass_fds=shared.descriptors,
         start_new_session=True,
-        preexec_fn=lambda: end_with_parent(owner),
+        preexec_fn=lambda: set_user_and_parent_death_signal(owner),
         check=False,
     )
     return done.returncode == 0
 
 
 @contextlib.contextmanager
-def _read_permission(descriptor: int, uid: int) -> t.Iterator[None]:
+def _grant_read_permission(descriptor: int, uid: int) -> t.Iterator[None]:
     """Let a user read a file through an ACL entry for a ``with`` block. A file that has an ACL is not changed.
 
     :raises OSError: the ACL cannot be set, for example because the file system does not support ACLs.

@@ -22,11 +22,11 @@ import time
 import typing as t
 
 from ..._data_directory.restore_note import read_restore_note
-from ..._machine.files import verify_free
+from ..._machine.files import require_free_space
 from .binaries import Binaries
-from .directory import locked, make_directory, require_mounted, service_user_name
-from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, required_space, verify
-from .server import Hash, serving
+from .directory import lock_backup_directory, make_directory, require_mounted, service_user_name
+from .files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, required_space, safe_file_name, verify
+from .server import Hash, run_temporary_server
 from .unprivileged import scratch_directory
 
 NO_SPACE_REMEDY = "Free space there, or shorten etcd_backup_keep."
@@ -51,7 +51,7 @@ class Cluster:
     def __init__(self, programs: Binaries) -> None:
         """Read the member's status and the member list with etcdctl, and the previous IDs from the restore note."""
         self._programs = programs
-        answers = programs.ask("endpoint", "status")
+        answers = programs.run_etcdctl("endpoint", "status")
         if not answers:
             raise SnapshotError(f"{programs.endpoint} does not answer. Check the member.")
         status = answers[0]
@@ -59,7 +59,7 @@ class Cluster:
         self.size = int(status["Status"]["dbSize"])
         self._own = int(status["Status"]["header"]["member_id"])
         self._leader = int(status["Status"].get("leader", 0))
-        listed = programs.ask("member", "list")  # needs a quorum
+        listed = programs.run_etcdctl("member", "list")  # needs a quorum
         note = read_restore_note(programs.data_dir)
         self.ids = (format(int(listed["header"]["cluster_id"]), "x"), *note.former_ids)
         self.branches = note.branches
@@ -78,26 +78,28 @@ class Cluster:
         except SnapshotError:
             return ()
 
-    def is_next(self, period: int) -> bool:
+    def is_own_turn(self, period: int) -> bool:
         """Return whether it is this member's turn in the period with this number.
 
         The healthy voters take turns in the order of their IDs, so a learner never has a turn.
         """
-        healthy = sorted(self._healthy())
+        healthy = sorted(self._find_healthy_voters())
         return healthy[period % len(healthy)] == self._own
 
-    def another(self) -> str:
+    def find_other_voter_url(self) -> str:
         """Return the client URL of another healthy voter, preferably a follower, or an empty string if there is none.
 
         That member has all revisions that this member had before the call, because the health check is a linearizable
         read.
         """
-        others = [(member == self._leader, url) for member, url in self._healthy().items() if member != self._own]
+        others = [
+            (member == self._leader, url) for member, url in self._find_healthy_voters().items() if member != self._own
+        ]
         return min(others, default=(False, ""))[1]
 
-    def _healthy(self) -> dict[int, str]:
+    def _find_healthy_voters(self) -> dict[int, str]:
         """Return a client URL by member ID for each voter that ``etcdctl endpoint health`` reports as healthy."""
-        answers = {entry["endpoint"]: entry for entry in self._programs.ask("endpoint", "health", "--cluster")}
+        answers = {entry["endpoint"]: entry for entry in self._programs.run_etcdctl("endpoint", "health", "--cluster")}
         return {
             int(entry["ID"]): url
             for entry in self._members
@@ -109,13 +111,15 @@ class Cluster:
     def hashes(self, revision: int) -> dict[str, Hash]:
         """Return the HashKV at a revision of every member that answers in time, by endpoint."""
         try:
-            answers = self._programs.ask("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
+            answers = self._programs.run_etcdctl("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
         except SnapshotError:
             # With a login, etcdctl gives up at the first member that is down or is a standby member.
             answers = []
-            for member, url in self._healthy().items():
+            for member, url in self._find_healthy_voters().items():
                 endpoint = "" if member == self._own else url
-                answers += self._programs.ask("endpoint", "hashkv", f"--rev={revision}", endpoint=endpoint) or ()
+                answers += (
+                    self._programs.run_etcdctl("endpoint", "hashkv", f"--rev={revision}", endpoint=endpoint) or ()
+                )
         return {
             entry["Endpoint"]: Hash(
                 revision, int(entry["HashKV"]["hash"]), int(entry["HashKV"].get("compact_revision", 0))
@@ -124,7 +128,7 @@ class Cluster:
         }
 
 
-def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
+def take_verified_snapshot(programs: Binaries, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
     The snapshot only appears there after the verification. If ``prove`` is false, or there is no space for a test
@@ -138,34 +142,34 @@ def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True
     seen = Cluster(programs)
     require_mounted(directory)
     make_directory(directory, service_user_name(programs.owner))
-    with locked(directory):
-        free = verify_free(directory, seen.size + _NEW_WAL_BYTES, "the snapshot", SnapshotError, NO_SPACE_REMEDY)
+    with lock_backup_directory(directory):
+        free = require_free_space(directory, seen.size + _NEW_WAL_BYTES, "the snapshot", SnapshotError, NO_SPACE_REMEDY)
         prove = prove and free > 2 * seen.size + _NEW_WAL_BYTES
         attempts = 0
         while True:
             attempts += 1
             with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
-                snapshot = _take(programs, seen, cluster, temporary, prove=prove)
+                snapshot = _save_and_verify(programs, seen, cluster, temporary, prove=prove)
                 if (
                     snapshot.problem != DISCARDED
                     or attempts == MAX_ATTEMPTS
                     or time.time() - snapshot.time > _MAX_REPEATABLE_SECONDS
                 ):
-                    return keep_snapshot(snapshot, directory)
+                    return move_snapshot_into(snapshot, directory)
 
 
-def _take(programs: Binaries, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
+def _save_and_verify(programs: Binaries, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
     """Save one snapshot into the temporary ``directory``, and return its description."""
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
-    path = os.path.join(directory, f"{plain_name(cluster)}-{stamp}-{plain_name(seen.member)}.db")
+    path = os.path.join(directory, f"{safe_file_name(cluster)}-{stamp}-{safe_file_name(seen.member)}.db")
     programs.save(path)
     content, problem = Hash(0, 0, 0), "it was not restored for a test"
     if prove and seen.size > LARGE_DATABASE_BYTES:
         content, problem = _verify_against_second_snapshot(programs, seen, path, directory)
     elif prove:
         content = hash_snapshot(programs, path, directory)
-        problem = compare_with(seen, content)
+        problem = compare_with_cluster(seen, content)
     else:
         verify(path)
     return Snapshot(
@@ -194,14 +198,14 @@ def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str
 
     :raises SnapshotError: the snapshots have different data, or the first snapshot is damaged.
     """
-    other, second = seen.another(), f"{path}.second"
+    other, second = seen.find_other_voter_url(), f"{path}.second"
     lacking = "" if other else "other healthy member"
     if other and shutil.disk_usage(directory).free < 2 * seen.size + _NEW_WAL_BYTES:
         lacking = "space for the data of another member"
     if lacking:
         content = hash_snapshot(programs, path, directory)
         stalls = content.seconds > MAX_STALL_SECONDS
-        return content, f"not compared, as there is no {lacking}" if stalls else compare_with(seen, content)
+        return content, f"not compared, as there is no {lacking}" if stalls else compare_with_cluster(seen, content)
     members = {}
     with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
         programs.save(second, other)
@@ -222,11 +226,11 @@ def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int =
     with scratch_directory(directory, programs.owner, required_space(size) + _NEW_WAL_BYTES) as scratch:
         data_dir = os.path.join(scratch, "data")
         programs.restore(path, data_dir)
-        with serving(programs, data_dir, leaderless=50) as server:
+        with run_temporary_server(programs, data_dir, leaderless=50) as server:
             return server.hash(revision)
 
 
-def compare_with(seen: Cluster, hashed: Hash) -> str:
+def compare_with_cluster(seen: Cluster, hashed: Hash) -> str:
     """Compare a snapshot's hash with the hashes of the running members, unless hashing would block them for too long.
 
     Return an empty string if all comparable hashes match. Otherwise return why nothing was compared, or which members

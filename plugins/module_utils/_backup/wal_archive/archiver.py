@@ -32,23 +32,23 @@ import typing as t
 
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
-from ..._data_directory.wal_record import fields, is_whole_raft_snapshot, number
+from ..._data_directory.wal_record import as_integer, decode_fields, is_whole_raft_snapshot
 from ..._data_directory.wal_tail import (
     Gap,
     NewRecords,
     Position,
     find_start_position,
-    is_valid,
+    is_valid_position,
     newest_raft_snapshot,
     read_new_records,
 )
-from ..._machine.files import list_directory, modification_time, remove_file, verify_free, write_atomically
+from ..._machine.files import list_directory, modification_time, remove_file, require_free_space, write_atomically
 from ..._machine.owner_files import read_file
 from ..snapshot.binaries import read_variables, scheduled_binaries
 from ..snapshot.directory import NotMounted, make_directory, require_mounted
-from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, snapshots
+from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_local_snapshots
 from ..snapshot.metrics import write_gauges
-from ..snapshot.repository import storing
+from ..snapshot.repository import verify_and_record_store
 from ..snapshot.restic import Restic, is_repository_configured
 from ..snapshot.scheduled import back_up, host_tool_command
 from ..snapshot.scheduled import main as take_snapshot
@@ -61,15 +61,15 @@ from .pieces import (
     Content,
     Piece,
     archive_directory,
-    can_begin,
     chain_name,
-    chains,
     chains_before_rename,
     is_base,
+    is_replayable,
+    list_chains,
     outdated_pieces,
     read_content,
     replaced_pieces,
-    restorable,
+    restorable_spans,
     write_piece,
 )
 from .stored_logs import store_archive
@@ -100,7 +100,7 @@ class Config(t.NamedTuple):
     values: dict[str, t.Any]
 
     @property
-    def places(self) -> tuple[str, str]:
+    def wal_and_snap_directories(self) -> tuple[str, str]:
         """The member's WAL directory and its directory of raft snapshots.
 
         :raises SnapshotError: the WAL directory does not exist yet.
@@ -145,8 +145,8 @@ class Archive:
         self._raft = newest_raft_snapshot(data)[1]
         self._position, metadata = find_start_position(log, self._raft)
         self._metadata = metadata.hex()
-        ids = fields(metadata)
-        self.member_id, self.cluster_id = (format(number(ids.get(field)), "x") for field in (1, 2))
+        ids = decode_fields(metadata)
+        self.member_id, self.cluster_id = (format(as_integer(ids.get(field)), "x") for field in (1, 2))
         self._number, self._last, self._stored_raft = 0, self._raft, -1
         self._is_timed = True  # false from reading entries without exact times until the end of the WAL is reached
         self._is_resuming = False  # true from continuing a chain until the end of the WAL is reached
@@ -156,9 +156,9 @@ class Archive:
         self._journal = Journal(archive_directory(backups, cluster), self.member_id)
         self._observations: list[Observation] = []
         self.until, self.size = clock(), 0
-        own = [chain for chain in chains(backups, cluster) if chain.member_id == self.member_id]
+        own = [chain for chain in list_chains(backups, cluster) if chain.member_id == self.member_id]
         present = find_present_chain(own, log)
-        if present is None or not self._continue(present):
+        if present is None or not self._resume_chain(present):
             self._begin(archive_directory(backups, cluster))
 
     def is_writing(self, chain: Chain) -> bool:
@@ -172,7 +172,7 @@ class Archive:
         self._chain = next(path for path in paths if not os.path.exists(path))
         self._clear()
 
-    def _continue(self, chain: Chain) -> bool:
+    def _resume_chain(self, chain: Chain) -> bool:
         """Resume ``chain`` where a previous process stopped. Return false without any change if that is impossible."""
         newest = chain.pieces[-1]
         try:
@@ -180,7 +180,11 @@ class Archive:
         except SnapshotError:
             return False
         position = Position(*content.position)
-        if chain.cluster_id != self.cluster_id or not can_begin(chain.pieces) or not is_valid(self._log, position):
+        if (
+            chain.cluster_id != self.cluster_id
+            or not is_replayable(chain.pieces)
+            or not is_valid_position(self._log, position)
+        ):
             return False
         self._chain = os.path.dirname(os.path.dirname(newest.path))
         self._position, self._number, self._last = position, newest.number + 1, newest.last
@@ -198,7 +202,7 @@ class Archive:
             end = observation.position
             if observation.time <= self.until or end < self._position:
                 continue
-            if not is_valid(self._log, end):  # a crash has shortened the WAL
+            if not is_valid_position(self._log, end):  # a crash has shortened the WAL
                 return
             while self._position < end:
                 growth = read_new_records(self._log, self._position, self._last, self._raft, end)
@@ -241,7 +245,7 @@ class Archive:
         while self.size < _PIECE_BYTES:
             now = self._clock()
             growth = read_new_records(self._log, self._position, self._last, self._raft)
-            if not is_valid(self._log, self._position):  # the first file has the same name in every WAL
+            if not is_valid_position(self._log, self._position):  # the first file has the same name in every WAL
                 raise Gap("the member's data was replaced")
             if not growth.records:
                 self._reach_end(now)
@@ -320,7 +324,7 @@ class Archive:
             name, raft, data = "", None, b""
             with contextlib.suppress(OSError):
                 found = self._new_raft_snapshot()
-                if is_valid(self._log, self._position):  # otherwise the raft snapshot belongs to other data
+                if is_valid_position(self._log, self._position):  # otherwise the raft snapshot belongs to other data
                     name, raft, data = found
             self._finish_piece(name, raft, data)
             finished, self._finished = self._finished, []
@@ -362,7 +366,7 @@ def read_applied(path: str) -> tuple[int, int]:
     for _attempt in range(_MAX_DATABASE_READS):
         try:
             with contextlib.closing(Database(path)) as database:
-                applied = database.applied()
+                applied = database.read_index_and_revision()
         except DataError:
             continue
         if applied == former:
@@ -383,13 +387,13 @@ def archive(config: Config, stopping: threading.Event) -> None:
     :raises OSError: the WAL cannot be read, or a piece cannot be written.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
-    log, data = config.places
+    log, data = config.wal_and_snap_directories
     require_mounted(backups)
     make_directory(backups)
     make_directory(archive_directory(backups, cluster))
     current = Archive(backups, cluster, log, data, time.time)
     _remove_partial_files(archive_directory(backups, cluster), current.member_id)
-    report(config, current)  # otherwise no alert would fire if the first piece cannot be written
+    write_archive_metrics(config, current)  # otherwise no alert would fire if the first piece cannot be written
     helper: subprocess.Popen[bytes] | None = None
     due, every, running = 0.0, _INITIAL_PERIOD_SECONDS, True
     journal_written = time.monotonic()
@@ -399,7 +403,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
         """Check the free space, write a piece and the metrics, and return the member's chains."""
         _verify_space(backups)
         current.write()
-        return report(config, current)
+        return write_archive_metrics(config, current)
 
     while running:
         running = not stopping.wait(_POLL_SECONDS)
@@ -421,9 +425,9 @@ def archive(config: Config, stopping: threading.Event) -> None:
         is_due = not now < due <= now + every  # also true if the clock was set back
         own = current.read_during(write) if is_due or current.size >= _PIECE_BYTES or not running else []
         if is_due and running:
-            if not own or not can_begin(own[-1].pieces):
+            if not own or not is_replayable(own[-1].pieces):
                 raise Gap("pieces of the archive are missing")
-            every = period(config, own[-1])
+            every = archiving_period_seconds(config, own[-1])
             due = next_period(now, every, config.values["offset"])
             if (helper is None or helper.poll() is not None) and _needs_maintenance(config, own[-1], now, every):
                 helper = subprocess.Popen(["nice", *host_tool_command("keep", config.path, current.member_id)])
@@ -444,7 +448,7 @@ def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -
     return is_repository_configured(os.environ) or now % _PRUNE_INTERVAL_SECONDS < every or not has_base(config, chain)
 
 
-def period(config: Config, chain: Chain) -> float:
+def archiving_period_seconds(config: Config, chain: Chain) -> float:
     """Return the archiving period in seconds: how often a piece is written, and how often the members take turns.
 
     While the chain has no base snapshot, it cannot be restored, so the period is at most a minute.
@@ -459,7 +463,7 @@ def has_base(config: Config, chain: Chain, *, stored: bool = False) -> bool:
     With ``stored``, the snapshot that a restore leaves behind does not count, because it is not in the restic
     repository.
     """
-    taken = snapshots(config.values["directory"], config.values["cluster"])
+    taken = list_local_snapshots(config.values["directory"], config.values["cluster"])
     return any(is_base(snapshot, chain) for snapshot in taken if not stored or snapshot.problem != RESTORED_FROM)
 
 
@@ -482,7 +486,7 @@ def next_period(now: float, every: float, offset: float) -> float:
 def _verify_space(directory: str) -> None:
     """Create or verify the backup directory, and check its free space."""
     make_directory(directory)
-    verify_free(directory, _RESERVE_BYTES, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
+    require_free_space(directory, _RESERVE_BYTES, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
 
 
 def _remove_partial_files(directory: str, member_id: str) -> None:
@@ -496,12 +500,12 @@ def _remove_partial_files(directory: str, member_id: str) -> None:
                 os.unlink(os.path.join(directory, chain, name))
 
 
-def report(config: Config, current: Archive) -> list[Chain]:
+def write_archive_metrics(config: Config, current: Archive) -> list[Chain]:
     """Write the metrics of the WAL archive, and return the member's chains with the current chain last."""
     cluster, backups = config.values["cluster"], config.values["directory"]
-    own = [chain for chain in chains(backups, cluster) if chain.member_id == current.member_id]
+    own = [chain for chain in list_chains(backups, cluster) if chain.member_id == current.member_id]
     own.sort(key=lambda chain: (current.is_writing(chain), chain.pieces[-1].number if current.is_writing(chain) else 0))
-    spans = restorable(own, snapshots(backups, cluster))
+    spans = restorable_spans(own, list_local_snapshots(backups, cluster))
     until = own[-1].pieces[-1].until if own else 0
     values = {
         "until_timestamp_seconds": until,
@@ -529,23 +533,23 @@ def maintain_archive(config: Config, member_id: str) -> str:
     if not own:
         return ""
     with contextlib.suppress(SnapshotError):  # the member has lost its data
-        present = find_present_chain(own, config.places[0])
+        present = find_present_chain(own, config.wal_and_snap_directories[0])
         own.sort(key=lambda chain: chain is present)
     repository = Restic(cluster, os.environ) if is_repository_configured(os.environ) else None
     needs_base = _needs_base(config, own[-1])
     if not needs_base and not repository:
         return ""
     programs = scheduled_binaries(config.path, config.values)
-    turn = int((now - config.values["offset"]) // period(config, own[-1]))
+    turn = int((now - config.values["offset"]) // archiving_period_seconds(config, own[-1]))
     seen = Cluster(programs)
-    if not seen.is_next(rotate_turn(turn, seen.voters)):
+    if not seen.is_own_turn(rotate_turn(turn, seen.voters)):
         return ""
     done = back_up(config.values, programs, seen.voters) if needs_base else ""
     if repository:
         directory = archive_directory(backups, cluster)
         note = note_path(backups, cluster, config.values["config_dir"])
         expired_before = _expired_before(config, now) if turn % _FORGET_INTERVAL_PERIODS == 0 else None
-        with storing(repository, programs, note, metrics=config.values):
+        with verify_and_record_store(repository, programs, note, metrics=config.values):
             message = store_archive(
                 repository, directory, own, seen.ids, branches=seen.branches, expired_before=expired_before
             )
@@ -561,7 +565,7 @@ def _expired_before(config: Config, now: float) -> float:
 
     The oldest snapshot guards against a clock that is ahead.
     """
-    taken = snapshots(config.values["directory"], config.values["cluster"])
+    taken = list_local_snapshots(config.values["directory"], config.values["cluster"])
     return float(min([now - config.values["keep"], *(snapshot.time for snapshot in taken)]))
 
 
@@ -572,8 +576,10 @@ def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
     those chains are not returned.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
-    taken = snapshots(backups)  # of all clusters, because different cluster names can map to the same file name
-    all_chains = chains(backups, cluster)
+    taken = list_local_snapshots(
+        backups
+    )  # of all clusters, because different cluster names can map to the same file name
+    all_chains = list_chains(backups, cluster)
     cluster_ids = {chain.cluster_id for chain in all_chains}
     for chain in (*all_chains, *chains_before_rename(backups, cluster, cluster_ids)):
         remove(outdated_pieces(chain, taken, now))
@@ -608,14 +614,14 @@ def main(arguments: t.Sequence[str]) -> None:
         stopping = threading.Event()
         # Set the event from another thread: the interrupted thread may be holding the event's lock.
         signal.signal(signal.SIGINT, lambda *_received: threading.Thread(target=stopping.set).start())
-        archive_always(config, stopping)
+        archive_with_retries(config, stopping)
     except (SnapshotError, OSError) as failure:
         raise SystemExit(str(failure)) from None
     except KeyboardInterrupt:  # systemd stops the units with SIGINT
         raise SystemExit(f"Stopped during the subcommand {task}.") from None
 
 
-def archive_always(config: Config, stopping: threading.Event) -> None:
+def archive_with_retries(config: Config, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set. After a gap or an error, print the reason and start again.
 
     :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed

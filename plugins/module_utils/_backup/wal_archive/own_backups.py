@@ -16,9 +16,9 @@ import typing as t
 from ..._core.branches import Position
 from ..._core.identity import Identity
 from ..._core.lineage import Age, History, Trace, WantedCluster, is_in_future, sort_newest_first
-from ..._machine.files import verify_free
+from ..._machine.files import require_free_space
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
-from ..snapshot.files import Snapshot, SnapshotError, required_space, snapshots
+from ..snapshot.files import Snapshot, SnapshotError, list_local_snapshots, required_space
 from ..snapshot.restic import Entry, Restic, member_name, parse_json_output, stored_numbers
 from .candidates import clusters_text
 from .pieces import archive_directory
@@ -76,7 +76,7 @@ class OwnBackups(Restic):
 
     @functools.cached_property
     def _entries(self) -> list[dict[str, t.Any]]:
-        return self._latest_first()
+        return self._list_snapshot_entries()
 
     @functools.cached_property
     def _log_entries(self) -> list[dict[str, t.Any]]:
@@ -100,7 +100,7 @@ class OwnBackups(Restic):
         """The remedy that tells the user how to choose one of several clusters."""
         return f"Choose a cluster by its ID: {self._option}"
 
-    def own(self) -> Trace:
+    def find_own_cluster(self) -> Trace:
         """Return the cluster whose backups are used, with its past.
 
         :raises SnapshotError: several clusters can be meant, or restic failed.
@@ -112,19 +112,19 @@ class OwnBackups(Restic):
             raise SnapshotError(text, remedy=self.remedy)
         return self._history.summarize(chosen[0]) if chosen else Trace(Identity())
 
-    def others(self) -> list[Trace]:
+    def list_other_clusters(self) -> list[Trace]:
         """Return the other clusters with this name that have backups, or all if it is uncertain which is meant."""
         chosen = self._history.choose(self._wanted)
         own_ids = self._history.own_periods(chosen[0]) if len(chosen) == 1 else {}
         return self._describe([each for each in self._history.current_clusters() if each not in own_ids])
 
-    def like(self) -> list[Trace]:
+    def list_similar_clusters(self) -> list[Trace]:
         """Return the clusters in the repository that have this cluster's name, or that match it under another name.
 
         The cluster with the latest backup comes first, but copies and clusters with backups dated in the future last.
         """
         entries_by_name: dict[str, list[Entry]] = {}
-        for entry in self._latest_first(of_all=True):
+        for entry in self._list_snapshot_entries(of_all=True):
             entries_by_name.setdefault(entry["hostname"], []).append(entry)
         found, now = [], time.time()
         for name, entries in entries_by_name.items():
@@ -147,11 +147,11 @@ class OwnBackups(Restic):
 
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
-        periods = self._history.own_periods(self.own().cluster_id)
+        periods = self._history.own_periods(self.find_own_cluster().cluster_id)
         if before is None:
             return iter(sort_newest_first(self._list_comparable(periods), _snapshot_age, self._history))
         own_ids = {cluster_id for cluster_id, end in periods.items() if before < end}
-        own = (_listed(self._snapshot_with_ids(entry), entry) for entry in self._entries)
+        own = (_with_position(self._snapshot_with_ids(entry), entry) for entry in self._entries)
         return (each for each in own if each.position.cluster_id in own_ids and each.snapshot.time <= before)
 
     def _list_comparable(self, own_ids: t.Container[str]) -> t.Iterator[Listed]:
@@ -172,7 +172,7 @@ class OwnBackups(Restic):
                 with contextlib.suppress(SnapshotError, ValueError, TypeError):  # other entries may be intact
                     snapshot = self._read_description(entry)
             compared += not is_in_future(snapshot.time, now)
-            yield _listed(snapshot, entry)
+            yield _with_position(snapshot, entry)
 
     def fetch(self, directory: str, before: float | None = None) -> Snapshot:
         """Restore the newest snapshot of the cluster into ``directory``, or the last snapshot ``before`` a time.
@@ -205,7 +205,7 @@ class OwnBackups(Restic):
         """
         self._restore(listed.snapshot.path, directory)
         for folder, _folders, _files in os.walk(directory):
-            for snapshot in snapshots(folder):
+            for snapshot in list_local_snapshots(folder):
                 return snapshot
         raise SnapshotError(f"The entry {listed.snapshot.path[:8]} of the restic repository has no snapshot of etcd.")
 
@@ -221,7 +221,7 @@ class OwnBackups(Restic):
         :raises SnapshotError: restic failed.
         :raises Refused: there is too little disk space.
         """
-        own_ids = set(self.own().identity.ids) - self._history.ancestors(cluster_id)
+        own_ids = set(self.find_own_cluster().identity.ids) - self._history.ancestors(cluster_id)
         logs = [log for log in map(parse_log, self._log_entries) if own_ids.issuperset(log.ids[:1])]
         chosen = logs_to_read(logs, moment, time.time(), self._history)
         same = (log for log in chosen if log.cluster_id == cluster_id)
@@ -238,17 +238,17 @@ class OwnBackups(Restic):
 
     def _restore(self, entry: str, directory: str) -> None:
         """Restore the repository entry with the ID ``entry`` into ``directory``."""
-        size = parse_json_output(self._call("stats", "--json", "--no-lock", entry))["total_size"]
+        size = parse_json_output(self._run_with_lock_retries("stats", "--json", "--no-lock", entry))["total_size"]
         os.makedirs(directory, exist_ok=True)
-        verify_free(directory, required_space(size), "a restore from the restic repository")
-        self._call("restore", entry, "--target", directory, "--no-lock")
+        require_free_space(directory, required_space(size), "a restore from the restic repository")
+        self._run_with_lock_retries("restore", entry, "--target", directory, "--no-lock")
         try:
             require_plain_tree(directory)  # any host that shares the repository can have stored links
         except UnsafePathError as error:
             raise SnapshotError(f"The entry {entry[:8]} of the restic repository is not a backup: {error}.") from None
 
 
-def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
+def _with_position(snapshot: Snapshot, entry: Entry) -> Listed:
     """Combine a snapshot with the position in its entry's ``stored_numbers``, or else with only its revision."""
     numbers = stored_numbers(entry)[: len(Position().numbers)] or (snapshot.revision,)
     return Listed(snapshot, Position(snapshot.trace.cluster_id, *numbers))

@@ -38,7 +38,7 @@ from ..._core.duration import DAY_SECONDS, time_text
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, replacing
-from ..snapshot.files import PARTIAL, Snapshot, SnapshotError, plain_name
+from ..snapshot.files import PARTIAL, Snapshot, SnapshotError, safe_file_name
 
 PRECISION_SECONDS = 1.0  # a restored point in time can include writes that are this much later
 _ARCHIVE_SUFFIX = ".log"
@@ -116,7 +116,7 @@ class Content:
 
 def archive_directory(backups: str, cluster: str) -> str:
     """Return the directory of a cluster's WAL archive inside the backup directory ``backups``."""
-    return os.path.join(backups, f"{plain_name(cluster)}{_ARCHIVE_SUFFIX}")
+    return os.path.join(backups, f"{safe_file_name(cluster)}{_ARCHIVE_SUFFIX}")
 
 
 def chain_name(begun: float, member_id: str, cluster_id: str) -> str:
@@ -147,7 +147,7 @@ def _parse_hour(hour: str) -> int:
     return calendar.timegm(time.strptime(hour, _TIMESTAMP_FORMAT[: -len("%M%SZ")]))
 
 
-def chains(backups: str, cluster: str) -> tuple[Chain, ...]:
+def list_chains(backups: str, cluster: str) -> tuple[Chain, ...]:
     """List the chains under the cluster name ``cluster`` in the backup directory ``backups``, by their end time.
 
     A missing piece splits a chain in two.
@@ -160,7 +160,7 @@ def chains_before_rename(backups: str, cluster: str, cluster_ids: t.Container[st
 
     Such chains were archived before a rename.
     """
-    others = [chains for name, chains in chains_by_name(backups).items() if name != plain_name(cluster)]
+    others = [chains for name, chains in chains_by_name(backups).items() if name != safe_file_name(cluster)]
     return tuple(chain for of_name in others for chain in of_name if chain.cluster_id in cluster_ids)
 
 
@@ -258,7 +258,7 @@ def pieces_to_replay(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]
     return tuple(pieces[covered[-1] + 1 if covered else 0 :]) or tuple(pieces[-1:])
 
 
-def can_begin(pieces: t.Sequence[Piece]) -> bool:
+def is_replayable(pieces: t.Sequence[Piece]) -> bool:
     """Return whether these pieces, which must not be empty, could be replayed on a snapshot that is taken now."""
     return bool(pieces_to_replay(pieces, pieces[-1].last))
 
@@ -282,13 +282,13 @@ def _index_of_base(snapshot: Snapshot, chain: Chain) -> int:
     snapshot file. The result is -1 if that file is damaged.
     """
     index = index_at(chain.pieces, snapshot.time)
-    return raft_index(snapshot.path) if index is None else index
+    return read_applied_index(snapshot.path) if index is None else index
 
 
-def raft_index(path: str) -> int:
+def read_applied_index(path: str) -> int:
     """Return the raft index of the last entry that a snapshot file includes, or -1 if the file is damaged."""
     with contextlib.suppress(DataError), contextlib.closing(Database(path)) as database:
-        return database.applied()[0]
+        return database.read_index_and_revision()[0]
     return -1
 
 
@@ -302,7 +302,7 @@ def first_base(chain: Chain, snapshots: t.Iterable[Snapshot]) -> Snapshot | None
     return next((snapshot for snapshot in oldest_first if is_base(snapshot, chain)), None)
 
 
-def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -> tuple[tuple[float, float], ...]:
+def restorable_spans(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -> tuple[tuple[float, float], ...]:
     """Return the time spans ``(since, until)`` in which any point in time can be restored, merged and oldest first.
 
     The times are in seconds since the epoch.
@@ -470,7 +470,7 @@ def last_index_at(pieces: t.Sequence[Piece], moment: float) -> int:
     :raises SnapshotError: a piece is damaged, or the entries around that time have no exact times.
     """
     containing = _find_containing(pieces, moment)
-    latest = _verify_times(pieces, moment)
+    latest = _find_latest_entry_time(pieces, moment)
     kept = (
         min(_first_indexes(pieces[containing + 1 :], moment + _MAX_UNCOMMITTED_SECONDS), default=pieces[-1].last + 1)
         - 1
@@ -506,7 +506,7 @@ def find_untimed_period(pieces: t.Sequence[Piece], moment: float) -> tuple[float
     return (before.until, after.timed_from) if before.until < moment < after.timed_from else None
 
 
-def _verify_times(pieces: t.Sequence[Piece], moment: float) -> float:
+def _find_latest_entry_time(pieces: t.Sequence[Piece], moment: float) -> float:
     """Check that ``moment`` can be restored, and return the latest timestamp of the entries that belong to it.
 
     The last ``PRECISION_SECONDS`` of a period without exact times can be restored, with all entries of that period.

@@ -24,23 +24,23 @@ from ..._data_directory.wal_record import (
     METADATA,
     SNAPSHOT,
     STATE,
+    as_integer,
+    bytes_field,
     crc32c,
+    decode_fields,
+    encode_frame,
     encode_message,
-    fields,
     filler_frame,
-    frame,
     is_whole_raft_snapshot,
-    message,
-    number,
 )
 from ..._data_directory.wal_tail import adapt_for_replay, is_raft_snapshot_name, newest_raft_snapshot
-from ..._machine.files import verify_free
+from ..._machine.files import require_free_space
 from ..._machine.owner_files import copy_stream, open_file, read_file
 from ..._machine.progress import IDLE_SERVER_WORK_PER_SECOND, STALL_TIMEOUT_SECONDS, Progress
 from ..._machine.waiting import attempts
 from ..snapshot.binaries import Binaries
 from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
-from ..snapshot.server import Hash, TemporaryServer, serving
+from ..snapshot.server import Hash, TemporaryServer, run_temporary_server
 from .pieces import Content, Piece, committed_index, read_content, read_piece
 
 PORTION_BYTES = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
@@ -126,10 +126,10 @@ def write_next_portion(
     shutil.rmtree(log, ignore_errors=True)
     os.makedirs(log, mode=0o700)
     mark = _snapshot_record(os.path.join(database, newest_raft_snapshot(database)[0]))
-    begun = number(mark[1])
+    begun = as_integer(mark[1])
     covered = [position for position, piece in enumerate(pieces) if piece.last <= begun]
     rest = pieces[covered[-1] + 1 if covered else 0 :] or pieces[-1:]
-    term, checksum, size, last = number(mark[2]), 0, 0, 0
+    term, checksum, size, last = as_integer(mark[2]), 0, 0, 0
     with open(os.path.join(log, _FILE), "wb") as stream:
         for following, piece in enumerate(rest, 1):
             content, records = read_piece(piece.path)
@@ -143,10 +143,12 @@ def write_next_portion(
                     break
         else:
             last = index + 1
-            empty = frame(ENTRY, encode_message({1: 0, 2: term, 3: last}), checksum)
+            empty = encode_frame(ENTRY, encode_message({1: 0, 2: term, 3: last}), checksum)
             stream.write(empty)
-            checksum = number(fields(empty[8:]).get(2))
-        stream.write(frame(STATE, encode_message({1: term, 2: 0, 3: last}), checksum) + bytes(8))  # zeros mark the end
+            checksum = as_integer(decode_fields(empty[8:]).get(2))
+        stream.write(
+            encode_frame(STATE, encode_message({1: term, 2: 0, 3: last}), checksum) + bytes(8)
+        )  # zeros mark the end
     return last - 1
 
 
@@ -161,8 +163,8 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
     :raises SnapshotError: etcd does not start with this data, does not apply the WAL, or the disk fills up.
     """
     database = os.path.join(data_dir, "member", "snap")
-    skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP_V2_CHECK} if programs.knows(_SKIP_V2_CHECK) else {}
-    with serving(
+    skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP_V2_CHECK} if programs.help_mentions(_SKIP_V2_CHECK) else {}
+    with run_temporary_server(
         programs,
         data_dir,
         ETCD_SNAPSHOT_COUNT="1",
@@ -181,7 +183,7 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
 
 def _verify_space(directory: str, needed: int = 0) -> None:
     """Check that the disk has ``needed`` bytes free, plus a reserve for a member on the same disk."""
-    verify_free(directory, needed + _RESERVE_BYTES, "replaying the WAL", SnapshotError)
+    require_free_space(directory, needed + _RESERVE_BYTES, "replaying the WAL", SnapshotError)
 
 
 def _has_snapshot(database: str, index: int) -> bool:
@@ -198,9 +200,9 @@ def _snapshot_record(raft: str) -> dict[int, int | bytes]:
     Their field numbers are 1, 2 and 3. If there is no such file, index and term are 0, and field 3 is missing.
     """
     data = read_file(raft) if os.path.isfile(raft) else b""
-    metadata = fields(message(fields(message(fields(data), 2)), 2))
-    mark: dict[int, int | bytes] = {1: number(metadata.get(2)), 2: number(metadata.get(3))}
-    return {**mark, 3: message(metadata, 1)} if data else mark
+    metadata = decode_fields(bytes_field(decode_fields(bytes_field(decode_fields(data), 2)), 2))
+    mark: dict[int, int | bytes] = {1: as_integer(metadata.get(2)), 2: as_integer(metadata.get(3))}
+    return {**mark, 3: bytes_field(metadata, 1)} if data else mark
 
 
 def _wal_header(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
@@ -209,14 +211,14 @@ def _wal_header(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
     ``content`` is the header of that piece, and ``mark`` is the result of ``_snapshot_record``. A final filler leads
     back to the piece's checksum.
     """
-    cluster_id = number(fields(bytes.fromhex(content.metadata)).get(2))
+    cluster_id = as_integer(decode_fields(bytes.fromhex(content.metadata)).get(2))
     metadata, raft = encode_message({1: _UNKNOWN_MEMBER_ID, 2: cluster_id}), encode_message(mark)
     first = crc32c(metadata, content.checksum)
     return b"".join(
         (
-            frame(CHECKSUM, b"", content.checksum),
-            frame(METADATA, metadata, content.checksum),
-            frame(SNAPSHOT, raft, first),
+            encode_frame(CHECKSUM, b"", content.checksum),
+            encode_frame(METADATA, metadata, content.checksum),
+            encode_frame(SNAPSHOT, raft, first),
             filler_frame(crc32c(raft, first), content.checksum),
         )
     )

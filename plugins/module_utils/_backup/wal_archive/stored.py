@@ -13,8 +13,8 @@ import typing as t
 
 from ..._core.identity import Identity
 from ..._core.lineage import Age, History, Trace, sort_newest_first
-from ..._data_directory.wal_tail import entries
-from ..snapshot.files import Snapshot, SnapshotError, plain_name, snapshots
+from ..._data_directory.wal_tail import entry_indexes_and_terms
+from ..snapshot.files import Snapshot, SnapshotError, list_local_snapshots, safe_file_name
 from ..snapshot.order import read_position
 from .pieces import Chain, Piece, chains_by_name, last_index_at, read_piece, revisions_at
 from .timeline import read_end
@@ -95,17 +95,17 @@ def list_cluster_backups(backups: str, cluster: str) -> tuple[ClusterBackups, ..
     backup under ``cluster``, as after a rename. A name with later backups belongs to a cluster that was copied with its
     IDs, and is left out.
     """
-    taken, chains = snapshots(backups), chains_by_name(backups)
+    taken, chains = list_local_snapshots(backups), chains_by_name(backups)
     history = History(snapshot.trace for snapshot in taken)
     cluster_ids = [snapshot.trace.cluster_id for snapshot in taken]
     cluster_ids += sorted(chain.cluster_id for of_name in chains.values() for chain in of_name)
     families = dict.fromkeys(frozenset(history.family([cluster_id])) for cluster_id in dict.fromkeys(cluster_ids))
     clusters = [(ids, [snapshot for snapshot in taken if snapshot.trace.cluster_id in ids]) for ids in families]
-    all_kept = [_under_any_name(plain_name(cluster), ids, own, chains) for ids, own in clusters]
+    all_kept = [_collect_backups_across_renames(safe_file_name(cluster), ids, own, chains) for ids, own in clusters]
     return tuple(kept for kept in all_kept if kept.chains or kept.snapshots)
 
 
-def _under_any_name(
+def _collect_backups_across_renames(
     name: str, ids: t.Container[str], taken: t.Sequence[Snapshot], chains: t.Mapping[str, t.Sequence[Chain]]
 ) -> ClusterBackups:
     """Return the sorted backups of one cluster under ``name`` and under the names that it had before a rename.
@@ -116,12 +116,12 @@ def _under_any_name(
     own = [(other, chain) for other, of_name in chains.items() for chain in of_name if chain.cluster_id in ids]
     spans = [(other, chain.pieces[0].until, chain.pieces[-1].until) for other, chain in own]
     # A snapshot from a WAL replay has no cluster ID. Its time is the restored point in time, not when it was created.
-    spans += [(plain_name(each.cluster), each.time if each.cluster_id else math.inf, each.time) for each in taken]
+    spans += [(safe_file_name(each.cluster), each.time if each.cluster_id else math.inf, each.time) for each in taken]
     begun = min((since for other, since, _until in spans if other == name), default=-math.inf)
     in_use = {other for other, _since, until in spans if other != name and until > begun + _RENAME_WINDOW_SECONDS}
     return _sort_backups(
         [chain for other, chain in own if other not in in_use],
-        [snapshot for snapshot in taken if plain_name(snapshot.cluster) not in in_use],
+        [snapshot for snapshot in taken if safe_file_name(snapshot.cluster) not in in_use],
     )
 
 
@@ -185,5 +185,5 @@ def _entry_term(pieces: t.Sequence[Piece], index: int) -> int:
     for piece in reversed(pieces):
         content, records = read_piece(piece.path)
         if content.first and content.first <= index:
-            return max((term for number, term in entries(records) if number == index), default=0)
+            return max((term for number, term in entry_indexes_and_terms(records) if number == index), default=0)
     return 0

@@ -40,7 +40,7 @@ def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
     """Return the chain whose last archived position is still valid in the member's WAL, if there is any."""
     for chain in sorted(own, key=lambda chain: chain.pieces[-1].last, reverse=True):
         with contextlib.suppress(SnapshotError):
-            if wal_tail.is_valid(wal_dir, wal_tail.Position(*read_content(chain.pieces[-1].path).position)):
+            if wal_tail.is_valid_position(wal_dir, wal_tail.Position(*read_content(chain.pieces[-1].path).position)):
                 return chain
     return None
 

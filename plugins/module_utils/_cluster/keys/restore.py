@@ -301,19 +301,19 @@ class Restorer:
         :param prefixes: sorted and not overlapping, as from ``distinct_prefixes``.
         :raises ClientError: the cluster does not accept writes. The restore can be repeated.
         """
-        for batch in batches(self._writes(prefixes)):
+        for batch in batches(self._plan_writes(prefixes)):
             if check_mode:
                 for write in batch:
                     self.restored.add(write)
             else:
-                self._write(batch)
+                self._apply_writes(batch)
         return self.restored
 
     def _value(self, revision: KeyRevision) -> bytes:
         """Read the value of a key's revision from the snapshot."""
         return self._database.read(revision.position, revision.size)
 
-    def _writes(self, prefixes: t.Sequence[bytes]) -> t.Iterator[Write]:
+    def _plan_writes(self, prefixes: t.Sequence[bytes]) -> t.Iterator[Write]:
         """Compare the snapshot with the cluster, and yield a write for each key under ``prefixes`` that differs.
 
         Skipped keys, and keys that will lose their lease, are counted in ``restored``.
@@ -322,10 +322,10 @@ class Restorer:
         read = reader_at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
         for difference in differences(stored, present, self._value):
-            if not self._should_skip(difference):
+            if not self._check_skip_and_count(difference):
                 yield restoring_write(difference, self._value)
 
-    def _should_skip(self, difference: Difference) -> bool:
+    def _check_skip_and_count(self, difference: Difference) -> bool:
         """Return whether a differing key must be skipped, and count the key in ``restored`` if it is a special case."""
         key, stored, present = difference
         if stored is None:
@@ -339,7 +339,7 @@ class Restorer:
             self.restored.unleased.add(key)
         return False
 
-    def _write(self, writes: t.Sequence[Write]) -> None:
+    def _apply_writes(self, writes: t.Sequence[Write]) -> None:
         """Apply the writes in one transaction, and count them in ``restored``.
 
         If the transaction is too large, or another client has changed one of the keys, split the writes in half and try
@@ -357,8 +357,8 @@ class Restorer:
             kind = self.restored.oversized
         if len(writes) > 1:
             middle = len(writes) // 2
-            self._write(writes[:middle])
-            self._write(writes[middle:])
+            self._apply_writes(writes[:middle])
+            self._apply_writes(writes[middle:])
         elif kind is self.restored.conflicts and self._is_written(writes[0]):
             self.restored.add(writes[0])
         else:

@@ -13,8 +13,8 @@ import operator
 import typing as t
 
 from ..._client.client import KeyValue
-from ..._core.model import size_text
-from ..._core.text import aligned, shortened
+from ..._core.model import format_size
+from ..._core.text import format_table, shortened
 from ..._data_directory.revisions import KeyRevision
 
 _MIN_PREFIX_SHARE = 0.05  # a prefix is reported if it takes at least this fraction of all space
@@ -122,7 +122,7 @@ class Summary:
 
         A prefix ends with a slash, and its space includes the history.
         """
-        self._forget()
+        self._drop_small_prefixes()
         return sorted(
             (
                 (prefix, usage)
@@ -160,9 +160,9 @@ class Summary:
                 self._open[-1][1].add(usage)
             self._closed[prefix] = usage
         if len(self._closed) > _MAX_FINISHED_PREFIXES:
-            self._forget()
+            self._drop_small_prefixes()
 
-    def _forget(self) -> None:
+    def _drop_small_prefixes(self) -> None:
         """Drop the finished prefixes below 5 % of the space so far. Their share can only shrink with more keys."""
         least = _MIN_PREFIX_SHARE * self.total.space
         self._closed = {prefix: usage for prefix, usage in self._closed.items() if usage.space >= least}
@@ -180,19 +180,21 @@ def format_usage(result: t.Mapping[str, t.Any]) -> str:
     history = total.get("history")
     often = [(entry["key"], f"{entry['writes']:,}") for entry in result["most_written"] if entry["writes"] > 1]
     lines = [
-        f"keys: {total['count']:,} with {size_text(total['size'])}"
-        + (f", and {size_text(history)} of history" if history is not None else ""),
+        f"keys: {total['count']:,} with {format_size(total['size'])}"
+        + (f", and {format_size(history)} of history" if history is not None else ""),
         *_prefix_table(result["prefixes"], total),
-        *_key_table("LARGEST KEYS", "SIZE", [(entry["key"], size_text(entry["size"])) for entry in result["largest"]]),
+        *_key_table(
+            "LARGEST KEYS", "SIZE", [(entry["key"], format_size(entry["size"])) for entry in result["largest"]]
+        ),
         *_key_table("MOST OFTEN WRITTEN", "WRITES", often),
         f"  leases: {result['leases']:,}, keys with a lease: {total['leased']:,}",
-        f"  file: {size_text(file['size'])}, of which a defragmentation would free {size_text(file['free'])}",
+        f"  file: {format_size(file['size'])}, of which a defragmentation would free {format_size(file['free'])}",
     ]
     if history is None:
-        lines[-1] += f", and after a compaction up to {size_text(max(file['size'] - total['size'], 0))}"
+        lines[-1] += f", and after a compaction up to {format_size(max(file['size'] - total['size'], 0))}"
         lines.append("  The history of keys is not shown, since etcd's API does not have it. Read a snapshot to see it")
     else:
-        lines[-1] += f", and after a compaction {size_text(file['free'] + history)}"
+        lines[-1] += f", and after a compaction {format_size(file['free'] + history)}"
     return "\n".join(lines)
 
 
@@ -207,7 +209,7 @@ def _prefix_table(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[
         [*(_cell(name, entry[name]) for name in shown.values()), f"{100 * _space(entry) / whole:.0f} %"]
         for entry in prefixes
     ]
-    return aligned([[*shown, "SHARE"], *rows])
+    return format_table([[*shown, "SHARE"], *rows])
 
 
 def _space(entry: t.Mapping[str, t.Any]) -> int:
@@ -219,7 +221,7 @@ def _cell(name: str, value: t.Any) -> str:
     """Format a cell in the table of prefixes: a shortened ``prefix``, a ``count`` with commas, or else a size."""
     if name == "prefix":
         return shortened(value, _NAME_COLUMNS)
-    return f"{value:,}" if name == "count" else size_text(value)
+    return f"{value:,}" if name == "count" else format_size(value)
 
 
 def _key_table(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list[str]:
@@ -228,4 +230,4 @@ def _key_table(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list
     ``title`` and ``unit`` are the column headings.
     """
     rows = [(shortened(name, _NAME_COLUMNS), number) for name, number in keys[:_MAX_SHOWN_KEYS]]
-    return aligned([(title, unit), *rows]) if rows else []
+    return format_table([(title, unit), *rows]) if rows else []

@@ -28,7 +28,7 @@ def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
     read = reader_at_one_revision([client], serializable=True)
     summary = Summary(usage_from_api(walk(read, KeyRange.of_prefix(b""))))
     free = status.db_size - status.db_size_in_use
-    return build_usage_result(summary, client.leases(), status.db_size, free, without=_SNAPSHOT_ONLY_FIELDS)
+    return build_usage_result(summary, client.count_leases(), status.db_size, free, without=_SNAPSHOT_ONLY_FIELDS)
 
 
 def _choose_client(clients: t.Sequence[Client]) -> Client:

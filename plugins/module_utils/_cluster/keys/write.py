@@ -114,7 +114,7 @@ def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool
     The result has the ``count`` of all keys, but ``deleted`` names only the first ``DELETE_BATCH_SIZE`` keys.
     """
     keys = KeyRange.of_prefix(prefix.encode())
-    page = _first_keys(clients, keys)
+    page = _read_first_batch(clients, keys)
     if page.count and not check_mode:
         _delete_in_batches(clients, keys, page)
     names = [entry.key.decode("utf-8", "replace") for entry in page.entries]
@@ -131,7 +131,7 @@ def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool
     }
 
 
-def _first_keys(clients: t.Sequence[Client], keys: KeyRange) -> KeyPage:
+def _read_first_batch(clients: t.Sequence[Client], keys: KeyRange) -> KeyPage:
     """Read the first batch of key names in the range, together with the total number of keys in the range."""
     return request_from_any(clients, lambda client: client.get_range(keys, keys_only=True, limit=DELETE_BATCH_SIZE))
 
@@ -145,7 +145,7 @@ def _delete_in_batches(clients: t.Sequence[Client], keys: KeyRange, page: KeyPag
         middle = page.entries[-1].key + b"\0"
         _delete_at_once(clients, KeyRange(keys.first, middle))
         keys = KeyRange(middle, keys.end)
-        page = _first_keys(clients, keys)
+        page = _read_first_batch(clients, keys)
     _delete_at_once(clients, keys)
 
 

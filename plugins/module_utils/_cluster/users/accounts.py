@@ -17,7 +17,7 @@ from ..._client.client import Client
 from ..._client.cluster import request_from_any
 from ..._client.gateway import AUTHENTICATION_OFF, NO_PASSWORD, WRONG_PASSWORD
 from ..._client.key_range import KeyRange
-from ..._client.keys import connected
+from ..._client.keys import open_clients
 from ..._client.transport import Connection, common_name
 from ..._core.errors import ClientError, InvalidInput, NotFound, Refused, Rejected
 from .changes import ROOT, Call, Permissions, User, role_calls, user_calls
@@ -72,7 +72,7 @@ class Accounts:
 
     def change_role(self, role: str, observed: Permissions | None, desired: Permissions | None) -> None:
         """Create, update or delete a role so that it has the desired permissions. ``None`` means no such role."""
-        self.carry_out(role_calls(role, observed, desired))
+        self.apply_calls(role_calls(role, observed, desired))
 
     def change_user(self, user: User, roles: t.Collection[str] | None, *, set_unseen: bool = False) -> bool:
         """Create or update a user and its roles.
@@ -105,13 +105,13 @@ class Accounts:
             raise InvalidInput(
                 f"{user.name} was not changed, as there is no role {', '.join(missing)}.", remedy="Create it first."
             )
-        self.carry_out(calls)
+        self.apply_calls(calls)
         return any(call.name in ("UserAdd", "UserChangePassword") for call in calls)
 
     def remove_user(self, user: str, roles: t.Collection[str] | None) -> None:
         """Delete a user. Do nothing if its current ``roles`` are ``None``, which means that it does not exist."""
         if roles is not None:
-            self.carry_out([Call("UserDelete", {"name": user})])
+            self.apply_calls([Call("UserDelete", {"name": user})])
 
     def enable(self, password: str) -> None:
         """Create the role root and the user root with this password, enable authentication, and verify the login.
@@ -124,16 +124,16 @@ class Accounts:
         permissions, roles = self.permissions_of(ROOT), self.roles_of(ROOT)
         self.change_role(ROOT, permissions, permissions or {})
         self.remove_user(ROOT, roles)
-        self.carry_out(user_calls(User(ROOT, password, roles=(ROOT,)), None, ""))
-        self.carry_out([Call("AuthEnable", {})])
+        self.apply_calls(user_calls(User(ROOT, password, roles=(ROOT,)), None, ""))
+        self.apply_calls([Call("AuthEnable", {})])
         self._verify(enabled=True)
 
     def disable(self) -> None:
         """Disable authentication, and verify that it is disabled."""
-        self.carry_out([Call("AuthDisable", {})])
+        self.apply_calls([Call("AuthDisable", {})])
         self._verify(enabled=False)
 
-    def carry_out(self, calls: t.Iterable[Call]) -> None:
+    def apply_calls(self, calls: t.Iterable[Call]) -> None:
         """Send the calls to etcd in order, and set ``changed`` if there are any. A dry run only sets ``changed``.
 
         It is not an error if the object of a call is already added, deleted or revoked.
@@ -157,7 +157,7 @@ class Accounts:
                 remedy="Something else may have changed it at the same time: run again.",
             )
 
-    def _on_any(self, request: t.Callable[[Client], _Answer]) -> _Answer:
+    def _request_from_any_server(self, request: t.Callable[[Client], _Answer]) -> _Answer:
         """Send a request to any server, starting with the last server that answered, to avoid a hung server."""
 
         def answered(client: Client) -> _Answer:
@@ -171,7 +171,7 @@ class Accounts:
     def _change(self, call: Call) -> None:
         """Send one call, and ignore the error if its object is already added, deleted or revoked."""
         try:
-            self._on_any(lambda client: client.change_auth(call.name, call.request))
+            self._request_from_any_server(lambda client: client.change_auth(call.name, call.request))
         except NotFound:
             # An earlier attempt has succeeded, but its response was lost.
             if not call.name.endswith(("Delete", "RevokeRole", "RevokePermission")):
@@ -183,7 +183,7 @@ class Accounts:
     def _read(self, call: str, request: t.Mapping[str, t.Any]) -> dict[str, t.Any] | None:
         """Return the response to a read call, or ``None`` if the user or role does not exist."""
         try:
-            return self._on_any(lambda client: client.read_auth(call, request))
+            return self._request_from_any_server(lambda client: client.read_auth(call, request))
         except NotFound as error:
             if "name not found" in error.details.get("reason", ""):
                 return None
@@ -197,7 +197,7 @@ class Accounts:
         """
         request = {"name": user, "password": password}
         try:
-            self._on_any(lambda client: client.read_auth("Authenticate", request))
+            self._request_from_any_server(lambda client: client.read_auth("Authenticate", request))
         except ClientError as error:
             reason = error.details.get("reason", "")
             outcomes = {AUTHENTICATION_OFF: "off", NO_PASSWORD: "certificate", WRONG_PASSWORD: "refused"}
@@ -228,5 +228,5 @@ def open_accounts(params: t.Mapping[str, t.Any], connection: Connection, *, dry:
 
     :raises InvalidInput: an endpoint is invalid, or no endpoint is given.
     """
-    with connected(params["endpoints"], connection, params["transport"]) as clients:
+    with open_clients(params["endpoints"], connection, params["transport"]) as clients:
         yield Accounts(clients, dry=dry, own_name=lambda: login_name(connection))

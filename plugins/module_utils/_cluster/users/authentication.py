@@ -11,7 +11,7 @@ import typing as t
 
 from ..._core.errors import InvalidInput
 from .accounts import Accounts
-from .changes import ROOT, User, parse_permissions, show_permissions
+from .changes import ROOT, User, group_permissions_by_access, parse_permissions
 
 UserDiff = t.Dict[str, t.Any]
 
@@ -105,7 +105,7 @@ def _converge_user(accounts: Accounts, listed: ListedUser) -> tuple[UserDiff | N
     name = listed.name
     desired = parse_permissions(listed.access) if listed.state == "present" else None
     roles, permissions = accounts.roles_of(name), accounts.permissions_of(name)
-    before = None if roles is None else show_permissions(permissions)
+    before = None if roles is None else group_permissions_by_access(permissions)
     if desired is None:
         accounts.remove_user(name, roles)
         accounts.change_role(name, permissions, None)
@@ -113,7 +113,7 @@ def _converge_user(accounts: Accounts, listed: ListedUser) -> tuple[UserDiff | N
     accounts.change_role(name, permissions, desired)
     user = User(name, listed.password, certificate=listed.certificate, roles=(name,))
     renewed = accounts.change_user(user, roles)
-    return before, {**show_permissions(desired), **({"login": "changed"} if renewed else {})}
+    return before, {**group_permissions_by_access(desired), **({"login": "changed"} if renewed else {})}
 
 
 def _change_password(accounts: Accounts, user: str, password: str) -> None:

@@ -56,7 +56,7 @@ def parse_permissions(keys_by_access: t.Mapping[str, t.Iterable[str] | None]) ->
     return permissions
 
 
-def show_permissions(permissions: Permissions | None) -> dict[str, list[str]]:
+def group_permissions_by_access(permissions: Permissions | None) -> dict[str, list[str]]:
     """Convert permissions to ``{access: [key range, ...]}``, with sorted ranges and without empty lists."""
     access_by_keys = permissions or {}
     shown = {

@@ -52,12 +52,12 @@ def render_raw(environment: t.Mapping[str, str]) -> str:
     return "".join(f"{key}={value}\n" for key, value in _validated_items(environment))
 
 
-def unprintable(value: str) -> bool:
+def has_unprintable_characters(value: str) -> bool:
     """Return whether a value has control characters or lone surrogates, which environment files cannot represent."""
     return any(unicodedata.category(character) in ("Cc", "Cs") for character in value)
 
 
-def too_large(key: str, value: str) -> bool:
+def is_too_large(key: str, value: str) -> bool:
     """Return whether a variable is so large that the kernel would refuse to start a process with it."""
     return len(key) + len(value.encode("utf-8", "surrogatepass")) + 2 > MAX_VARIABLE_BYTES
 
@@ -96,9 +96,9 @@ def _validated_items(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, 
                 f"{key!r} is not a valid name of an environment variable.",
                 remedy="Use only letters, digits and _, and do not start with a digit.",
             )
-        if unprintable(value):
+        if has_unprintable_characters(value):
             raise InvalidInput(f"The value of {key} contains control characters.", remedy="Remove them.")
-        if too_large(key, value):
+        if is_too_large(key, value):
             raise InvalidInput(f"The value of {key} is longer than the kernel allows (128 KiB).", remedy="Shorten it.")
         yield key, value
 

@@ -72,7 +72,7 @@ def _hide(value: str) -> _Hidden:
     return hidden
 
 
-def changes(
+def diff_environments(
     before: t.Mapping[str, str], after: t.Mapping[str, str], *, ignore: tuple[str, ...] = BOOTSTRAP
 ) -> tuple[Change, ...]:
     """Return the differences between two environments, sorted by name and with secrets hidden.

@@ -59,7 +59,7 @@ _SEPARATOR = re.compile(r"&&|\$\(|[;|`]")
 _VARIABLES = re.compile(r"(?:GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT_(?:DIR|FILE)|TZ)\Z")
 
 
-def directives(unit: str) -> dict[str, list[str]]:
+def parse_directives(unit: str) -> dict[str, list[str]]:
     """Parse a unit into the values of each directive, with one value for each assignment. Sections are merged."""
     values: dict[str, list[str]] = {}
     for line in _CONTINUED.sub(" ", unit).splitlines():
@@ -75,14 +75,14 @@ def directives(unit: str) -> dict[str, list[str]]:
     return values
 
 
-def unit_directives(unit: str) -> dict[str, list[str]]:
+def custom_unit_directives(unit: str) -> dict[str, list[str]]:
     """Return the directives of a unit that do more than run etcd, such as limits, dependencies and hooks.
 
     List values are split into words, and commands are reduced to their executables, because arguments may contain
     secrets.
     """
     found: dict[str, list[str]] = {}
-    for name, values in directives(unit).items():
+    for name, values in parse_directives(unit).items():
         if _REPLACED_DIRECTIVES.match(name):
             continue
         if name.startswith("Exec"):

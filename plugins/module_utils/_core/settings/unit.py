@@ -15,7 +15,7 @@ import typing as t
 from ..model import Change, ObservedProcess, ObservedService
 from .envfile import parse
 from .environment import UNMANAGED_VARIABLES
-from .surroundings import directives
+from .surroundings import parse_directives
 
 # A process does not show which unit started it, so this variable in its environment holds a digest of the unit.
 DIGEST = "QUORUM_CONFIG_DIGEST"
@@ -70,7 +70,7 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     """
     if not written:
         return (Change("unit", None, "written"),)
-    before, after = _directives(written), _directives(desired)
+    before, after = _joined_directives(written), _joined_directives(desired)
     changes = []
     for name in dict.fromkeys([*before, *after]):
         if name in _NOT_SHOWN and before.get(name) != after.get(name):
@@ -81,7 +81,7 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     return tuple(changes) or (Change("unit", "present order", "desired order"),)
 
 
-def _directives(unit: str) -> dict[str, str]:
+def _joined_directives(unit: str) -> dict[str, str]:
     """Return the values of each directive, joined by spaces.
 
     A Procfile entry and continuation lines count as ``ExecStart``. Comments are collected under ``comment``.
@@ -103,7 +103,7 @@ def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[
     leading ``-``, and returns the file's content or ``None``.
     """
     found: list[str] = []
-    for directive, value in [(name, value) for name, values in directives(drop_in).items() for value in values]:
+    for directive, value in [(name, value) for name, values in parse_directives(drop_in).items() for value in values]:
         words = split_words(value)
         if directive == "Environment":
             names = [word.partition("=")[0] for word in words if word.startswith(_MANAGED_PREFIXES)]
@@ -141,7 +141,7 @@ def path_on_host(unit: str, path: str) -> str:
     return path
 
 
-def is_stateless_unit(unit: str | None) -> bool:
+def is_managed_stateless_unit(unit: str | None) -> bool:
     """Return whether a unit sets ``QUORUM_CONFIG_DIGEST``, as all managed proxy and dnsmasq units do."""
     return f"Environment={DIGEST}=" in (unit or "")
 

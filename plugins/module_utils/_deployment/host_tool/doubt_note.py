@@ -12,22 +12,22 @@ from __future__ import annotations
 
 import os
 
-from ..._core.text import printable
+from ..._core.text import escape_unprintable
 from ..._machine.files import read_text, remove_file, write_atomically
 
 
-def write_doubt(service: str, invocation_id: str, reason: str, root: str = "/") -> None:
+def write_wait_reason(service: str, invocation_id: str, reason: str, root: str = "/") -> None:
     """Record why a start of the service waits, or remove the record if ``reason`` is empty.
 
     :raises OSError: the file cannot be changed.
     """
     if reason:
-        write_atomically(_path(service, root), f"{invocation_id}\n{printable(reason)}", 0o644)
+        write_atomically(_path(service, root), f"{invocation_id}\n{escape_unprintable(reason)}", 0o644)
     else:
         remove_file(_path(service, root))
 
 
-def read_doubt(service: str, invocation_id: str, root: str = "/") -> str:
+def read_wait_reason(service: str, invocation_id: str, root: str = "/") -> str:
     """Return why this start of the service waits, or an empty string if fencing does not delay it."""
     written_by, _newline, reason = read_text(_path(service, root)).partition("\n")
     return reason if written_by == invocation_id else ""

@@ -69,7 +69,7 @@ class DrainCommand:
         paths = {"python": python, "config_dir": self._config_dir, "tool": self._tool.path}
         return _SCRIPT.format(**{name: shlex.quote(path) for name, path in paths.items()})
 
-    def missing(self) -> bool:
+    def is_outdated(self) -> bool:
         """Return whether the drain command must be written again.
 
         Return false if the controller has not requested a host tool, or if this user may not read the files.

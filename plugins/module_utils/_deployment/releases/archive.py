@@ -40,7 +40,7 @@ def scratch_directory(dest: str) -> tempfile.TemporaryDirectory[str]:
     return tempfile.TemporaryDirectory(prefix=f".{os.path.basename(dest)}.", suffix=".tmp", dir=os.path.dirname(dest))
 
 
-def stale_directories(dest: str) -> list[str]:
+def list_scratch_directories(dest: str) -> list[str]:
     """Return the paths of the scratch directories for ``dest``.
 
     They are only certain to be left over from interrupted runs while the caller holds the lock, because a running
@@ -62,12 +62,12 @@ def remove_all(paths: t.Iterable[str]) -> None:
 def remove_stale(dest: str) -> None:
     """Remove the leftover scratch directories for ``dest``, unless another run holds its lock. Ignore OS errors."""
     with contextlib.suppress(OSError):
-        if stale_directories(dest):
+        if list_scratch_directories(dest):
             with file_lock(lock_path(dest), limit=0):
-                remove_all(stale_directories(dest))
+                remove_all(list_scratch_directories(dest))
 
 
-def publish(staged: str, dest: str, previous: str) -> None:
+def move_into_place(staged: str, dest: str, previous: str) -> None:
     """Sync the directory ``staged`` and rename it to ``dest``.
 
     An existing ``dest`` is first renamed to ``previous``.

@@ -14,7 +14,7 @@ import re
 import typing as t
 import urllib.parse
 
-from ..._core.address import http_parts, parse_url, url_password, without_credentials
+from ..._core.address import parse_url, split_http_url, url_password, without_credentials
 from ..._core.errors import InvalidInput, QuorumError
 from ..._core.version import Version
 from .archive import SHA256
@@ -161,7 +161,7 @@ def _is_url(source: str) -> bool:
         parts = parse_url(source)
         if parts.scheme in ("file", SCHEME):
             return not parts.netloc and os.path.isabs(parts.path)
-    return http_parts(source) is not None
+    return split_http_url(source) is not None
 
 
 def _parse_checksums(checksums: t.Mapping[str, t.Any]) -> tuple[dict[str, dict[str, str]], list[str]]:

@@ -66,7 +66,7 @@ class UrlFetcher:
         with open(path, "wb") as out:
             self._stream(url, limit=limit, write=out.write)
 
-    def find(self, url: str, *, headers: dict[str, str] | None = None) -> None:
+    def check_exists(self, url: str, *, headers: dict[str, str] | None = None) -> None:
         """Check that a file exists by opening its URL, without reading the content.
 
         :raises ReleaseError: the URL cannot be opened. ``details["missing"]`` is true if the source has no such file,
@@ -75,7 +75,7 @@ class UrlFetcher:
         try:
             answer, _length = self._open(url, headers)
         except _FETCH_ERRORS as error:
-            raise self._failed(error) from error
+            raise self._to_release_error(error) from error
         answer.close()
 
     def _stream(self, url: str, *, limit: int, write: t.Callable[[bytes], t.Any]) -> None:
@@ -92,7 +92,7 @@ class UrlFetcher:
                         raise ReleaseError(f"is larger than the limit of {limit >> 20 or 1} MiB")
                     write(data)
         except _FETCH_ERRORS as error:
-            raise self._failed(error) from error
+            raise self._to_release_error(error) from error
         if length is not None and got < length:
             raise ReleaseError(f"ended after {got} of {length} bytes")
 
@@ -125,7 +125,7 @@ class UrlFetcher:
                 url = redirect_target(url, error.headers["Location"])
         raise ReleaseError(f"redirects more than {_MAX_REDIRECTS} times")
 
-    def _failed(self, error: BaseException) -> ReleaseError:
+    def _to_release_error(self, error: BaseException) -> ReleaseError:
         """Convert an HTTP, network or file error to a ``ReleaseError`` with a short reason."""
         if isinstance(error, urllib.error.HTTPError):
             error.close()

@@ -88,8 +88,8 @@ class GoBuilder:
         """
         if version < Version(3, 5, 0):
             raise ReleaseError(f"etcd {version.line} cannot be built from the Go module proxy; use an archive")
-        installed = self._installed(workdir or "/")
-        proxies, needs = self._find_version(version, self._proxies(installed, workdir or "/"))
+        installed = self._find_installed_go(workdir or "/")
+        proxies, needs = self._find_proxies_and_go_version(version, self._proxies(installed, workdir or "/"))
         if not workdir:
             return {}
         go = self._choose_go(installed, needs, proxies, workdir)
@@ -131,7 +131,7 @@ class GoBuilder:
         except OSError as error:
             return 127, "", f"{args[0]}: {error.strerror or error}"
 
-    def _installed(self, workdir: str) -> _Go | None:
+    def _find_installed_go(self, workdir: str) -> _Go | None:
         """Return the newest Go on the PATH or in the usual directories, by running ``go version``, or ``None``."""
         toolchains: list[_Go] = []
         on_path = shutil.which("go", path=self.environ.get("PATH", os.defpath))
@@ -162,7 +162,7 @@ class GoBuilder:
             raise ReleaseError(f"GOPROXY={entries} contains no module proxy")
         return urls
 
-    def _find_version(self, version: Version, proxies: list[str]) -> tuple[list[str], Version]:
+    def _find_proxies_and_go_version(self, version: Version, proxies: list[str]) -> tuple[list[str], Version]:
         """Find the first proxy that serves the ``go.mod`` of this etcd version.
 
         Return the list of proxies from that proxy on, and the Go version that the build needs: the version in

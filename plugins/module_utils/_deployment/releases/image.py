@@ -50,7 +50,7 @@ def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: boo
     url = f"{scheme}://{host}/v2/{path}/manifests/{image.digest or image.tag}"
     headers = {"Accept": _ACCEPT_HEADER}
     try:
-        fetcher.find(url, headers=headers)
+        fetcher.check_exists(url, headers=headers)
     except ReleaseError as error:
         challenge = error.details.get("challenge", "")
         if not challenge:
@@ -62,7 +62,7 @@ def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: boo
     except (ReleaseError, ValueError, KeyError):
         return False
     try:
-        fetcher.find(url, headers={**headers, "Authorization": f"Bearer {token}"})
+        fetcher.check_exists(url, headers={**headers, "Authorization": f"Bearer {token}"})
     except (ReleaseError, ValueError) as error:
         return isinstance(error, ReleaseError) and bool(error.details.get("missing"))
     return False
@@ -222,7 +222,9 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
     message = f"No source provided the image {desired.name}: {reasons}."
     remedy = "Fix one of these sources, or set another source in etcd_image_sources."
     if reports_full_disk(reasons):
-        message = f"A disk is full: {disk_space(engine.storage() or '/', needed=_IMAGE_SPACE_BYTES)}. {message}"
+        message = (
+            f"A disk is full: {disk_space(engine.storage_directory() or '/', needed=_IMAGE_SPACE_BYTES)}. {message}"
+        )
         remedy = f"Free disk space, for example with `{engine.name} image prune`."
     raise ReleaseError(message, remedy=remedy, attempts=[attempt._asdict() for attempt in attempts])
 
@@ -305,7 +307,7 @@ def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
     code, out, problem = _call_engine(desired, engine, "pull", "--quiet", *options, source.pullable)
     if code:
         raise _SourceFailed(_pull_failure(problem or out, source, registry, engine))
-    image = engine.fetched(source)
+    image = engine.pulled_image_id(source)
     if not image:
         raise _SourceFailed(f"was pulled, but {engine.name} does not have it")
     return image
@@ -330,7 +332,7 @@ def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
         raise _SourceFailed(f"does not have the digest {desired.name.digest}")
     if not desired.version:
         return
-    version, problem = engine.version(image)
+    version, problem = engine.read_etcd_version(image)
     if not version:
         raise _SourceFailed(f"has no etcd in its PATH that runs on this machine ({_extract_reason(problem)})")
     if version != desired.version:

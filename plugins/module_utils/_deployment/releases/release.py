@@ -18,22 +18,22 @@ import stat
 import typing as t
 
 from ..._core.errors import Refused, ReleaseError
-from ..._core.model import RunCommand, size_text
+from ..._core.model import RunCommand, format_size
 from ..._core.version import Version
 from ..._machine.files import nearest_existing_directory, read_bytes, write_atomically
 from ..._machine.locks import file_lock
 from ..._machine.service_user import make_public_directory
-from ..._machine.trust import find_untrusted, is_changeable, reclaim_directory
+from ..._machine.trust import find_untrusted, is_changeable_by_others, reclaim_directory
 from .archive import (
     disk_space,
     file_sha256,
+    list_scratch_directories,
     lock_path,
-    publish,
+    move_into_place,
     remove_all,
     remove_stale,
     reports_full_disk,
     scratch_directory,
-    stale_directories,
 )
 from .desired import GO, Attempt, DesiredRelease, binary_names
 from .sources import Builder, SourceSearch, StagedRelease, not_executable_error
@@ -84,7 +84,7 @@ def installed_release(dest: str) -> Release | None:
     Verifying the checksums takes 0.1 s for the 60 MB of etcd 3.6.
     """
     try:
-        if os.geteuid() == 0 and any(is_changeable(os.path.join(dest, name)) for name in os.listdir(dest)):
+        if os.geteuid() == 0 and any(is_changeable_by_others(os.path.join(dest, name)) for name in os.listdir(dest)):
             return None  # a user who can change a binary can also change its checksum in the manifest
         release = Release(**json.loads(read_bytes(os.path.join(dest, MANIFEST))))
         version = Version.parse(release.version)
@@ -143,11 +143,11 @@ def ensure(
             if _is_desired(before, desired):
                 return InstallResult(changed=False, before=before, after=before)
             _refuse_other_files(desired.dest)
-            remove_all(stale_directories(desired.dest))
+            remove_all(list_scratch_directories(desired.dest))
             with scratch_directory(desired.dest) as scratch:
                 return _install(search.stage(scratch), desired, before, os.path.join(scratch, "previous"))
     except (ReleaseError, OSError) as error:
-        failure = error if isinstance(error, ReleaseError) else _write_error(error, desired, parent)
+        failure = error if isinstance(error, ReleaseError) else _build_install_error(error, desired, parent)
         if reports_full_disk(failure.message):
             raise ReleaseError(
                 f"A disk is full: {disk_space(parent, needed=needed)}. {failure.message}",
@@ -185,10 +185,10 @@ def describe_progress(desired: DesiredRelease) -> str:
     """Describe the size of the installation's temporary files, as ``installs etcd VERSION, SIZE so far``."""
     size = 0
     with contextlib.suppress(OSError):  # the installation renames and removes files meanwhile
-        for scratch in stale_directories(desired.dest):
+        for scratch in list_scratch_directories(desired.dest):
             for folder, _folders, files in os.walk(scratch):
                 size += sum(os.path.getsize(os.path.join(folder, name)) for name in files)
-    return f"installs etcd {desired.version}, {size_text(size)} so far"
+    return f"installs etcd {desired.version}, {format_size(size)} so far"
 
 
 def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | None, previous: str) -> InstallResult:
@@ -197,11 +197,11 @@ def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | N
     after = Release(str(desired.version), desired.arch, source, staged.checksum, staged.files)
     manifest = json.dumps(dataclasses.asdict(after), indent=2, sort_keys=True)
     write_atomically(os.path.join(staged.path, MANIFEST), f"{manifest}\n", 0o644)
-    publish(staged.path, desired.dest, previous)
+    move_into_place(staged.path, desired.dest, previous)
     return InstallResult(True, before, after, staged.attempts, staged.warnings)
 
 
-def _write_error(error: OSError, desired: DesiredRelease, parent: str) -> ReleaseError:
+def _build_install_error(error: OSError, desired: DesiredRelease, parent: str) -> ReleaseError:
     """Build the error for an ``OSError`` during the installation."""
     return ReleaseError(
         f"etcd {desired.version} cannot be installed in {desired.dest}: {error.strerror or error} "

@@ -197,13 +197,15 @@ class SourceSearch:
         except ReleaseError as error:
             if error.details.get("missing"):
                 # If the archive is missing too, report that instead of the missing checksum.
-                self._fetch_with_name(name, lambda: self._fetcher.find(f"{folder}/{name}"))
+                self._call_with_error_prefix(name, lambda: self._fetcher.check_exists(f"{folder}/{name}"))
             raise
         if not workdir:
-            self._fetch_with_name(name, lambda: self._fetcher.find(f"{folder}/{name}"))
+            self._call_with_error_prefix(name, lambda: self._fetcher.check_exists(f"{folder}/{name}"))
             self._warn_if_not_pinned(source)
             return _Fetched()
-        self._fetch_with_name(name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_MAX_ARCHIVE_BYTES))
+        self._call_with_error_prefix(
+            name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_MAX_ARCHIVE_BYTES)
+        )
         verify(archive, checksum)
         unpacked = unpack(archive, os.path.join(workdir, "unpacked"), self._top, self._names)
         self._cache_archive(archive, checksum, self._desired.cache)
@@ -211,7 +213,7 @@ class SourceSearch:
         return _Fetched(unpacked, checksum)
 
     @staticmethod
-    def _fetch_with_name(name: str, fetch: t.Callable[[], None]) -> None:
+    def _call_with_error_prefix(name: str, fetch: t.Callable[[], None]) -> None:
         """Call ``fetch``, and replace a ``ReleaseError`` with one that starts with ``name`` and has no details."""
         try:
             fetch()

@@ -12,9 +12,9 @@ import typing as t
 
 from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand
-from ..._deployment.stateless import Outcome, ServiceContext, remove, run
+from ..._deployment.stateless import Outcome, ServiceContext, ensure_running, remove
 from ..._machine.files import read_text
-from .dnsmasq import refuse_lost_members, verify_text, write_or_remove
+from .dnsmasq import refuse_removing_live_records, verify_text, write_or_remove
 
 EXECUTABLE = "/usr/sbin/dnsmasq"
 
@@ -46,7 +46,7 @@ class Dedicated:
             still queued.
         """
         previous = read_text(self._path)
-        refuse_lost_members(previous, f"{config}{hosts}", self._path)
+        refuse_removing_live_records(previous, f"{config}{hosts}", self._path)
         # A killed run leaves the last working configuration in the saved file.
         served = read_text(self._previous) or previous
         loaded, listen = f"{config}{hosts}".encode(), ("127.0.0.1", port)
@@ -60,7 +60,7 @@ class Dedicated:
             if config != previous:
                 verify_text(self._execute, self._path, config, [(EXECUTABLE, self._world.service.name)])
             # A dry run rejects an invalid unit or an unmanaged service before any file is written.
-            run(dataclasses.replace(self._world, dry=True), unit, loaded, listen, timeout=timeout)
+            ensure_running(dataclasses.replace(self._world, dry=True), unit, loaded, listen, timeout=timeout)
             accepted()
             if config != previous:
                 write_or_remove(self._previous, served)
@@ -71,7 +71,7 @@ class Dedicated:
             write_or_remove(self._path, served)
             write_or_remove(self._previous, "")
 
-        outcome = run(self._world, unit, loaded, listen, timeout=timeout, restore=restore)
+        outcome = ensure_running(self._world, unit, loaded, listen, timeout=timeout, restore=restore)
         if not self._world.dry:
             self._remove_upstream_file(served)
             write_or_remove(self._previous, "")

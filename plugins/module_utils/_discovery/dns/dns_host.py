@@ -102,7 +102,7 @@ class Host:
                 config, request.unit, request.hosts, request.port, timeout=request.timeout, accepted=write_hosts
             )
             changes.append(ContentChange(request.config_path, before, config))
-            changes.append(self._service(done))
+            changes.append(self._unit_change(done))
         if not hosts:  # nothing had to restart, or this is check mode
             write_hosts()
         own = request.resolv_conf
@@ -129,7 +129,7 @@ class Host:
         if removed.own:
             before, done = self._dedicated.remove()
             changes.append(ContentChange(self._request.config_path, before, ""))
-            changes.append(self._service(done))
+            changes.append(self._unit_change(done))
         return changes, removed.units
 
     def _report_resolver(self, outcomes: t.Mapping[str, Changed]) -> list[ContentChange]:
@@ -147,7 +147,7 @@ class Host:
             self._module.set_default_selinux_context(path, changed=False)
         return ContentChange(path, before, after)
 
-    def _service(self, done: Outcome) -> ContentChange:
+    def _unit_change(self, done: Outcome) -> ContentChange:
         """Convert the outcome for the dedicated service to a change of its unit file."""
         return ContentChange(
             f"{self._request.service}.service", done.before or "", done.after or "", bool(done.actions)

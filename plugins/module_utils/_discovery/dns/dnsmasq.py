@@ -20,7 +20,7 @@ import typing as t
 from ..._core.address import parse_ip
 from ..._core.errors import QuorumError, Refused, ServiceError
 from ..._core.model import ObservedService, RunCommand
-from ..._core.settings.unit import is_stateless_unit
+from ..._core.settings.unit import is_managed_stateless_unit
 from ..._deployment.systemd import SystemdService
 from ..._machine import process as _process
 from ..._machine.files import read_text, reporting_os_errors, write_atomically
@@ -143,7 +143,7 @@ def _forward_query(sock: socket.socket, query: bytes, client: t.Any, deadline: f
         with contextlib.suppress(OSError):
             answer = _ask(server, query)
             if answer:
-                sock.sendto(answer if len(answer) <= _MAX_UDP_BYTES else _truncated(query), client)
+                sock.sendto(answer if len(answer) <= _MAX_UDP_BYTES else _build_truncated_answer(query), client)
                 return
         time.sleep(_PAUSE_SECONDS)
 
@@ -159,7 +159,7 @@ def _ask(server: tuple[str, int], query: bytes) -> bytes:
         return answer if len(answer) == size else b""
 
 
-def _truncated(query: bytes) -> bytes:
+def _build_truncated_answer(query: bytes) -> bytes:
     """Build an empty answer with the flags QR and TC, which makes the client repeat its query over TCP."""
     return query[:2] + bytes((query[2] | 0x82, query[3])) + query[4:]
 
@@ -268,10 +268,10 @@ class Dnsmasq:
                 return Result(True, (self.service.name,))
             self._start()
             observed = self.service.observed()
-        holders = self._holders()
+        holders = self._find_port_holders()
         chosen = [candidate for candidate in self._servers(holders) if candidate.serves or _is_pending(candidate.path)]
         if not chosen:
-            self._check_free(observed, holders, listen)
+            self._check_can_install_dedicated(observed, holders, listen)
         for server in chosen:
             if not server.path:
                 raise Refused(
@@ -290,7 +290,9 @@ class Dnsmasq:
         :raises Refused: dnsmasq does not start without the file, so the file was restored.
         """
         chosen = [
-            server for server in self._servers(self._holders()) if read_text(server.path) or _is_pending(server.path)
+            server
+            for server in self._servers(self._find_port_holders())
+            if read_text(server.path) or _is_pending(server.path)
         ]
         chosen.append(Server("", (), self._default_path(), serves=False))  # dnsmasq may no longer be running
         return self._apply("", chosen, bool, check_mode)._replace(own=self._is_own())
@@ -302,13 +304,15 @@ class Dnsmasq:
 
         def addresses() -> set[str]:
             """Return the addresses on which the processes of ``unit`` currently listen on the DNS port."""
-            return {address for holder in self._holders() if holder.unit == unit for address in holder.addresses}
+            return {
+                address for holder in self._find_port_holders() if holder.unit == unit for address in holder.addresses
+            }
 
         return DnsService(unit, self._run, self._port, addresses, root=self._root)
 
     def _is_own(self) -> bool:
         """Return whether the service's unit sets ``QUORUM_CONFIG_DIGEST``, and so was installed by the role."""
-        return is_stateless_unit(self.service.unit())
+        return is_managed_stateless_unit(self.service.unit())
 
     def _default_path(self) -> str:
         """Return the path ``/etc/dnsmasq.d/quorum-etcd.conf``, below the root directory."""
@@ -323,11 +327,11 @@ class Dnsmasq:
             # a dnsmasq of libvirt or NetworkManager is not the main process of its service
             if unit and self._dns_service(unit).observed().main_pid == pid:
                 command = (program, *_process.arguments(pid, root=self._proc)[1:])
-                path = self._path(command[1:])
+                path = self._managed_file_path(command[1:])
                 servers.append(Server(unit, command, path, any(holder.pid == pid for holder in holders)))
         return servers
 
-    def _path(self, arguments: t.Sequence[str]) -> str:
+    def _managed_file_path(self, arguments: t.Sequence[str]) -> str:
         """Return the path for the managed file of a dnsmasq with these arguments, or an empty string."""
         parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
         parser.add_argument("-7", "--conf-dir", action="append", default=[])
@@ -345,7 +349,7 @@ class Dnsmasq:
                 return os.path.join(directory, f"{_NAME}{ending}")
         return ""
 
-    def _holders(self) -> list[PortHolder]:
+    def _find_port_holders(self) -> list[PortHolder]:
         """Return the processes that listen on the DNS port over TCP or UDP."""
         served = _process.listening_sockets("tcp", "udp", root=self._proc)
         sockets = {link: address for link, (address, port) in served.items() if port == self._port}
@@ -357,7 +361,9 @@ class Dnsmasq:
                 holders.append(PortHolder(pid, program, _unit(pid, self._proc), tuple(sorted(addresses))))
         return holders
 
-    def _check_free(self, observed: ObservedService, holders: t.Sequence[PortHolder], listen: t.Sequence[str]) -> None:
+    def _check_can_install_dedicated(
+        self, observed: ObservedService, holders: t.Sequence[PortHolder], listen: t.Sequence[str]
+    ) -> None:
         """Raise ``Refused`` unless a dedicated dnsmasq could listen on loopback and ``listen`` (empty means all)."""
         unit = f"{self.service.name}.service"
         if observed.main_pid or os.path.lexists(self.service.path):
@@ -395,7 +401,7 @@ class Dnsmasq:
             if text == before and not _is_pending(path):
                 continue
             if text:
-                refuse_lost_members(before, text, path)
+                refuse_removing_live_records(before, text, path)
             result = result._replace(changed=True, path=path, before=before, after=text)
             if not check_mode:
                 readers = [server for server in servers if server.path == path and server.unit]
@@ -410,7 +416,7 @@ class Dnsmasq:
             that had been restarted were restarted again.
         :raises ServiceError: a server does not start with the previous content either. The hidden file stays.
         """
-        kept = _previous(path)
+        kept = _backup_path(path)
         previous = read_text(kept if _is_pending(path) else path)
         with reporting_os_errors(kept, "written"):
             write_atomically(kept, previous, 0o644)
@@ -444,7 +450,7 @@ class Dnsmasq:
         """Start the service and wait for it. If a run was killed, restore the managed file's previous content first."""
         path = self._default_path()
         if _is_pending(path):
-            write_or_remove(path, read_text(_previous(path)))
+            write_or_remove(path, read_text(_backup_path(path)))
         since = time.time()
         self.service.start()
         self._wait(self.service, since)
@@ -459,7 +465,7 @@ class Dnsmasq:
         for _attempt in attempts(_START_TIMEOUT_SECONDS, _POLL_SECONDS):
             observed = service.observed()
             runs = observed.state == "active" and observed.main_pid not in (0, previous)
-            if runs and (not serves or any(holder.pid == observed.main_pid for holder in self._holders())):
+            if runs and (not serves or any(holder.pid == observed.main_pid for holder in self._find_port_holders())):
                 return
             if observed.state == "failed":
                 break
@@ -498,7 +504,7 @@ def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple
     :param readers: the executable and the name of each service that will read the configuration.
     :raises ServiceError: one of the executables rejects the configuration.
     """
-    unread = _hidden(path, "new")
+    unread = _hidden_path(path, "new")
     with reporting_os_errors(unread, "written"):
         write_atomically(unread, text, 0o644)
     try:
@@ -508,7 +514,7 @@ def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple
         os.unlink(unread)
 
 
-def refuse_lost_members(before: str, after: str, path: str) -> None:
+def refuse_removing_live_records(before: str, after: str, path: str) -> None:
     """Refuse a configuration change that would remove the DNS records of members that may still be running.
 
     Such members may belong to another inventory, and need the records to find each other. The peer port of each such
@@ -579,12 +585,12 @@ def _unit(pid: int, proc: str) -> str:
     return match.group(1) if match else ""
 
 
-def _previous(path: str) -> str:
+def _backup_path(path: str) -> str:
     """Return the path ``.NAME.previous`` next to a file, which holds the previous content during a change."""
-    return _hidden(path, "previous")
+    return _hidden_path(path, "previous")
 
 
-def _hidden(path: str, suffix: str) -> str:
+def _hidden_path(path: str, suffix: str) -> str:
     """Return the path ``.NAME.SUFFIX`` next to a file. dnsmasq ignores names that begin with a dot."""
     directory, name = os.path.split(path)
     return os.path.join(directory, f".{name}.{suffix}")
@@ -592,7 +598,7 @@ def _hidden(path: str, suffix: str) -> str:
 
 def _is_pending(path: str) -> bool:
     """Return whether ``.NAME.previous`` exists next to the file, which means that a change is unfinished."""
-    return bool(path) and os.path.lexists(_previous(path))
+    return bool(path) and os.path.lexists(_backup_path(path))
 
 
 def write_or_remove(path: str, text: str) -> None:

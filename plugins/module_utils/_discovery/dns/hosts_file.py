@@ -12,7 +12,7 @@ import re
 import stat
 import typing as t
 
-from ..._machine.files import reporting_os_errors, write_mounted
+from ..._machine.files import replace_or_overwrite, reporting_os_errors
 
 _MODE = 0o644
 
@@ -48,7 +48,7 @@ def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -
     if after != before and not check_mode:
         mode = stat.S_IMODE(os.stat(path).st_mode) if os.path.exists(path) else _MODE
         with reporting_os_errors(path, "written"):
-            write_mounted(path, after, mode, errors="surrogateescape")
+            replace_or_overwrite(path, after, mode, errors="surrogateescape")
     return _displayable(before), _displayable(after)
 
 

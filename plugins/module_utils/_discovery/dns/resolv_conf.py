@@ -21,9 +21,9 @@ from ..._machine.files import (
     overwrite_in_place,
     read_bytes,
     read_text,
+    replace_or_overwrite,
     reporting_os_errors,
     write_atomically,
-    write_mounted,
 )
 from ..._machine.locks import directory_lock
 from ..._machine.process import all_pids
@@ -190,9 +190,9 @@ class ResolvConf:
         self._system = system
         self._label = label
         self._root = root
-        self._path = self._at(PATH)
-        self._previous = self._at(PREVIOUS)
-        self._unfinished = self._at(UNFINISHED)
+        self._path = self._rooted_path(PATH)
+        self._previous = self._rooted_path(PREVIOUS)
+        self._unfinished = self._rooted_path(UNFINISHED)
 
     def observe(self) -> State:
         """Return the state of resolv.conf and of the saved previous file, without queries or changes."""
@@ -304,7 +304,7 @@ class ResolvConf:
                 f"{', '.join(parse(text).nameservers)}, although they have the records."
             )
             self._roll_back(state, reason)
-            if _NSS_RESOLVE.search(read_text(self._at("/etc/nsswitch.conf"))):
+            if _NSS_RESOLVE.search(read_text(self._rooted_path("/etc/nsswitch.conf"))):
                 raise NoResolution(
                     f"{reason} The entry resolve in /etc/nsswitch.conf makes programs ask systemd-resolved, which has "
                     "other nameservers. The previous resolv.conf was restored.",
@@ -399,13 +399,13 @@ class ResolvConf:
         A symbolic link is replaced by a file, and a mount point is overwritten in place.
         """
         with reporting_os_errors(PATH, "replaced"):
-            write_mounted(self._path, text, 0o644)
+            replace_or_overwrite(self._path, text, 0o644)
             self._label(self._path)
 
     def _remove(self, path: str) -> None:
         """Remove a file below the root directory, if it exists."""
         with reporting_os_errors(path, "removed"), contextlib.suppress(FileNotFoundError):
-            os.unlink(self._at(path))
+            os.unlink(self._rooted_path(path))
 
     # the owner
 
@@ -415,7 +415,7 @@ class ResolvConf:
         Return ``None`` if the collection has no such file for this program, or if the program is not installed.
         """
         override = _BY_OWNER.get(owner)
-        installed = override is not None and os.path.isdir(os.path.dirname(self._at(override.path)))
+        installed = override is not None and os.path.isdir(os.path.dirname(self._rooted_path(override.path)))
         return override if installed else None
 
     def _is_owner_overridden(self, owner: str) -> bool:
@@ -424,7 +424,7 @@ class ResolvConf:
         Also return true if the collection has no such file for the program, or the program is not installed.
         """
         override = self._override_for(owner)
-        return override is None or read_text(self._at(override.path)) == override.text
+        return override is None or read_text(self._rooted_path(override.path)) == override.text
 
     def _override_owner(self, owner: str) -> list[str]:
         """Keep ``owner`` from rewriting resolv.conf, reload that program, and return any warnings."""
@@ -432,7 +432,7 @@ class ResolvConf:
         if override is None:
             return advice_for(owner, PATH, was_link=os.path.islink(self._previous))
         with reporting_os_errors(override.path, "written"):
-            write_atomically(self._at(override.path), override.text, 0o644)
+            write_atomically(self._rooted_path(override.path), override.text, 0o644)
         if self._reload(override):
             return []
         return [f"{owner} did not load {override.path} (`{' '.join(override.reload)}` failed)."]
@@ -444,7 +444,9 @@ class ResolvConf:
         been reloaded yet.
         """
         own = self._override_for(owner) if os.path.lexists(self._unfinished) else None
-        return [override for override in OVERRIDES if override is own or os.path.exists(self._at(override.path))]
+        return [
+            override for override in OVERRIDES if override is own or os.path.exists(self._rooted_path(override.path))
+        ]
 
     def _remove_overrides(self, overrides: t.Sequence[Override]) -> None:
         """Remove the files that keep other programs from rewriting resolv.conf, and reload those programs.
@@ -468,7 +470,7 @@ class ResolvConf:
         """Return the previous nameservers on other hosts, including the servers behind systemd-resolved's stub."""
         addresses = stub_nameservers(text) or previous.nameservers
         if any(address in STUBS for address in addresses):
-            addresses += parse(read_text(self._at(_UPLINKS))).nameservers or parse(text).nameservers
+            addresses += parse(read_text(self._rooted_path(_UPLINKS))).nameservers or parse(text).nameservers
         return tuple(dict.fromkeys(filter(_is_remote_address, addresses)))
 
     def locked(self, check_mode: bool) -> t.ContextManager[None]:
@@ -478,7 +480,7 @@ class ResolvConf:
         """
         return contextlib.nullcontext() if check_mode else directory_lock(os.path.dirname(self._path))
 
-    def _at(self, path: str) -> str:
+    def _rooted_path(self, path: str) -> str:
         """Return an absolute path relocated below the root directory, which tests replace."""
         return os.path.join(self._root, path.lstrip("/"))
 
@@ -491,7 +493,7 @@ class ResolvConf:
 
         The collection's first release used ``resolv.conf.former``.
         """
-        first = self._at(FIRST_PREVIOUS)
+        first = self._rooted_path(FIRST_PREVIOUS)
         by_first = any(read_text(path).startswith(FIRST_MARK) for path in (self._path, self._previous))
         return first if by_first and os.path.lexists(first) else self._previous
 
@@ -501,12 +503,12 @@ class ResolvConf:
             return "link"
         if not os.path.exists(self._path):
             return "missing"
-        mounts = (line.split() for line in read_text(self._at("/proc/self/mounts")).splitlines())
+        mounts = (line.split() for line in read_text(self._rooted_path("/proc/self/mounts")).splitlines())
         return "mount" if any(len(words) > 1 and words[1] == PATH for words in mounts) else "file"
 
     def _is_running(self, name: str) -> bool:
         """Return whether a process with this command name is running."""
-        proc = self._at("/proc")
+        proc = self._rooted_path("/proc")
         return any(read_text(os.path.join(proc, str(pid), "comm")).strip() == name for pid in all_pids(root=proc))
 
 

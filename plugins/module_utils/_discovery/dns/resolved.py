@@ -82,15 +82,15 @@ class Resolved:
                 os.chmod(directory, 0o755)  # the service does not run as root, and root's umask may exclude others
             write_atomically(self._unfinished, verified, 0o644)
         try:
-            self._load(text, restart=was_active)
+            self._write_drop_in(text, restart=was_active)
             verify()
         except QuorumError:
-            self._load(verified, restart=was_active)
+            self._write_drop_in(verified, restart=was_active)
             os.unlink(self._unfinished)
             raise
         os.unlink(self._unfinished)
 
-    def _load(self, text: str, *, restart: bool) -> None:
+    def _write_drop_in(self, text: str, *, restart: bool) -> None:
         """Write or remove the drop-in file, and restart the service, which cannot reload before systemd 256."""
         with reporting_os_errors(DROP_IN, "written" if text else "removed"):
             if text:

@@ -21,7 +21,7 @@ from ansible.module_utils.common.respawn import has_respawned, probe_interpreter
 
 from ..._core.errors import InvalidInput, QuorumError, Refused
 from ..._machine.files import read_text
-from ..._machine.waiting import in_parallel, start_in_thread
+from ..._machine.waiting import map_in_parallel, start_in_thread
 from .records import ObservedDomain, ObservedResolver, ResolvedHost, SrvRecord, services
 from .resolv_conf_text import parse
 
@@ -48,7 +48,7 @@ _MAX_PACKET_BYTES = 65535
 Rows = t.Tuple[t.Tuple[t.Any, ...], ...]
 
 
-def use_dnspython() -> None:
+def respawn_for_dnspython() -> None:
     """Respawn the module with the system's Python if that interpreter has dnspython and the current Python does not.
 
     A respawn does not return. The distribution's dnspython package is installed only for the system's Python.
@@ -228,7 +228,7 @@ def observe(
     :param in_order: the resolvers come from this machine's resolv.conf, so each is a fallback for the earlier ones.
     """
     domain = domain.rstrip(".")
-    views = in_parallel(lambda resolver: _View(resolver, timeout).take(domain, service_name), resolvers)
+    views = map_in_parallel(lambda resolver: _View(resolver, timeout).query_records(domain, service_name), resolvers)
     whole = [view for view in views if not view.problem]
     best = next(iter(whole or [view for view in views if view.answered]), None)
     records = best.records if best is not None else []
@@ -242,7 +242,11 @@ def observe(
         records=tuple(records),
         hosts=tuple(hosts),
         resolvers=tuple(view.resolver for view in views),
-        differences=tuple(best.difference(view) for view in whole if best is not None and best.facts() != view.facts()),
+        differences=tuple(
+            best.difference(view)
+            for view in whole
+            if best is not None and best.describe_records() != view.describe_records()
+        ),
         in_order=in_order,
     )
 
@@ -265,7 +269,7 @@ class _View:
         """The resolver's address and the outcome of its queries."""
         return ObservedResolver(self._questions.address, self._questions.port, self.answered, self.problem)
 
-    def take(self, domain: str, service_name: str) -> _View:
+    def query_records(self, domain: str, service_name: str) -> _View:
         """Query etcd's SRV records and the addresses of their targets, store them, and return ``self``.
 
         A failed query sets ``problem`` instead of raising an error.
@@ -307,14 +311,14 @@ class _View:
         self.answered = True
         return answer
 
-    def facts(self) -> set[str]:
+    def describe_records(self) -> set[str]:
         """Return the records for comparing resolvers, as ``TARGET:PORT in _SERVICE`` and ``HOST is ADDRESS``."""
         facts = {f"{record.target}:{record.port} in _{record.service}" for record in self.records}
         return facts | {f"{host.name} is {address}" for host in self.hosts for address in host.dns}
 
     def difference(self, other: _View) -> str:
         """Return a sentence that lists the records that the other resolver lacks or has in addition."""
-        own, others = self.facts(), other.facts()
+        own, others = self.describe_records(), other.describe_records()
         parts = [f"lacks {', '.join(sorted(own - others))}"] if own - others else []
         parts += [f"has {', '.join(sorted(others - own))}"] if others - own else []
         return f"Resolver {other.resolver.label} differs from {self.resolver.label}: it {' and '.join(parts)}."

@@ -15,7 +15,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..._core.address import http_parts, is_loopback, parse_ip
+from ..._core.address import is_loopback, parse_ip, split_http_url
 from ..._core.errors import InvalidInput
 from .records import Expected, ObservedDomain, ResolvedHost, SrvRecord, services
 from .resolv_conf_text import STUBS
@@ -37,7 +37,7 @@ class ResolvedRecord:
     @property
     def socket(self) -> tuple[str, int]:
         """The IP address and port that etcd compares. The address is empty if the target does not resolve."""
-        return first(self.host.used), self.record.port
+        return preferred_address(self.host.used), self.record.port
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,7 +48,7 @@ class AdvertisedHost:
     addresses: tuple[str, ...]
 
 
-def first(addresses: t.Sequence[str]) -> str:
+def preferred_address(addresses: t.Sequence[str]) -> str:
     """Return the address that etcd uses: the first IPv4 address, else the first address, else an empty string."""
     return next((address for address in addresses if ":" not in address), next(iter(addresses), ""))
 
@@ -58,7 +58,7 @@ def split_url(url: str) -> tuple[str, str, int]:
 
     :raises InvalidInput: the URL is not a valid http or https URL with a port.
     """
-    parts = http_parts(url)
+    parts = split_http_url(url)
     if parts is None or not parts.hostname or parts.port is None:
         raise InvalidInput(f"{url} is not a valid peer URL.", remedy="Use https://HOST:PORT or http://HOST:PORT.")
     return parts.scheme, parts.hostname, parts.port
@@ -261,7 +261,8 @@ class DomainCheck:
             if found and not same_addresses(found, peer.addresses):
                 self.wrong_addresses.append(peer.name)
                 self.problems.append(
-                    f"{peer.name}: {peer.host} resolves to {_list(found)}{where} instead of {_list(peer.addresses)}."
+                    f"{peer.name}: {peer.host} resolves to {_join_with_commas(found)}{where} instead of "
+                    f"{_join_with_commas(peer.addresses)}."
                 )
         by_socket: dict[tuple[str, int], list[str]] = {}
         for resolved in self.servers:
@@ -270,7 +271,8 @@ class DomainCheck:
         for (address, port), names in by_socket.items():
             if len(set(names)) > 1:
                 self.problems.append(
-                    f"{_list(dict.fromkeys(names))} resolve to the same address and port: {address}, {port}."
+                    f"{_join_with_commas(dict.fromkeys(names))} resolve to the same address and port: "
+                    f"{address}, {port}."
                 )
 
     def _addresses(self, host: ResolvedHost) -> None:
@@ -283,26 +285,28 @@ class DomainCheck:
             if not host.dns:
                 self.problems.append(f"{host.name} has no address{so}.")
         elif not host.system:
-            dns = f"DNS has {_list(host.dns)}" if host.dns else "DNS has none either"
+            dns = f"DNS has {_join_with_commas(host.dns)}" if host.dns else "DNS has none either"
             self.problems.append(
                 f"{host.name} has no address on this host ({host.system_problem or 'not found'}; {dns}){so}."
             )
         elif not host.dns:
-            self.notes.append(f"{host.name} only resolves on this host, to {_list(host.system)}, but not in DNS.")
+            self.notes.append(
+                f"{host.name} only resolves on this host, to {_join_with_commas(host.system)}, but not in DNS."
+            )
         elif not same_addresses(host.system, host.dns):
             self.notes.append(
-                f"{host.name} resolves to {_list(host.system)} on this host, but to {_list(host.dns)} in DNS. Check "
-                "/etc/hosts."
+                f"{host.name} resolves to {_join_with_commas(host.system)} on this host, but to "
+                f"{_join_with_commas(host.dns)} in DNS. Check /etc/hosts."
             )
         if host.aliases:
             self.notes.append(
                 f"{host.name} is an alias of {' → '.join(host.aliases)}, which is not allowed for targets of SRV "
                 "records."
             )
-        family = [address for address in host.used if (":" in address) == (":" in first(host.used))]
+        family = [address for address in host.used if (":" in address) == (":" in preferred_address(host.used))]
         if len(family) > 1:
             self.notes.append(
-                f"{host.name} has several addresses, {_list(family)}. "
+                f"{host.name} has several addresses, {_join_with_commas(family)}. "
                 "A member only finds itself by the first one, so their order matters."
             )
 
@@ -312,7 +316,9 @@ class DomainCheck:
         if not own.addresses:
             self.problems.append(f"{host}, from this host's advertised URL {own.url}, does not resolve on this host.")
             return ""
-        matching = [resolved for resolved in self.servers if resolved.socket == (first(own.addresses), port)]
+        matching = [
+            resolved for resolved in self.servers if resolved.socket == (preferred_address(own.addresses), port)
+        ]
         right = [resolved for resolved in matching if resolved.scheme == scheme]
         if right:
             return right[0].url
@@ -323,16 +329,17 @@ class DomainCheck:
             )
         elif self.servers:
             records = "; ".join(
-                f"{resolved.record.target} is {first(resolved.host.used) or 'unknown'}, port {resolved.record.port}"
+                f"{resolved.record.target} is {preferred_address(resolved.host.used) or 'unknown'}, "
+                f"port {resolved.record.port}"
                 for resolved in self.servers
             )
             self.problems.append(
-                f"This host would not find itself: it advertises {own.url}, which is {first(own.addresses)}, "
-                f"port {port}, but the records are: {records}."
+                f"This host would not find itself: it advertises {own.url}, which is "
+                f"{preferred_address(own.addresses)}, port {port}, but the records are: {records}."
             )
         return ""
 
 
-def _list(names: t.Iterable[str]) -> str:
+def _join_with_commas(names: t.Iterable[str]) -> str:
     """Join strings with commas."""
     return ", ".join(names)

@@ -13,7 +13,7 @@ from ..._core.address import parse_ip
 from ..._core.errors import InvalidInput, QuorumError
 from ..._machine.waiting import poll_until
 from .records import Expected, ObservedDomain
-from .resolver import Resolver, nameservers, observe, system_addresses, use_dnspython
+from .resolver import Resolver, nameservers, observe, respawn_for_dnspython, system_addresses
 from .srv import AdvertisedHost, DomainCheck, ResolvedRecord, split_url
 
 POLL_INTERVAL_SECONDS = 0.5
@@ -44,7 +44,7 @@ def query_records(request: SrvRequest) -> dict[str, t.Any]:
     for address in request.resolvers or ():
         if parse_ip(address.partition("%")[0]) is None:
             raise InvalidInput(f"The resolver {address} is not an IP address.", remedy="Use its IP address.")
-    use_dnspython()
+    respawn_for_dnspython()
     system = request.resolvers is None if request.system is None else request.system
 
     def observe_once() -> dict[str, t.Any]:
@@ -60,7 +60,7 @@ def query_records(request: SrvRequest) -> dict[str, t.Any]:
         )
         return build_result(observed, DomainCheck(observed, request.expected, resolve_own_url(request, observed)))
 
-    return gather(observe_once, request.wait_timeout) if request.wait else observe_once()
+    return wait_for_correct_records(observe_once, request.wait_timeout) if request.wait else observe_once()
 
 
 def resolve_own_url(request: SrvRequest, observed: ObservedDomain) -> AdvertisedHost | None:
@@ -106,7 +106,7 @@ def build_result(observed: ObservedDomain, verdict: DomainCheck) -> dict[str, t.
     }
 
 
-def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
+def wait_for_correct_records(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
     """Poll the records for up to ``wait_timeout`` seconds until there are no problems, and return the last result.
 
     :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.

@@ -28,9 +28,9 @@ from ..._core.lineage import is_related
 from ..._core.model import ObservedFence
 from ..._data_directory.datadir import read_members
 from ..._data_directory.fence_record import PEER_URL, read_record
-from ..._data_directory.wal import identity, segments
+from ..._data_directory.wal import read_member_and_cluster_id, segments
 from ..tls.peer_connection import peer_connection
-from .probe import build_context, survey
+from .probe import build_context, query_peers
 
 _READ_ATTEMPTS = 3
 _READ_PAUSE_SECONDS = 0.1
@@ -47,12 +47,12 @@ class Inquiry:
 
     def ask_all(self, seconds: float) -> list[Answer]:
         """Return the answers of all peers, in the order of the peers. ``seconds`` limits each request."""
-        return self._in_order(survey(self.member, self.peers, self.context, seconds))
+        return self._in_order(query_peers(self.member, self.peers, self.context, seconds))
 
     def ask_until_fenced(self, seconds: float, *, asks_own_quorum: bool) -> list[Answer]:
         """Ask like ``ask_all``, but do not wait for the remaining peers once an answer fences the member."""
         answers = []
-        for answer in survey(self.member, self.peers, self.context, seconds, asks_own_quorum=asks_own_quorum):
+        for answer in query_peers(self.member, self.peers, self.context, seconds, asks_own_quorum=asks_own_quorum):
             answers.append(answer)
             if reason_to_stop(self.member, [answer]):
                 break
@@ -82,7 +82,7 @@ def prepare_inquiry(
         raise DataError(f"the other members cannot be checked: {reason.rstrip('.')}") from error
 
 
-def check(
+def observe_fencing(
     service: str,
     data_dir: str,
     wal_dir: str,
@@ -124,7 +124,7 @@ def _read_membership(
     data_dir: str, wal_dir: str, environment: t.Mapping[str, str]
 ) -> tuple[LocalMember, tuple[Peer, ...]]:
     """Return the local member and its peers, from the member list in its database and from its fence record."""
-    member_id, cluster_id = identity(wal_dir)
+    member_id, cluster_id = read_member_and_cluster_id(wal_dir)
     record, entries = read_record(data_dir), _read_members(data_dir)
     own_entry = entries.get(member_id, {})
     member = LocalMember(

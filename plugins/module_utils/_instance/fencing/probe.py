@@ -43,7 +43,7 @@ def build_context(connection: Connection) -> ssl.SSLContext:
     return context
 
 
-def survey(
+def query_peers(
     member: LocalMember,
     peers: t.Sequence[Peer],
     context: ssl.SSLContext,

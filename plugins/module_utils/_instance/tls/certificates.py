@@ -142,7 +142,7 @@ def observed_certificates(
     return tuple(
         _with_obstacle(certificate, keys.get(certificate.path, ""), owner or NOBODY)
         if certificate.path in others
-        else _with_access(certificate, keys.get(certificate.path, ""), owner)
+        else _with_permission_faults(certificate, keys.get(certificate.path, ""), owner)
         for certificate in certificates
     )
 
@@ -153,7 +153,7 @@ def _with_obstacle(certificate: ObservedCertificate, key: str, reader: Reader) -
     return dataclasses.replace(certificate, obstacle=next(filter(None, obstacles), ""))
 
 
-def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | None) -> ObservedCertificate:
+def _with_permission_faults(certificate: ObservedCertificate, key: str, reader: Reader | None) -> ObservedCertificate:
     """Add any fault in the owner or mode of a certificate that the collection manages, or of its key.
 
     A file that the server cannot read is a ``problem``, and any other deviation is ``unsafe``. The key's group is only

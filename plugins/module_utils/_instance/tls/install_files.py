@@ -11,7 +11,7 @@ import dataclasses
 import os
 import typing as t
 
-from ..._backup.schedule import report_certificates
+from ..._backup.schedule import update_certificate_metrics
 from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand
 from ..._machine.service_user import Owner
@@ -51,7 +51,7 @@ def install_files(request: FilesRequest, run: RunCommand, *, check_mode: bool) -
     current = Owner.current()
     owner = _choose_owner(request, current)
     actions = []
-    if owner.missing() and (request.keys or certificates):
+    if owner.is_missing() and (request.keys or certificates):
         actions += _create_owner(owner, request.home, run, check_mode=check_mode)
     read_only = request.read_only and not owner.unprivileged
     directory = KeyDirectory(
@@ -68,7 +68,9 @@ def install_files(request: FilesRequest, run: RunCommand, *, check_mode: bool) -
     with directory.locked(create=bool(keys or request.files)):
         if request.files and request.authorities is not None:
             directory.refuse_concurrent_changes(request.authorities, first=request.first)
-        actions += [f"correct the access to {name}" for name in directory.correct_access([*keys, *certificates])]
+        actions += [
+            f"correct the access to {name}" for name in directory.correct_owner_and_mode([*keys, *certificates])
+        ]
         texts = directory.read_certificates(request.read)
         created = directory.create_keys(request.keys)
         actions += [f"create {name}.key" for name in created]
@@ -133,4 +135,4 @@ def _write_metrics(config_dir: str, owner: Owner) -> None:
     with contextlib.suppress(OSError):  # the backup timer writes the metrics again
         # If an application owned this directory, it could otherwise choose where root writes the metrics.
         if owner.unprivileged or find_untrusted(config_dir) is None:
-            report_certificates(config_dir)
+            update_certificate_metrics(config_dir)

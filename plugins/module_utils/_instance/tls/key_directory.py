@@ -61,8 +61,8 @@ class KeyDirectory:
 
         The caller must be root.
 
-        Return the paths that another user was able to change before. Afterwards, ``correct_access`` no longer suspects
-        that another user has moved a file here.
+        Return the paths that another user was able to change before. Afterwards, ``correct_owner_and_mode`` no
+        longer suspects that another user has moved a file here.
 
         :raises Refused: one of the two directories belongs to another user than root or ``service_user``, or another
             user can change a directory above them.
@@ -122,7 +122,7 @@ class KeyDirectory:
                 remedy="Run again once it has ended.",
             )
 
-    def correct_access(self, names: t.Iterable[str]) -> list[str]:
+    def correct_owner_and_mode(self, names: t.Iterable[str]) -> list[str]:
         """Correct the owner and mode of these files, and return the names of the files that needed it.
 
         A file is replaced by a copy, because its previous owner may still have it open for writing.
@@ -133,9 +133,11 @@ class KeyDirectory:
         for name in dict.fromkeys(names):
             if not os.path.lexists(self._file(name)):
                 continue
-            with self._entry(name, "given the correct owner and mode") as path, _open_regular(path) as stream:
+            with self._pinned_file_path(name, "given the correct owner and mode") as path, _open_regular(
+                path
+            ) as stream:
                 status = os.fstat(stream.fileno())
-                if self._has_access(name, status):
+                if self._has_desired_owner_and_mode(name, status):
                     continue
                 self._refuse_disclosure(name, status)
                 changed.append(name)
@@ -151,7 +153,7 @@ class KeyDirectory:
         """
         missing = [name for name in names if not _has_content(self._file(f"{name}.key"))]
         for name in [] if self._dry else missing:
-            with self._entry(f"{name}.key", "created", create=True) as path:
+            with self._pinned_file_path(f"{name}.key", "created", create=True) as path:
                 self._create_key(path)
         return missing
 
@@ -164,7 +166,7 @@ class KeyDirectory:
         public_keys = {}
         for name in names:
             try:
-                with self._entry(f"{name}.key", "read") as path, _open_regular(path) as stream:
+                with self._pinned_file_path(f"{name}.key", "read") as path, _open_regular(path) as stream:
                     is_exposed = self._is_exposed(self._file(f"{name}.key"))
                     public_keys[name] = self._public_key(path_for_children(stream.fileno()) if is_exposed else path)
             except ServiceError as error:
@@ -180,7 +182,7 @@ class KeyDirectory:
         texts_by_name = {}
         for name in names:
             if os.path.lexists(self._file(name)):
-                with self._entry(name, "read") as path, _open_regular(path) as stream:
+                with self._pinned_file_path(name, "read") as path, _open_regular(path) as stream:
                     texts_by_name[name] = stream.read().decode("utf-8", "replace")
         return texts_by_name
 
@@ -192,7 +194,7 @@ class KeyDirectory:
         present = self.read_certificates(files)
         changed = [name for name in sorted(files) if present.get(name, "") != files[name]]
         for name in [] if self._dry else changed:
-            with self._entry(name, "written", create=True) as path:
+            with self._pinned_file_path(name, "written", create=True) as path:
                 self._install(path, files[name].encode())
         return changed
 
@@ -203,7 +205,7 @@ class KeyDirectory:
         """
         present = [name for name in names if os.path.lexists(self._file(name))]
         for name in present:
-            with self._entry(name, "removed") as path:
+            with self._pinned_file_path(name, "removed") as path:
                 if not self._dry:
                     os.unlink(path)
         return present
@@ -230,7 +232,7 @@ class KeyDirectory:
             ) from None
 
     @contextlib.contextmanager
-    def _entry(self, name: str, done: str, *, create: bool = False) -> t.Iterator[str]:
+    def _pinned_file_path(self, name: str, done: str, *, create: bool = False) -> t.Iterator[str]:
         """Yield a path to the file ``name`` whose directory no other user can redirect.
 
         An error of the operating system in the block becomes ``Refused``, with the message "... cannot be ``done``".
@@ -244,7 +246,7 @@ class KeyDirectory:
 
         A user who controls the path can move such a file or its directory here without being able to read the file.
         """
-        if self._is_reclaimed or self._owner.missing() or not self._is_exposed(os.path.dirname(self._file(name))):
+        if self._is_reclaimed or self._owner.is_missing() or not self._is_exposed(os.path.dirname(self._file(name))):
             return
         uid, gid = self._owner.ids()
         is_owners_file = uid != 0 and status.st_uid == uid
@@ -280,7 +282,7 @@ class KeyDirectory:
                     self._call([self._ssh_keygen, *kind, "-N", "", "-C", "", "-f", key])
                 self._public_key(key)  # on a full disk, openssl writes an empty file without an error
                 with _open_regular(key) as stream:
-                    self._give_access(stream.fileno(), self._key_mode)
+                    self._set_owner_and_mode(stream.fileno(), self._key_mode)
                 os.replace(key, path)
         finally:
             shutil.rmtree(private, ignore_errors=True)
@@ -311,12 +313,12 @@ class KeyDirectory:
         """Return the desired mode of a key or certificate file."""
         return self._key_mode if name.endswith(".key") else 0o644
 
-    def _has_access(self, name: str, status: os.stat_result) -> bool:
+    def _has_desired_owner_and_mode(self, name: str, status: os.stat_result) -> bool:
         """Return whether a file has the desired mode and, if this process is root, the desired owner."""
         if stat.S_IMODE(status.st_mode) != self._mode(name):
             return False
         return self._owner.unprivileged or (
-            not self._owner.missing() and (status.st_uid, status.st_gid) == self._owner.ids()
+            not self._owner.is_missing() and (status.st_uid, status.st_gid) == self._owner.ids()
         )
 
     def _install(self, path: str, content: bytes) -> None:
@@ -327,7 +329,7 @@ class KeyDirectory:
         owner = None if self._owner.unprivileged else self._owner.ids()
         write_atomically(path, content, self._mode(os.path.basename(path)), owner=owner)
 
-    def _give_access(self, descriptor: int, mode: int) -> None:
+    def _set_owner_and_mode(self, descriptor: int, mode: int) -> None:
         """Set the mode of an open file and, if this process is root, its owner. Then sync the file."""
         if not self._owner.unprivileged:
             os.fchown(descriptor, *self._owner.ids())

@@ -23,7 +23,7 @@ class Job(t.NamedTuple):
     after: frozenset[str] = frozenset()
 
 
-def start_jobs(run: RunCommand) -> dict[str, Job]:
+def list_start_jobs(run: RunCommand) -> dict[str, Job]:
     """Return the queued and running systemd jobs that start or restart a unit, by unit name."""
     listed = run(["systemctl", "list-jobs", "--no-legend", "--full"])[1]
     rows = [row for row in map(str.split, listed.splitlines()) if len(row) == 4 and row[2] in _START_JOB_TYPES]
@@ -36,7 +36,7 @@ def blocking_units(unit: str, run: RunCommand, *, desired_unit: str = "") -> tup
 
     :param desired_unit: the text of a unit file that will be installed before the start. Its ``After`` lines count too.
     """
-    jobs = start_jobs(run)
+    jobs = list_start_jobs(run)
     if not jobs:
         return ()
     desired = {name for line in _AFTER.findall(desired_unit) for name in line.split()}
@@ -58,7 +58,7 @@ def awaited_units(after: t.AbstractSet[str], jobs: t.Mapping[str, Job]) -> tuple
     return (*direct, *sorted(unit for unit in reached.difference(direct) if jobs[unit].is_running))
 
 
-def queued_text(units: t.Sequence[str]) -> str:
+def describe_awaited_units(units: t.Sequence[str]) -> str:
     """Return what a queued start waits for: the ``units`` as ``a, b``, or else a phrase that names ExecStartPre."""
     return ", ".join(units) or "the commands that its unit runs first (ExecStartPre)"
 

@@ -107,7 +107,7 @@ def _key_problem(authority: x509.Certificate) -> str:
     return ""
 
 
-def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
+def member_certificate_problem(certificate: x509.Certificate, *, connects: bool) -> str:
     """Return why clients or peers would reject a member's certificate, or an empty string if they accept it.
 
     The reason is a phrase without a subject, such as "cannot be read by etcd: ...".

@@ -38,9 +38,9 @@ class ClientCertificate:
     def validated(cls, user: str, names: t.Sequence[str], file: str, ca_file: str) -> ClientCertificate:
         """Return the certificate with normalized names.
 
-        :raises InvalidInput: see ``check``.
+        :raises InvalidInput: see ``validate_names``.
         """
-        check(user, names, file, ca_file)
+        validate_names(user, names, file, ca_file)
         return cls(user, tuple(map(certificate_name, names)), file, ca_file)
 
 
@@ -98,7 +98,7 @@ def default_names(host: str) -> list[str]:
     return [host if is_host(host) else "client"]
 
 
-def check(user: str, names: t.Iterable[str], file: str, ca_file: str) -> None:
+def validate_names(user: str, names: t.Iterable[str], file: str, ca_file: str) -> None:
     """Validate the user, the names and the file names of a client certificate."""
     if len(user.encode()) > _MAX_USER_BYTES:
         raise InvalidInput(f"user: the user name in a certificate is limited to {_MAX_USER_BYTES} bytes in UTF-8.")

@@ -19,7 +19,7 @@ import re
 import typing as t
 
 from ....module_utils._core.address import parse_ip
-from ..._desired.errors import fatal
+from ..._desired.errors import make_fatal_error
 from .acceptance import find_extension, general_name, rejected_names, signing_problem
 
 # ansible-core depends on cryptography, but tools that only read the documentation may lack it.
@@ -139,7 +139,7 @@ def _with_issuers(chain: t.Sequence[x509.Certificate]) -> list[x509.Certificate]
     """
     issuers, others = [chain[0]], list(chain[1:])
     while issuers[-1].issuer != issuers[-1].subject:
-        issuer = next((other for other in others if is_issuer(other, issuers[-1])), None)
+        issuer = next((other for other in others if is_named_as_issuer(other, issuers[-1])), None)
         if issuer is None:
             break
         issuers.append(issuer)
@@ -238,15 +238,15 @@ def load_ca(certificates: str, key: str, now: dt.datetime, *, path: str) -> Sign
     try:
         chain = read_certificates(certificates)
     except ValueError as error:
-        raise fatal("authority/no-certificate", path=path, error=error) from error
+        raise make_fatal_error("authority/no-certificate", path=path, error=error) from error
     certificate = chain[0]
     check_ca(certificate, now, path=path)
     try:
         private = _read_key(key.encode(), None)
     except (ValueError, TypeError, UnsupportedAlgorithm) as error:
-        raise fatal("authority/unreadable-key", path=path, error=error) from error
+        raise make_fatal_error("authority/unreadable-key", path=path, error=error) from error
     if _public_key_der(private.public_key()) != _public_key_der(certificate.public_key()):
-        raise fatal("authority/other-key", path=path)
+        raise make_fatal_error("authority/other-key", path=path)
     return SigningCA(certificate, private, intermediates(chain))
 
 
@@ -259,16 +259,16 @@ def check_ca(certificate: x509.Certificate, now: dt.datetime, *, path: str) -> N
     try:
         constraints = find_extension(certificate, x509.BasicConstraints)
     except ValueError as error:
-        raise fatal("authority/no-certificate", path=path, error=error) from error
+        raise make_fatal_error("authority/no-certificate", path=path, error=error) from error
     if constraints is None or not constraints.ca:
-        raise fatal("authority/none", path=path)
+        raise make_fatal_error("authority/none", path=path)
     if not_after(certificate) <= now:
-        raise fatal("authority/expired", path=path, end=not_after(certificate))
+        raise make_fatal_error("authority/expired", path=path, end=not_after(certificate))
     if not_before(certificate) > now:
-        raise fatal("authority/early", path=path, begin=not_before(certificate))
+        raise make_fatal_error("authority/early", path=path, begin=not_before(certificate))
     problem = signing_problem(certificate)
     if problem:
-        raise fatal("authority/rejected", path=path, problem=problem)
+        raise make_fatal_error("authority/rejected", path=path, problem=problem)
 
 
 def check_names(authority: x509.Certificate, names: t.Iterable[str]) -> None:
@@ -278,7 +278,7 @@ def check_names(authority: x509.Certificate, names: t.Iterable[str]) -> None:
     """
     rejected = ", ".join(rejected_names(authority, names))
     if rejected:
-        raise fatal("authority/names", name=authority.subject.rfc4514_string(), rejected=rejected)
+        raise make_fatal_error("authority/names", name=authority.subject.rfc4514_string(), rejected=rejected)
 
 
 def serialize_ca(authority: SigningCA) -> tuple[str, str]:
@@ -320,7 +320,7 @@ def replacement_reason(
     invalid = validity_problem(certificate, now)
     if invalid:
         return invalid
-    if not (is_issuer(authority, certificate) and has_issued(authority, text)):
+    if not (is_named_as_issuer(authority, certificate) and has_issued(authority, text)):
         is_kept = any(has_issued(kept, text) for kept in keeps)
         return "" if is_kept else "is from another CA"
     missing = sorted({str(parse_ip(name) or name) for name in names} - subject_alt_names(certificate))
@@ -371,7 +371,7 @@ def common_name(certificate: x509.Certificate) -> str:
     )
 
 
-def summary(text: str) -> str:
+def describe_certificates(text: str) -> str:
     """Describe each certificate in a PEM string on one line, with its subject, names, issuer and expiry date.
 
     Return an empty string if the certificates cannot be parsed.
@@ -384,7 +384,7 @@ def summary(text: str) -> str:
     )
 
 
-def is_issuer(authority: x509.Certificate, certificate: x509.Certificate) -> bool:
+def is_named_as_issuer(authority: x509.Certificate, certificate: x509.Certificate) -> bool:
     """Return whether a certificate names this CA as its issuer.
 
     The signature is not verified; ``has_issued`` does that.
@@ -457,7 +457,7 @@ def suite_algorithm(certificate: x509.Certificate) -> str:
     return "ECDSA" if isinstance(key, (ec.EllipticCurvePublicKey, ed25519.Ed25519PublicKey)) else ""
 
 
-def has_same_key(certificate: x509.Certificate, other: x509.Certificate) -> bool:
+def has_same_subject_and_key(certificate: x509.Certificate, other: x509.Certificate) -> bool:
     """Return whether two certificates have the same subject and public key, as a CA and its renewal do.
 
     The subjects are compared as bytes, because etcd finds an issuer that way and tools encode the same name

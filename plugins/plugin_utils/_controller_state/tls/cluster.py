@@ -133,7 +133,7 @@ def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:
     return data.owner if runs and spec.user and data is not None and data.group != spec.group else ""
 
 
-def _own_files(spec: MemberSpec, observed: ObservedHost) -> list[ObservedCertificate]:
+def _managed_certificate_files(spec: MemberSpec, observed: ObservedHost) -> list[ObservedCertificate]:
     """Return the observed leaf certificates and CA files that the collection has written on a host."""
     directory = certificate_directory(spec.config_dir)
     leaves = [f"{directory}/{leaf}.crt" for leaf in LEAVES]
@@ -148,14 +148,14 @@ def _keys_of_other_groups(spec: MemberSpec, observed: ObservedHost) -> list[str]
     """Return a message for each key of the collection's certificates whose group is known and is not the service's."""
     return [
         f"the key of {file.path} has the group {file.key_group}"
-        for file in _own_files(spec, observed)
+        for file in _managed_certificate_files(spec, observed)
         if spec.user and file.key_group not in ("", spec.group)
     ]
 
 
 def _unsafe_access(spec: MemberSpec, observed: ObservedHost) -> list[str]:
     """Return a message for each of the collection's certificate files, keys or directories with unsafe access."""
-    files = _own_files(spec, observed)
+    files = _managed_certificate_files(spec, observed)
     if previous_user(spec, observed):
         keys = [file for file in files if not is_ca_file(file.path) and file.key_group != spec.group]
         return [f"the group {spec.group} cannot read the key of {file.path}" for file in keys]

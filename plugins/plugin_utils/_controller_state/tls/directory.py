@@ -32,10 +32,10 @@ from ....module_utils._core.errors import InvalidInput, Refused
 from ....module_utils._instance.tls.certificates import is_pem
 from ....module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
 from ....module_utils._machine.files import list_directory_strict, sync, write_atomically
-from ..._ansible.compat import Vault, ansible_setting, is_extra_variable, is_vault_data, run_vault
+from ..._ansible.compat import Vault, ansible_setting, get_vault, is_extra_variable, is_vault_data
 from ..._ansible.inventory_dir import existing_path, locked_against_move
 from ..._ansible.team_access import access_error, make_secret_directory, secret_file_mode
-from ..._desired.errors import fatal
+from ..._desired.errors import make_fatal_error
 from ..._desired.parse import to_dict
 from ..ownership import OWNER_FILE
 from . import certificates, formats
@@ -183,12 +183,12 @@ class Directory:
         """
         trusts = {}
         for kind in KINDS:
-            own, previous = self._issuers(kind)
+            own, previous = self._read_current_and_previous(kind)
             if not own:
                 return None
-            others = self._accepted() if kind == CLIENTS else ()
+            others = self._read_accepted_cas() if kind == CLIENTS else ()
             accepted = sorted(set(map(certificates.to_pem, (*own, *previous, *others))))
-            trusts[kind] = Trust(own[0], previous, bool(self._cross(kind, previous)), "".join(accepted))
+            trusts[kind] = Trust(own[0], previous, bool(self._cross_signed_chain(kind, previous)), "".join(accepted))
         return trusts
 
     def for_clients(self) -> tuple[x509.Certificate, ...]:
@@ -196,9 +196,9 @@ class Directory:
 
         :raises InvalidInput: the client CA is missing, or a file cannot be used.
         """
-        own, previous = self._read_consistently(lambda: self._issuers(CLIENTS))
+        own, previous = self._read_consistently(lambda: self._read_current_and_previous(CLIENTS))
         if not own:
-            raise fatal("etcd_tls_dir/missing", file=self._name(f"{CLIENTS}.crt"))
+            raise make_fatal_error("etcd_tls_dir/missing", file=self._display_name(f"{CLIENTS}.crt"))
         return (*own, *previous)
 
     def authority(self, kind: str, now: dt.datetime) -> certificates.SigningCA:
@@ -218,26 +218,26 @@ class Directory:
         """
         certificate, key = self.read(f"{kind}.crt"), self.read(f"{kind}.key")
         if certificate is None or key is None:
-            missing = self._name(f"{kind}.crt" if certificate is None else f"{kind}.key")
-            raise fatal("etcd_tls_dir/unsigned", file=missing)
-        authority = certificates.load_ca(certificate, key, now, path=self._name(f"{kind}.crt"))
-        cross = self._cross(kind, self._issuers(kind)[1])
+            missing = self._display_name(f"{kind}.crt" if certificate is None else f"{kind}.key")
+            raise make_fatal_error("etcd_tls_dir/unsigned", file=missing)
+        authority = certificates.load_ca(certificate, key, now, path=self._display_name(f"{kind}.crt"))
+        cross = self._cross_signed_chain(kind, self._read_current_and_previous(kind)[1])
         return dataclasses.replace(authority, chain=(*authority.chain, *cross))
 
-    def _cross(self, kind: str, previous: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate, ...]:
+    def _cross_signed_chain(self, kind: str, previous: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate, ...]:
         """Return the cross-signed certificate of the current CA, followed by the previous CA's intermediates."""
         text = self.read(f"{kind}-cross.crt")
         if not text or not previous or not certificates.can_cross_sign(previous):
             return ()
-        return (*self._certificates(f"{kind}-cross.crt", text), *certificates.intermediates(previous))
+        return (*self._parse_certificates(f"{kind}-cross.crt", text), *certificates.intermediates(previous))
 
-    def _issuers(self, kind: str) -> tuple[tuple[x509.Certificate, ...], ...]:
+    def _read_current_and_previous(self, kind: str) -> tuple[tuple[x509.Certificate, ...], ...]:
         """Return two tuples: the certificates in ``KIND.crt`` (the current CA) and in ``previous-KIND.crt``."""
         text, before = self.read(f"{kind}.crt"), self.read(f"previous-{kind}.crt")
         if text is None:
             return (), ()
-        previous = self._certificates(f"previous-{kind}.crt", before) if before else ()
-        return self._certificates(f"{kind}.crt", text), previous
+        previous = self._parse_certificates(f"previous-{kind}.crt", before) if before else ()
+        return self._parse_certificates(f"{kind}.crt", text), previous
 
     # --- changes ---
 
@@ -257,7 +257,7 @@ class Directory:
         """
         names = [f"{prefix}{kind}{ending}" for kind in KINDS for prefix, ending in _FILES]
         texts = {name: self.read(name) for name in names}
-        accepted = "".join(map(certificates.to_pem, self._accepted()))
+        accepted = "".join(map(certificates.to_pem, self._read_accepted_cas()))
         after = {**texts, "accepted": accepted, **self._changed_texts(update, now)}
         return Directory(self.path, self._vault, {name: text for name, text in after.items() if text})
 
@@ -289,7 +289,7 @@ class Directory:
 
     def _read_plaintext_keys(self) -> dict[str, str]:
         """Return the CA keys that are not encrypted, by file name."""
-        names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._data(name) or b"")]
+        names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._read_bytes(name) or b"")]
         return {name: text for name in names for text in [self.read(name)] if text}
 
     def copy_to(self, path: str, owner: str) -> None:
@@ -310,7 +310,7 @@ class Directory:
 
     def needs_renewal(self, trusts: Trusts, now: dt.datetime) -> bool:
         """Return whether a self-signed CA is past half of its lifetime. CAs in memory are never renewed."""
-        return not self._given and any(self._is_old(trust.authority, now) for trust in trusts.values())
+        return not self._given and any(self._is_due_for_renewal(trust.authority, now) for trust in trusts.values())
 
     def write(self, name: str, text: str) -> bool:
         """Write a file in the directory unless it already has this content, and return whether it was written.
@@ -319,13 +319,13 @@ class Directory:
 
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
-        if self._data(name) == text.encode():
+        if self._read_bytes(name) == text.encode():
             return False
         with self._locked():
             write_atomically(os.path.join(self.path, name), text, self._file_mode(name))
         return True
 
-    def write_plainly(self, name: str) -> None:
+    def rewrite_as_pem(self, name: str) -> None:
         """Rewrite a certificate file as plain PEM if etcdctl cannot read its format, unless it is vault-encrypted.
 
         :raises InvalidInput: the file is missing, or has no certificate that can be parsed.
@@ -340,10 +340,10 @@ class Directory:
 
     def _convert_to_pem(self, name: str) -> str:
         """Return a certificate file as plain PEM, or an empty string if the file is already PEM or is encrypted."""
-        text = (self._data(name) or b"").decode("utf-8", errors="replace")
+        text = (self._read_bytes(name) or b"").decode("utf-8", errors="replace")
         if is_pem(text) or is_vault_data(text):
             return ""
-        return "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or "")))
+        return "".join(map(certificates.to_pem, self._parse_certificates(name, self.read(name) or "")))
 
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
         """Return the new content of each file that an update changes, with ``None`` for a file to remove."""
@@ -353,7 +353,7 @@ class Directory:
             changing = self.read(f"previous-{kind}.crt") is not None
             if kind == PEERS and before is None and self._has_issued(update.former_peer):
                 texts.update(self._authority_texts(PEERS, self._authority(CLIENTS, now)))
-                issuers = certificates.intermediates(self._issuers(CLIENTS)[0])
+                issuers = certificates.intermediates(self._read_current_and_previous(CLIENTS)[0])
                 if issuers:
                     texts[f"{PEERS}.crt"] = "".join(map(certificates.to_pem, issuers))
             elif update.adopt and before is not None:
@@ -362,7 +362,7 @@ class Directory:
                 texts.update(
                     self._new_authority_texts(kind, before or update.trusted.get(kind, ""), update.cluster, now)
                 )
-            elif self._is_old(self._certificates(f"{kind}.crt", before)[0], now):
+            elif self._is_due_for_renewal(self._parse_certificates(f"{kind}.crt", before)[0], now):
                 texts.update(self._renewed_texts(kind, now))
         if update.forget and self.read(f"previous-{PEERS}.crt") is not None:
             texts.update({f"previous-{PEERS}.crt": None, f"{PEERS}-cross.crt": None})
@@ -373,7 +373,7 @@ class Directory:
 
     def _has_issued(self, certificate: str) -> bool:
         """Return whether the client CA has issued this PEM certificate."""
-        own = self._issuers(CLIENTS)[0]
+        own = self._read_current_and_previous(CLIENTS)[0]
         return bool(own) and certificates.has_issued(own[0], certificate)
 
     def _new_authority_texts(self, kind: str, before: str, cluster: str, now: dt.datetime) -> dict[str, str | None]:
@@ -397,12 +397,12 @@ class Directory:
 
         The key and other CAs in the file are kept.
         """
-        others = self._issuers(kind)[0][1:]
+        others = self._read_current_and_previous(kind)[0][1:]
         renewed = certificates.renew_ca(self._authority(kind, now), now)
         return {f"{kind}.crt": "".join(map(certificates.to_pem, (renewed.certificate, *others)))}
 
     @staticmethod
-    def _is_old(authority: x509.Certificate, now: dt.datetime) -> bool:
+    def _is_due_for_renewal(authority: x509.Certificate, now: dt.datetime) -> bool:
         """Return whether a self-signed CA is past half of its lifetime.
 
         An intermediate CA never counts as old, because only its issuer can renew it.
@@ -505,9 +505,9 @@ class Directory:
             An ``OSError`` inside the context is converted too.
         """
         if self._given:
-            raise fatal("etcd_tls_authorities", Refused)
+            raise make_fatal_error("etcd_tls_authorities", Refused)
         if not self.is_kept:
-            raise fatal("etcd_tls_dir/lost", Refused, path=self.path)
+            raise make_fatal_error("etcd_tls_dir/lost", Refused, path=self.path)
         try:
             with contextlib.ExitStack() as stack:
                 path = stack.enter_context(locked_against_move(self._path))
@@ -520,7 +520,9 @@ class Directory:
                     self._move_into_place()
                 yield
         except OSError as error:
-            raise fatal("etcd_tls_dir/read-only", Refused, path=self.path, error=error.strerror or error) from error
+            raise make_fatal_error(
+                "etcd_tls_dir/read-only", Refused, path=self.path, error=error.strerror or error
+            ) from error
 
     def read(self, name: str) -> str | None:
         """Return a file's content, decrypted and with binary certificates converted to PEM.
@@ -529,15 +531,15 @@ class Directory:
 
         :raises InvalidInput: the file cannot be read or decrypted.
         """
-        data = self._data(name)
+        data = self._read_bytes(name)
         if not data:
             return None
         try:
             return formats.to_text(self._vault.decrypt(data) if is_vault_data(data) else data)
         except AnsibleError as error:
-            raise fatal("etcd_tls_dir/encrypted", file=self._name(name)) from error
+            raise make_fatal_error("etcd_tls_dir/encrypted", file=self._display_name(name)) from error
 
-    def _data(self, name: str) -> bytes | None:
+    def _read_bytes(self, name: str) -> bytes | None:
         """Return a file's raw bytes, without decryption, or ``None`` if the file is missing.
 
         :raises InvalidInput: the file cannot be read.
@@ -554,12 +556,14 @@ class Directory:
         except PermissionError:
             raise access_error(os.path.join(self.path, name)) from None
         except OSError as error:
-            raise InvalidInput(f"{self._name(name)} cannot be read: {error.strerror or error}.") from error
+            raise InvalidInput(f"{self._display_name(name)} cannot be read: {error.strerror or error}.") from error
 
-    def _accepted(self) -> t.Iterator[x509.Certificate]:
+    def _read_accepted_cas(self) -> t.Iterator[x509.Certificate]:
         """Yield the certificates of the additional client CAs in ``accepted/``."""
         if self._given:
-            yield from self._certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
+            yield from (
+                self._parse_certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
+            )
             return
         path = os.path.join(self.path, "accepted")
         try:
@@ -568,16 +572,16 @@ class Directory:
             raise access_error(path) from None
         for name in names:
             if name.lower().endswith(_CERTIFICATE_SUFFIXES):
-                yield from self._certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
+                yield from self._parse_certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
 
-    def _certificates(self, name: str, text: str) -> tuple[x509.Certificate, ...]:
+    def _parse_certificates(self, name: str, text: str) -> tuple[x509.Certificate, ...]:
         """Parse the PEM content of the file ``name``, and raise ``InvalidInput`` if that fails."""
         try:
             return certificates.read_certificates(text)
         except ValueError as error:
-            raise fatal("authority/no-certificate", path=self._name(name), error=error) from error
+            raise make_fatal_error("authority/no-certificate", path=self._display_name(name), error=error) from error
 
-    def _name(self, name: str) -> str:
+    def _display_name(self, name: str) -> str:
         """Return how messages refer to a file: its path, or ``NAME in etcd_tls_authorities`` for CAs in memory."""
         return f"{name} in etcd_tls_authorities" if self._given else os.path.join(self.path, name)
 
@@ -603,4 +607,4 @@ def open_ca_directory(loader: DataLoader, templar: t.Any, variables: t.Mapping[s
     except ValueError:
         raise InvalidInput(f"{name} is not a dictionary.") from None  # a YAML error would quote the private keys
     is_chosen = is_extra_variable(loader, "etcd_tls_dir")
-    return Directory(path, run_vault(loader), texts, is_chosen=is_chosen)
+    return Directory(path, get_vault(loader), texts, is_chosen=is_chosen)

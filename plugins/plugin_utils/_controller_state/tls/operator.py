@@ -12,7 +12,7 @@ import os
 import shlex
 import typing as t
 
-from ....module_utils._core.address import bracketed, http_parts
+from ....module_utils._core.address import bracketed, split_http_url
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import Desired
 from ..._desired.variables import MemberSpec
@@ -47,7 +47,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
             directory.write(".gitignore", f"{_NAME}.*\n{ENVIRONMENT}\n.new*\n")
             directory.write(f"{_NAME}.key", private)
             directory.write(f"{_NAME}.crt", signed)
-    directory.write_plainly(f"{CLIENTS}.crt")
+    directory.rewrite_as_pem(f"{CLIENTS}.crt")
     authorities = f"{CLIENTS}.crt"
     if trust.uncrossed:  # the servers still have certificates from the previous CA
         authorities = f"{_NAME}.ca.crt"
@@ -70,7 +70,7 @@ def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[De
     replaced by the first IP address of its DNS records, if there is one, because only these servers can resolve the
     name.
     """
-    served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
+    served = {spec.host: spec.dns_record_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
     for member in desired:
         address = next(iter(served.get(member.host, ())), "")
         yield from (_replace_host(url, address) if address else url for url in member.client_urls)
@@ -78,7 +78,7 @@ def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[De
 
 def _replace_host(url: str, address: str) -> str:
     """Return an http or https URL with an IP address instead of its host."""
-    parts = http_parts(url)
+    parts = split_http_url(url)
     if parts is None:
         return url
     port = f":{parts.port}" if parts.port else ""

@@ -12,12 +12,12 @@ import typing as t
 from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.model import ObservedCertificate, ObservedHost, ValidationError
 from ....module_utils._core.settings.flags import variable_for_flag
-from ..._desired.errors import invalid
+from ..._desired.errors import make_validation_error
 from ..._desired.member import desired_member
 from ..._desired.tls import server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs
 from . import certificates
-from .acceptance import member_problem, parsing_problem
+from .acceptance import member_certificate_problem, parsing_problem
 from .cipher_suites import check_cipher_suites
 
 EXPIRY_WARNING_PERIOD = dt.timedelta(days=30)
@@ -91,7 +91,9 @@ def _unreadable_file_errors(
             if environment.get(variable) == certificate.path and (is_adopted or uses.get(variable) != certificate.path):
                 create = "" if observed.user else f"Create the system user {spec.user}, which does not exist yet. "
                 subject, values = f"{spec.host}: etcd_settings: {name}", {"create": create, "user": spec.user}
-                yield invalid("obstacle", subject, path=certificate.path, reason=certificate.obstacle, **values)
+                yield make_validation_error(
+                    "obstacle", subject, path=certificate.path, reason=certificate.obstacle, **values
+                )
                 break
 
 
@@ -133,13 +135,15 @@ def _certificate_problem(
     missing = [name for name in names if not matches_certificate_name(name, own_names)]
     if missing:
         return f"is not valid for {', '.join(missing)}"
-    rejected = member_problem(certificate, connects=connects)
+    rejected = member_certificate_problem(certificate, connects=connects)
     if rejected:
         return rejected
     unread = next(filter(None, map(parsing_problem, trusted)), "")
     if unread and authorities:
         return f"is verified with {authorities.path}, which has a certificate that etcd cannot read: {unread}"
-    if trusted and not any(certificates.is_issuer(other, leaf) for other in trusted for leaf in (certificate, *chain)):
+    if trusted and not any(
+        certificates.is_named_as_issuer(other, leaf) for other in trusted for leaf in (certificate, *chain)
+    ):
         return f"was not issued by a CA in {authorities.path if authorities else ''}"
     return ""
 

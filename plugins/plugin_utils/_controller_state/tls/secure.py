@@ -33,7 +33,7 @@ from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
 from .evidence import TrustedFile, majority_cas, trusted_files
 from .names import Names, certificate_names
 from .own import EXPIRY_WARNING_PERIOD, matches_certificate_name
-from .unmanaged import refuse_rejected_certificates, refuse_split_pairs, unmanaged_certificates
+from .unmanaged import refuse_overwriting_certificate_without_key, refuse_rejected_certificates, unmanaged_certificates
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,7 +57,7 @@ class Secured:
     client_ca: ClientCaChange = dataclasses.field(default_factory=ClientCaChange)
 
 
-def secure(
+def plan_cluster_tls(
     specs: Specs,
     observed: ObservedHosts,
     change: TlsChange,
@@ -131,12 +131,12 @@ def _plan_tls(
     is_unknown = _has_unknown_cas(trusted, trusts) or (trusted and trusts is None)
     if is_unknown and not adopts and not is_explained and (trusts is not None or not new_authority):
         _refuse_missing_ca("the members accept", trusts, directory, refusals)
-    if not new_authority and not trusted and is_begun_elsewhere(specs, observed, trusts):
+    if not new_authority and not trusted and is_begun_with_other_cas(specs, observed, trusts):
         _refuse_missing_ca("the hosts have the files of", trusts, directory, refusals)
     is_trusted = trusts is not None and all(trusted_everywhere(kind, specs, observed, trusts) for kind in KINDS)
     is_changing = trusts is not None and any(trust.previous for trust in trusts.values())
     former = tuple(unmanaged_certificates(specs, observed))
-    refuse_split_pairs(specs, former, refusals)
+    refuse_overwriting_certificate_without_key(specs, former, refusals)
     update = Update(
         cluster,
         replace=new_authority and bool(trusted) and (trusts is None or (is_trusted and not is_changing)),
@@ -151,7 +151,7 @@ def _plan_tls(
         directory_after = directory.preview(update, now)
         trusts = directory_after.trusts() or {}
     taken_over = _copied_ca_names(update, trusts_before, trusts)
-    _refuse_required_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
+    _refuse_disallowed_peer_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
     refuse_rejected_certificates(former, trusts, directory.path, refusals)
     _refuse_early_joins(specs, observed, trusts, refusals)
     may_drop_peer_ca = complete and not has_lost_members
@@ -196,7 +196,7 @@ def _plan_tls(
     return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes, client_ca)
 
 
-def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
+def is_begun_with_other_cas(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
     """Return whether another run has started to create the cluster with CAs that are not in ``trusts``.
 
     Concurrent runs may each have written their CAs to some of the hosts, and then no run starts a server. The run whose
@@ -221,7 +221,9 @@ def _ca_files_on_host(spec: MemberSpec, observed: ObservedHost) -> dict[str, str
     }
 
 
-def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]) -> dict[str, t.Any]:
+def certificate_files_options(
+    spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]
+) -> dict[str, t.Any]:
     """Return the options of the module ``certificate_files`` for one host, including the unused CA files to remove.
 
     Nothing is removed while the host has files for a rollback or runs a proxy. A proxy switches to new files last, and
@@ -310,7 +312,7 @@ def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, r
         refusals.refuse("authority-missing/join", ", ".join(joining))
 
 
-def _refuse_required_names(
+def _refuse_disallowed_peer_names(
     specs: Specs, observed: ObservedHosts, names: t.Mapping[str, Names], refusals: Refusals
 ) -> None:
     """Refuse the run if new peer certificates would fail ``peer-cert-allowed-cn`` or ``peer-cert-allowed-hostname``.
@@ -414,6 +416,6 @@ def _check_cas_known(text: str, trusts: Trusts | None) -> list[bool]:
         certificate for trust in (trusts or {}).values() for certificate in certificates.read_certificates(trust.text)
     ]
     return [
-        any(certificates.has_same_key(certificate, other) for other in trusted)
+        any(certificates.has_same_subject_and_key(certificate, other) for other in trusted)
         for certificate in certificates.read_certificates(text)
     ]

@@ -21,12 +21,12 @@ from ....module_utils._core.identity import Identity
 from ..ownership import (
     assign_directory,
     directory_of_copy,
-    free_directory,
-    is_default,
-    own_directory,
+    find_cluster_directory,
+    is_default_directory,
     read_directory,
     read_owner,
     render_owner,
+    unused_sibling_directory,
 )
 from ..ownership_evidence import NamedCluster, belongs_to_other_inventory
 from . import certificates
@@ -90,7 +90,7 @@ def find_ca_directory(
         path = os.path.abspath(os.path.expanduser(path))
     note_on = functools.partial(_new_machines_note, cluster=cluster, restored=restored, open_directory=open_directory)
     known_to_members = [certificate for text in accepted for certificate in certificates.read_certificates(text)]
-    owner = read_owner(path) if is_default(path, cluster) else None
+    owner = read_owner(path) if is_default_directory(path, cluster) else None
     if directory.is_chosen and not (owner and belongs_to_other_inventory(cluster, read_directory(path))):
         if not check_mode:
             assign_directory(path, cluster)
@@ -118,7 +118,7 @@ def find_ca_directory(
 
     if is_copy and not directory.is_chosen and not cluster.ids:
         return ClusterCADirectory(directory_of_copy(path, cluster, is_used))
-    target, shared = own_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
+    target, shared = find_cluster_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
     if target == path:
         return ClusterCADirectory(path, note=note_on(path))
     if shared and not check_mode:
@@ -142,7 +142,7 @@ def _check_shared_ca(
     if theirs is None or not certificates.is_generated(theirs.authority):
         return False, ""
     other = f"the cluster with {owner}" if owner else "another cluster"
-    replaces = present is not None and certificates.has_same_key(present.authority, theirs.authority)
+    replaces = present is not None and certificates.has_same_subject_and_key(present.authority, theirs.authority)
     if replaces or (present is not None and _contains_ca(present.previous, theirs)):
         return replaces, (
             f"{path} was shared with {other}. This cluster now has its own CAs in {target}, and all existing "
@@ -164,14 +164,14 @@ def _new_machines_note(
 
     :param restored: the cluster whose snapshot is being restored, or ``None`` if the run restores nothing.
     """
-    if cluster.ids or not is_default(path, cluster):
+    if cluster.ids or not is_default_directory(path, cluster):
         return ""
     if _client_trust(open_directory(path)) is None:
         return _NEW_CAS_NOTE.format(path=path) if restored else ""
     owner = read_owner(path)
     if owner is None or cluster.shares_address(owner):
         return ""
-    return _SUCCESSOR_NOTE.format(owner=owner, free=shlex.quote(free_directory(path)))
+    return _SUCCESSOR_NOTE.format(owner=owner, free=shlex.quote(unused_sibling_directory(path)))
 
 
 def _client_trust(directory: Directory) -> Trust | None:
@@ -184,4 +184,4 @@ def _client_trust(directory: Directory) -> Trust | None:
 def _contains_ca(authorities: t.Iterable[t.Any], trust: Trust) -> bool:
     """Return whether ``authorities`` includes the current or the previous CA of ``trust``, by subject and key."""
     own = (trust.authority, *trust.previous)
-    return any(certificates.has_same_key(authority, other) for authority in authorities for other in own)
+    return any(certificates.has_same_subject_and_key(authority, other) for authority in authorities for other in own)

@@ -64,7 +64,9 @@ def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[
                 yield UnmanagedCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted)
 
 
-def refuse_split_pairs(specs: Specs, former: t.Sequence[UnmanagedCertificate], refusals: Refusals) -> None:
+def refuse_overwriting_certificate_without_key(
+    specs: Specs, former: t.Sequence[UnmanagedCertificate], refusals: Refusals
+) -> None:
     """Refuse the run if it would overwrite a certificate that is in use, but not the matching key.
 
     etcd reads both files for each connection, so the server would stop accepting connections.
@@ -107,7 +109,7 @@ def refuse_rejected_certificates(
             issued.setdefault(certificates.issuer_name(certificate.text), []).append(certificate)
         elif certificate.kind == CLIENTS and not _includes_all_cas(trusts[CLIENTS], certificate.trusted):
             accepted.setdefault(certificate.trusted_path, {})[certificate.host] = None
-        elif certificate.kind == PEERS and not _is_accepted(trusts[PEERS], certificate.trusted):
+        elif certificate.kind == PEERS and not _accepts_current_ca(trusts[PEERS], certificate.trusted):
             unfounded.setdefault(certificate.trusted_path, {})[certificate.host] = None
     for path, rejecting in unfounded.items():
         refusals.add(
@@ -129,7 +131,7 @@ def refuse_rejected_certificates(
     refusals.raise_if_any()
 
 
-def _is_accepted(trust: Trust, text: str) -> bool:
+def _accepts_current_ca(trust: Trust, text: str) -> bool:
     """Return whether a member that trusts the CAs in a PEM string accepts certificates from the current CA.
 
     If the string has no parsable CA, the result is true.
@@ -139,7 +141,8 @@ def _is_accepted(trust: Trust, text: str) -> bool:
         return True
     chain = certificates.intermediates((trust.authority, *certificates.read_certificates(trust.text)))
     return any(
-        certificates.has_same_key(accepted, authority) or certificates.is_issuer(accepted, authority)
+        certificates.has_same_subject_and_key(accepted, authority)
+        or certificates.is_named_as_issuer(accepted, authority)
         for accepted in before
         for authority in (trust.authority, *chain)
     )
@@ -153,4 +156,4 @@ def _includes_all_cas(trust: Trust, text: str) -> bool:
     before, after = map(certificates.readable_certificates, (text, trust.text))
     if not before:
         return not text
-    return all(any(certificates.has_same_key(authority, other) for other in after) for authority in before)
+    return all(any(certificates.has_same_subject_and_key(authority, other) for other in after) for authority in before)

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ....module_utils._core.version import Version
-from .settings import GATE_OF, Settings, format_value, gates, in_range, names, setting
+from .settings import GATE_OF, Settings, find_setting, format_value, gates, in_range, setting_names
 from .settings_table import CHOICES, REPLACED_BY
 
 _GATES = "feature-gates"
@@ -20,15 +20,17 @@ def translate_settings(version: Version, settings: Settings) -> dict[str, object
     """
     named: dict[str, object] = {}
     for name, value in settings.items():
-        described = setting(name)
+        described = find_setting(name)
         if name == _GATES and value is not None:
             named.update(_translate_feature_gates(version, format_value(name, value)))
-        elif described is None or described.known(version):
+        elif described is None or described.exists_in(version):
             since, until = CHOICES.get(name, {}).get(str(value), ("", ""))
             if in_range(since, until, version):
                 named[name] = value
         else:
-            former = (old for old, successor in REPLACED_BY.items() if successor == name and old in names(version))
+            former = (
+                old for old, successor in REPLACED_BY.items() if successor == name and old in setting_names(version)
+            )
             named.update({old: value for old in former if old not in settings})
     return named
 
@@ -40,5 +42,5 @@ def _translate_feature_gates(version: Version, text: str) -> dict[str, object]:
     switches = [item.partition("=") for item in items if item not in kept]
     gone = {gate: value.lower() == "true" for gate, _equals, value in switches}
     named: dict[str, object] = {_GATES: ",".join(kept)} if kept else {}
-    named.update({old: gone[gate] for old, gate in GATE_OF.items() if gate in gone and old in names(version)})
+    named.update({old: gone[gate] for old, gate in GATE_OF.items() if gate in gone and old in setting_names(version)})
     return named

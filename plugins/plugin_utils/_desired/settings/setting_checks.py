@@ -17,21 +17,21 @@ import typing as t
 
 from ....module_utils._core.address import parse_ip, parse_url
 from ....module_utils._core.model import ValidationError
-from ....module_utils._core.settings.envfile import too_large, unprintable
+from ....module_utils._core.settings.envfile import has_unprintable_characters, is_too_large
 from ....module_utils._core.version import Version
 from . import settings_table as table
 from .settings import (
     describe_replacement,
     duration_seconds,
     environment_variable,
+    find_setting,
     first_release,
     format_nanoseconds,
     format_value,
     gates,
     in_range,
     minor_version,
-    names,
-    setting,
+    setting_names,
 )
 
 # Settings that other variables control, and what to use instead.
@@ -77,14 +77,14 @@ def check_setting(name: object, value: object, version: Version) -> list[Validat
 
 def _check_name(name: str, value: object, version: Version) -> ValidationError | None:
     """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``."""
-    described = setting(name)
+    described = find_setting(name)
     if described is None:
         return _unknown_name(name, version)
-    if name in RESERVED_SETTINGS and not (name == "proxy" and (value == "off" or not described.known(version))):
+    if name in RESERVED_SETTINGS and not (name == "proxy" and (value == "off" or not described.exists_in(version))):
         return ValidationError(name, "cannot be set here.", RESERVED_SETTINGS[name])
     if name.startswith("discovery"):
         return ValidationError(name, "cannot be set here.", _DISCOVERY_REMEDY)
-    if value is None or described.known(version):
+    if value is None or described.exists_in(version):
         return None
     if described.until and minor_version(described.until) < (version.major, version.minor):
         gone = minor_version(described.until)
@@ -93,7 +93,7 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
             name, f"was removed in {gone[0]}.{gone[1] + 1}." + (f" {described.note}" if described.note else ""), remedy
         )
     needed = first_release(described.since, version)
-    previous = [old for old, new in table.REPLACED_BY.items() if new == name and old in names(version)]
+    previous = [old for old, new in table.REPLACED_BY.items() if new == name and old in setting_names(version)]
     return ValidationError(
         name,
         f"needs etcd {needed} or newer, but {version} is desired.",
@@ -109,7 +109,7 @@ def _unknown_name(name: str, version: Version) -> ValidationError:
             return ValidationError(
                 name, "is not the name of a setting.", f"Use {spelling}, the flag's name without leading dashes."
             )
-    near = difflib.get_close_matches(plain, names(version), n=1) or difflib.get_close_matches(
+    near = difflib.get_close_matches(plain, setting_names(version), n=1) or difflib.get_close_matches(
         plain, table.SETTINGS, n=1
     )
     return ValidationError(
@@ -125,9 +125,9 @@ def _check_value(name: str, value: object, version: Version) -> list[ValidationE
         text = format_value(name, value)
         if text == "":
             problem = "is empty, which etcd treats as not set.", "Use null to remove a setting."
-        elif unprintable(text):
+        elif has_unprintable_characters(text):
             problem = "contains control characters.", "Remove them."
-        elif too_large(environment_variable(name), text):
+        elif is_too_large(environment_variable(name), text):
             problem = "is too long for an environment variable (128 KiB).", "Shorten it."
         else:
             problem = _CHECKS_BY_KIND[kind](name, text, version) or _CHECKS_BY_NAME.get(name, _accept)(
@@ -316,7 +316,7 @@ def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
     return None
 
 
-def _check_identities(_name: str, text: str, version: Version) -> _Problem:
+def _check_allowed_names(_name: str, text: str, version: Version) -> _Problem:
     """Return a problem and its remedy if several allowed certificate names are given for a version before 3.5.15."""
     if "," not in text or version >= _MIN_VERSION_FOR_NAME_LISTS:
         return None
@@ -348,12 +348,12 @@ _CHECKS_BY_NAME: dict[str, t.Callable[[str, str, Version], _Problem]] = {
     ),
     "auto-compaction-retention": _check_retention,
     "cipher-suites": _check_ciphers,
-    "client-cert-allowed-hostname": _check_identities,
+    "client-cert-allowed-hostname": _check_allowed_names,
     "compact-hash-check-time": _check_positive,
     "election-timeout": _check_positive,
     "experimental-compact-hash-check-time": _check_positive,
     "heartbeat-interval": _check_positive,
-    "peer-cert-allowed-cn": _check_identities,
-    "peer-cert-allowed-hostname": _check_identities,
+    "peer-cert-allowed-cn": _check_allowed_names,
+    "peer-cert-allowed-hostname": _check_allowed_names,
     "self-signed-cert-validity": _check_positive,
 }

@@ -11,10 +11,10 @@ import typing as t
 from ....module_utils._core.address import parse_url
 from ....module_utils._core.model import ValidationError
 from ....module_utils._core.version import Version
-from ..errors import invalid
+from ..errors import make_validation_error
 from . import settings_table as table
 from .setting_checks import INTEGER, check_setting
-from .settings import GATE_OF, Settings, describe_replacement, format_value, merge, names, setting
+from .settings import GATE_OF, Settings, describe_replacement, find_setting, format_value, merge, setting_names
 
 # Limits that etcd enforces.
 _MAX_ELECTION_TIMEOUT_MS = 50_000
@@ -53,7 +53,7 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
     for check in (_check_timing, _check_successors, _check_compaction, _check_tls, _check_features, _check_logs):
         errors += check(merged)
     if defaults is not None:
-        errors += _check_required(merged)
+        errors += _check_listeners(merged)
     return tuple(errors)
 
 
@@ -68,8 +68,8 @@ def warnings(settings: Settings, version: Version, defaults: Settings | None = N
         if name in table.SETTINGS
     }
     for name in sorted(set(settings) & set(values)):
-        described = setting(name)
-        if described is not None and described.replaced_by.partition("=")[0] in names(version):
+        described = find_setting(name)
+        if described is not None and described.replaced_by.partition("=")[0] in setting_names(version):
             yield f"{name} is removed after {described.until}: use {describe_replacement(name)}"
     rules = (
         (_is_true(values, "unsafe-no-fsync"), "unsafe-no-fsync: acknowledged writes are lost if a machine crashes"),
@@ -109,7 +109,7 @@ def warnings(settings: Settings, version: Version, defaults: Settings | None = N
         ),
     )
     yield from (text for applies, text in rules if applies)
-    yield from _warn_urls(values)
+    yield from _plain_http_warnings(values)
 
 
 class _MergedSettings(t.NamedTuple):
@@ -123,12 +123,12 @@ class _MergedSettings(t.NamedTuple):
 
         The default also replaces an invalid value.
         """
-        described = setting(name)
-        if described is None or not described.known(self.version):
+        described = find_setting(name)
+        if described is None or not described.exists_in(self.version):
             return ""
         return self.values.get(name) or described.default_in(self.version)
 
-    def on(self, old: str) -> bool:
+    def is_feature_enabled(self, old: str) -> bool:
         """Return whether a feature is explicitly enabled, by the setting ``old`` or by the gate that replaces it.
 
         :param old: a setting that has a feature gate in ``GATE_OF``.
@@ -148,9 +148,11 @@ def _check_timing(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     )
     if _MIN_HEARTBEATS_PER_ELECTION * heartbeat > election:
         timeout = min(10 * heartbeat, _MAX_ELECTION_TIMEOUT_MS)
-        yield invalid("election-timeout/beats", election=election, heartbeat=heartbeat, timeout=timeout)
+        yield make_validation_error("election-timeout/beats", election=election, heartbeat=heartbeat, timeout=timeout)
     elif election > _MAX_ELECTION_TIMEOUT_MS:
-        yield invalid("election-timeout/long", election=election, longest_election=_MAX_ELECTION_TIMEOUT_MS)
+        yield make_validation_error(
+            "election-timeout/long", election=election, longest_election=_MAX_ELECTION_TIMEOUT_MS
+        )
 
 
 def _check_successors(merged: _MergedSettings) -> t.Iterator[ValidationError]:
@@ -159,64 +161,66 @@ def _check_successors(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     for old in sorted(name for name in merged.values if name.startswith("experimental-")):
         if table.REPLACED_BY.get(old) in merged.values or GATE_OF.get(old, "-").lower() in gates_set:
             successor = describe_replacement(old)
-            yield invalid("successor", old, successor=successor)
+            yield make_validation_error("successor", old, successor=successor)
 
 
 def _check_compaction(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield an error if the compaction mode is ``revision`` but the retention is set and is not an integer."""
     retention = merged.values.get("auto-compaction-retention") or "0"
     if merged.effective("auto-compaction-mode") == "revision" and not INTEGER.match(retention):
-        yield invalid("auto-compaction-retention", retention=retention)
+        yield make_validation_error("auto-compaction-retention", retention=retention)
 
 
 def _check_tls(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield errors for TLS settings that contradict each other, and for incomplete pairs of certificate and key."""
     lowest, highest = merged.effective("tls-min-version"), merged.effective("tls-max-version")
     if highest and lowest > highest:
-        yield invalid("tls-min-version", lowest=lowest, highest=highest)
+        yield make_validation_error("tls-min-version", lowest=lowest, highest=highest)
     if lowest == "TLS1.3" and "cipher-suites" in merged.values:
-        yield invalid("cipher-suites")
+        yield make_validation_error("cipher-suites")
     for pair in _TLS_PAIRS:
         set_names = [name for name in pair if name in merged.values]
         if len(set_names) == 1 and merged.values[set_names[0]]:
             missing = pair[1 - pair.index(set_names[0])]
-            yield invalid("pair", set_names[0], missing=missing)
+            yield make_validation_error("pair", set_names[0], missing=missing)
     if {"peer-cert-allowed-cn", "peer-cert-allowed-hostname"} <= set(merged.values):
-        yield invalid("peer-cert-allowed-hostname")
+        yield make_validation_error("peer-cert-allowed-hostname")
 
 
 def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield errors for invalid combinations of the settings for lease checkpoints, the v2 API and tracing."""
     checkpoint = "experimental-enable-lease-checkpoint"
     persist = f"{checkpoint}-persist"
-    if merged.on(persist) and not merged.on(checkpoint):
+    if merged.is_feature_enabled(persist) and not merged.is_feature_enabled(checkpoint):
         subject, other = (persist, checkpoint) if persist in merged.values else ("feature-gates", "LeaseCheckpoint")
-        yield invalid("checkpoints", subject, other=other)
+        yield make_validation_error("checkpoints", subject, other=other)
     if _is_true(merged.values, "enable-v2") and merged.values.get("v2-deprecation", "not-yet") != "not-yet":
-        yield invalid("enable-v2")
+        yield make_validation_error("enable-v2")
     for prefix in ("", "experimental-"):
         rate = f"{prefix}distributed-tracing-sampling-rate"
         samples = _integer_or_zero(merged.values.get(rate, "0"))
         if _is_true(merged.values, f"{prefix}enable-distributed-tracing") and not 0 <= samples <= _MILLION:
-            yield invalid("sampling-rate", rate, samples=samples, million=_MILLION)
+            yield make_validation_error("sampling-rate", rate, samples=samples, million=_MILLION)
 
 
 def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield errors if ``log-outputs`` combines ``default`` with other outputs, or does not fit log rotation."""
     outputs = merged.values.get("log-outputs", "default").split(",")
     if len(outputs) > 1 and "default" in outputs:
-        yield invalid("log-outputs")
+        yield make_validation_error("log-outputs")
     files = [output for output in outputs if output not in ("default", "stderr", "stdout")]
     if _is_true(merged.values, "enable-log-rotation") and len(files) != 1:
-        yield invalid("enable-log-rotation")
+        yield make_validation_error("enable-log-rotation")
 
 
-def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
+def _check_listeners(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield errors for https listeners without a certificate, and for an incomplete ``host-whitelist``."""
     for listening, certificate, automatic in _LISTENERS:
         urls = merged.values.get(listening, "")
         if "https://" in urls and certificate not in merged.values and not _is_true(merged.values, automatic):
-            yield invalid("certificate", listening, certificate=certificate, key=certificate.replace("cert", "key"))
+            yield make_validation_error(
+                "certificate", listening, certificate=certificate, key=certificate.replace("cert", "key")
+            )
     yield from _check_whitelist(merged)
 
 
@@ -229,10 +233,10 @@ def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     if hosts and "127.0.0.1" not in [*allowed, *missing]:
         missing.append("127.0.0.1")
     if missing and "*" not in allowed:
-        yield invalid("host-whitelist", hosts=" and ".join(missing))
+        yield make_validation_error("host-whitelist", hosts=" and ".join(missing))
 
 
-def _warn_urls(values: t.Mapping[str, str]) -> t.Iterator[str]:
+def _plain_http_warnings(values: t.Mapping[str, str]) -> t.Iterator[str]:
     """Yield a warning for each listener setting that has an http URL although its certificate is set."""
     for listening, certificate, _automatic in _LISTENERS:
         plain = [url for url in values.get(listening, "").split(",") if url.strip().startswith("http://")]

@@ -42,7 +42,7 @@ class Setting(t.NamedTuple):
     replaced_by: str
     note: str
 
-    def known(self, version: Version) -> bool:
+    def exists_in(self, version: Version) -> bool:
         """Return whether this etcd version has the setting."""
         return in_range(self.since, self.until, version)
 
@@ -53,13 +53,13 @@ class Setting(t.NamedTuple):
         return changes[max(lines, key=minor_version)] if lines else self.default
 
 
-def setting(name: str) -> Setting | None:
+def find_setting(name: str) -> Setting | None:
     """Look up a setting by name, and return ``None`` if no known version of etcd has it."""
     row = table.SETTINGS.get(name)
     return Setting(name, *row, table.REPLACED_BY.get(name, ""), table.NOTES.get(name, "")) if row else None
 
 
-def names(version: Version) -> tuple[str, ...]:
+def setting_names(version: Version) -> tuple[str, ...]:
     """Return the sorted names of all settings of this etcd version."""
     return tuple(
         name for name, (_kind, since, until, _default) in table.SETTINGS.items() if in_range(since, until, version)
@@ -169,8 +169,8 @@ def effective_value(name: str, text: str | None, version: Version) -> str:
     For a setting that the version does not have, return an empty string, because etcd ignores its environment variable.
     Otherwise, etcd's default applies if ``text`` is empty or ``None``.
     """
-    described = setting(name)
-    if described is None or not described.known(version):
+    described = find_setting(name)
+    if described is None or not described.exists_in(version):
         return ""
     default = described.default_in(version) or _HIDDEN_DEFAULTS.get(name, "")
     value = (text or "").strip() or default

@@ -18,7 +18,7 @@ from ....module_utils._core.address import addresses_overlap, is_loopback, url_h
 from ....module_utils._core.model import ObservedHost, ValidationError
 from ....module_utils._core.version import Version
 from ..datacenters import check_datacenters
-from ..errors import invalid
+from ..errors import make_validation_error
 from ..parse import variables_of_fields
 from ..settings import setting_rules
 from ..unit import LISTENING, host_warnings
@@ -43,7 +43,7 @@ _CLUSTER_WIDE_FIELDS = (
 )
 
 
-def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
+def check_cluster(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
     """Return all errors in the specs of one cluster, including conflicts between its hosts.
 
     An error that several hosts share is reported once, with the names of those hosts.
@@ -67,7 +67,7 @@ def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
     return tuple(dict.fromkeys(errors))
 
 
-def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationError, ...]]:
+def check_conflicts_between_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationError, ...]]:
     """Return the conflicts between different clusters. Conflicts within a cluster are not included.
 
     The result maps cluster names to errors. Each error is listed under every cluster that it involves.
@@ -89,19 +89,21 @@ def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationE
     return {cluster: tuple(errors) for cluster, errors in errors_by_cluster.items()}
 
 
-def check_steps(steps: t.Sequence[t.Sequence[MemberSpec]]) -> tuple[ValidationError, ...]:
+def check_upgrade_steps(steps: t.Sequence[t.Sequence[MemberSpec]]) -> tuple[ValidationError, ...]:
     """Return the errors in all steps of a multi-step upgrade.
 
     :param steps: the cluster's specs for each version. The last step is the desired state.
     """
-    errors = [error for specs in steps for error in check(specs)]
+    errors = [error for specs in steps for error in check_cluster(specs)]
     versions_by_place: dict[tuple[str, str], dict[str, None]] = {}
     for spec in (spec for specs in steps for spec in specs):
         versions_by_place.setdefault((spec.host, spec.release), {})[spec.version] = None
     for (host, place), versions in versions_by_place.items():
         if len(versions) > 1:
-            variable = "etcd_image" if any(spec.contained for spec in steps[0]) else "etcd_release_path"
-            errors.append(invalid("one-place", f"{host}: {variable}", place=place, versions=", ".join(versions)))
+            variable = "etcd_image" if any(spec.runs_in_container for spec in steps[0]) else "etcd_release_path"
+            errors.append(
+                make_validation_error("one-place", f"{host}: {variable}", place=place, versions=", ".join(versions))
+            )
     return tuple(dict.fromkeys(errors))
 
 
@@ -115,11 +117,13 @@ def check_proxies(
     errors = []
     for spec in (spec for spec in specs if spec.host in proxies):
         if observed[spec.host].files.unmanaged_proxy:
-            errors.append(invalid("etcd_service/other-tool", f"{spec.host}: etcd_service", service=spec.service))
+            errors.append(
+                make_validation_error("etcd_service/other-tool", f"{spec.host}: etcd_service", service=spec.service)
+            )
         if spec.deployment == "procfile":
-            errors.append(invalid("etcd_deployment/proxy", f"{spec.host}: etcd_deployment"))
-        if not spec.contained and spec.install == "package":
-            errors.append(invalid("etcd_install/proxy", f"{spec.host}: etcd_install"))
+            errors.append(make_validation_error("etcd_deployment/proxy", f"{spec.host}: etcd_deployment"))
+        if not spec.runs_in_container and spec.install == "package":
+            errors.append(make_validation_error("etcd_install/proxy", f"{spec.host}: etcd_install"))
     return tuple(errors)
 
 
@@ -155,7 +159,9 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
         yield from _check_peer_urls(specs)
     for spec in specs if len(specs) > 1 else ():
         if spec.settings.get("listen-client-http-urls"):
-            yield invalid("listen-client-http-urls", f"{spec.host}: etcd_settings: listen-client-http-urls")
+            yield make_validation_error(
+                "listen-client-http-urls", f"{spec.host}: etcd_settings: listen-client-http-urls"
+            )
 
 
 def _check_common_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
@@ -180,7 +186,7 @@ def _check_versions(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError
     lines = sorted({(version.major, version.minor) for version in versions.values() if version is not None})
     if lines and lines[-1] > (lines[0][0], lines[0][1] + 1):
         versions_by_host = ", ".join(f"{host}: {version}" for host, version in versions.items())
-        yield invalid("etcd_version/apart", versions_by_host=versions_by_host)
+        yield make_validation_error("etcd_version/apart", versions_by_host=versions_by_host)
 
 
 def _check_peer_urls(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
@@ -193,9 +199,9 @@ def _check_peer_urls(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
         is_set = spec.settings.get("listen-peer-urls") is not None
         name = f"{spec.host}: {'etcd_settings: listen-peer-urls' if is_set else 'etcd_listen_address'}"
         if not listens:
-            yield invalid("listeners/no-port", name, peer_port=spec.peer_port, url=peer_url(spec))
+            yield make_validation_error("listeners/no-port", name, peer_port=spec.peer_port, url=peer_url(spec))
         elif not is_loopback(spec.address) and all(is_loopback(listener.host) for listener in listens):
-            yield invalid("listeners/loopback", name, url=peer_url(spec))
+            yield make_validation_error("listeners/loopback", name, url=peer_url(spec))
 
 
 def _find_shared_srv_records(specs: t.Iterable[MemberSpec]) -> t.Iterator[tuple[tuple[str, ...], ValidationError]]:
@@ -209,7 +215,10 @@ def _find_shared_srv_records(specs: t.Iterable[MemberSpec]) -> t.Iterator[tuple[
             clusters_by_records.setdefault((spec.dns_domain.lower(), spec.dns_service_name), {})[spec.cluster] = None
     for (domain, _name), clusters in clusters_by_records.items():
         if len(clusters) > 1:
-            yield (tuple(clusters), invalid("etcd_dns_domain/shared", clusters=" and ".join(clusters), domain=domain))
+            yield (
+                tuple(clusters),
+                make_validation_error("etcd_dns_domain/shared", clusters=" and ".join(clusters), domain=domain),
+            )
 
 
 def _check_unique(
@@ -229,7 +238,9 @@ def _check_unique(
             continue
         others = "" if variable == "etcd_name" else _other_addresses(alike)
         code, subject = ("shared-address", "etcd_address") if others else ("shared", variable)
-        yield invalid(code, subject, hosts=", ".join(a.host for a in alike), what=what, value=value, others=others)
+        yield make_validation_error(
+            code, subject, hosts=", ".join(a.host for a in alike), what=what, value=value, others=others
+        )
 
 
 def _other_addresses(specs: t.Sequence[MemberSpec]) -> str:
@@ -312,9 +323,11 @@ def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[V
     listens = itertools.product(first.listens, second.listens)
     ports = sorted({port for (host, port), (other, same) in listens if port == same and addresses_overlap(host, other)})
     if ports:
-        yield invalid("shared-ports", "etcd_client_port, etcd_peer_port", pair=pair, ports=", ".join(map(str, ports)))
+        yield make_validation_error(
+            "shared-ports", "etcd_client_port, etcd_peer_port", pair=pair, ports=", ".join(map(str, ports))
+        )
     if first.service == second.service:
-        yield invalid("etcd_service/shared", pair=pair, service=first.service[1])
+        yield make_validation_error("etcd_service/shared", pair=pair, service=first.service[1])
     for variable, kind, first_value, second_value in (
         ("etcd_config_dir", "directory", (first.config_dir,), (second.config_dir,)),
         ("etcd_data_dir", "data directory", first.data_dirs, second.data_dirs),
@@ -322,7 +335,9 @@ def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[V
         for path in first_value:
             for other in second_value:
                 if path.startswith(other) or other.startswith(path):
-                    yield invalid("shared-directory", variable, pair=pair, kind=kind, path=path[:-1], other=other[:-1])
+                    yield make_validation_error(
+                        "shared-directory", variable, pair=pair, kind=kind, path=path[:-1], other=other[:-1]
+                    )
 
 
 def _service_key(spec: MemberSpec) -> tuple[str, str, str]:

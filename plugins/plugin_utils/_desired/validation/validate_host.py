@@ -26,7 +26,7 @@ from ....module_utils._core.image_name import ImageName
 from ....module_utils._core.model import ValidationError
 from ....module_utils._core.version import Version
 from ..backup import check_backup
-from ..errors import invalid
+from ..errors import make_validation_error
 from ..settings import setting_rules
 from ..settings.settings_table import LINES, RELEASES
 from ..tls import check_tls
@@ -64,14 +64,14 @@ def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     yield from _check_names_and_choices(spec)
     yield from _check_advertised(spec, alone=alone)
     if spec.listen_address and parse_ip(spec.listen_address) is None:
-        yield invalid("etcd_listen_address", listen_address=spec.listen_address)
+        yield make_validation_error("etcd_listen_address", listen_address=spec.listen_address)
     yield from _check_ports(spec)
     yield from _check_paths(spec)
     yield from _check_timeouts(spec)
     yield from _check_version_and_settings(spec)
     yield from check_tls(spec)
     yield from check_backup(spec)
-    if spec.contained:
+    if spec.runs_in_container:
         yield from _check_container(spec)
     yield from _check_bootstrap(spec)
 
@@ -85,16 +85,16 @@ def check_dns_variables(
     :param addresses: the addresses that this name resolves to, from ``etcd_dns_addresses``.
     """
     if not is_host_name(domain):
-        yield invalid("etcd_dns_domain/invalid", domain=domain)
+        yield make_validation_error("etcd_dns_domain/invalid", domain=domain)
     if service_name and not re.match(rf"{LABEL}\Z", service_name):
-        yield invalid("etcd_dns_service_name", service_name=service_name)
+        yield make_validation_error("etcd_dns_service_name", service_name=service_name)
     if parse_ip(address) is not None:
-        yield invalid("etcd_address/by-dns", address=address)
+        yield make_validation_error("etcd_address/by-dns", address=address)
     elif domain and not is_host_name(address):
-        yield invalid("etcd_address/name", address=address)
+        yield make_validation_error("etcd_address/name", address=address)
     for listed_address in addresses:
         if parse_ip(listed_address) is None:
-            yield invalid("etcd_dns_addresses", listed_address=listed_address)
+            yield make_validation_error("etcd_dns_addresses", listed_address=listed_address)
 
 
 def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
@@ -108,17 +108,17 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
             addresses=spec.dns_addresses,
         )
         if version is not None and version < (3, 5, 0) and peer_url(spec).startswith("http:"):
-            yield invalid("etcd_version/no-tls", version=version)
+            yield make_validation_error("etcd_version/no-tls", version=version)
     if spec.bootstrap != "discovery":
         return
     if spec.protocol not in DISCOVERY_PROTOCOLS:
-        yield invalid("etcd_discovery_protocol/invalid", protocol=spec.protocol)
+        yield make_validation_error("etcd_discovery_protocol/invalid", protocol=spec.protocol)
     elif version is not None and spec.protocol == "v3" and version < (3, 6, 0):
-        yield invalid("etcd_discovery_protocol/too-new", version=version)
+        yield make_validation_error("etcd_discovery_protocol/too-new", version=version)
     elif version is not None and spec.protocol != "v3" and version >= (3, 7, 0):
-        yield invalid("etcd_discovery_protocol/too-old", version=version)
+        yield make_validation_error("etcd_discovery_protocol/too-old", version=version)
     if spec.discovery_size < 0:
-        yield invalid("etcd_discovery_size", discovery_size=spec.discovery_size)
+        yield make_validation_error("etcd_discovery_size", discovery_size=spec.discovery_size)
     yield from _check_discovery_service(spec)
 
 
@@ -126,7 +126,7 @@ def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in the discovery service's URLs and in the discovery token."""
     by_url = spec.protocol != "v3"
     if spec.protocol == "public" and len(spec.discovery_endpoints) > 1:
-        yield invalid("etcd_discovery_endpoints", number=len(spec.discovery_endpoints))
+        yield make_validation_error("etcd_discovery_endpoints", number=len(spec.discovery_endpoints))
     urls = [url if "://" in url else f"http://{url}" for url in spec.discovery_endpoints if by_url]
     checks: list[tuple[str, t.Callable[[str], object], str]] = [
         ("etcd_discovery_endpoints", check_url, f"{url}/v2") for url in urls
@@ -149,42 +149,44 @@ def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
         ("etcd_install", spec.install, INSTALLS),
     ):
         if value not in choices:
-            yield invalid("choice", variable, value=value, choices=", ".join(choices))
+            yield make_validation_error("choice", variable, value=value, choices=", ".join(choices))
     if spec.restore_as not in ("", COPY, REPLACEMENT):
-        yield invalid("choice", "etcd_restore_as", value=spec.restore_as, choices=f"{COPY}, {REPLACEMENT}")
+        yield make_validation_error(
+            "choice", "etcd_restore_as", value=spec.restore_as, choices=f"{COPY}, {REPLACEMENT}"
+        )
     if spec.missing_package == "etcd":
-        yield invalid("etcd_install/no-package")
+        yield make_validation_error("etcd_install/no-package")
     elif spec.missing_package:
-        yield invalid("etcd_container_engine_install", deployment=spec.deployment)
+        yield make_validation_error("etcd_container_engine_install", deployment=spec.deployment)
     if re.search(r"[=,\s\x00-\x1f\x7f]", spec.name):
-        yield invalid("etcd_name", name=spec.name)
+        yield make_validation_error("etcd_name", name=spec.name)
     token = "" if spec.bootstrap == "discovery" else spec.token
     for variable, text in (("etcd_cluster_name", spec.cluster), ("etcd_bootstrap_token", token)):
-        yield from check_line(variable, text)
+        yield from check_control_characters(variable, text)
     yield from check_service("etcd_service", spec.service)
     for variable, name in (("etcd_user", spec.user), ("etcd_group", spec.group)):
         if name and not _ACCOUNT.match(name):
-            yield invalid("account", variable, name=name)
+            yield make_validation_error("account", variable, name=name)
 
 
-def check_line(variable: str, text: str) -> t.Iterator[ValidationError]:
+def check_control_characters(variable: str, text: str) -> t.Iterator[ValidationError]:
     """Yield an error if a string has control characters, which would break the unit line that it becomes part of."""
     if re.search(r"[\x00-\x1f\x7f]", text):
-        yield invalid("control-characters", variable)
+        yield make_validation_error("control-characters", variable)
 
 
 def check_service(variable: str, name: str) -> t.Iterator[ValidationError]:
     """Yield an error if a systemd service name has invalid characters or ends with ``.service``."""
     if not _SERVICE.match(name) or name.endswith(".service"):
-        yield invalid("service-name", variable, name=name)
+        yield make_validation_error("service-name", variable, name=name)
 
 
 def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
     """Yield an error if a path is not safe to use in units and shell commands."""
     if path.strip("/") == "":
-        yield invalid("directory/root", variable, path=path)
+        yield make_validation_error("directory/root", variable, path=path)
     elif not path.startswith("/") or posixpath.normpath(path) != path.rstrip("/"):
-        yield invalid("directory/relative", variable, path=path)
+        yield make_validation_error("directory/relative", variable, path=path)
     elif _SPECIAL_CHARACTERS.search(path):
         problem = f"{path!r} contains spaces or characters with a special meaning in units or shells."
         yield ValidationError(variable, problem, "Use another directory.")
@@ -232,9 +234,9 @@ def _check_ports(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield errors if the client or peer port is out of range, or if both ports are equal."""
     for variable, port in (("etcd_client_port", spec.client_port), ("etcd_peer_port", spec.peer_port)):
         if not 1 <= port <= 65535:
-            yield invalid("port", variable, port=port)
+            yield make_validation_error("port", variable, port=port)
     if spec.client_port == spec.peer_port:
-        yield invalid("etcd_peer_port", peer_port=spec.peer_port)
+        yield make_validation_error("etcd_peer_port", peer_port=spec.peer_port)
 
 
 def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
@@ -242,7 +244,7 @@ def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
     for variable, path in (
         ("etcd_data_dir", spec.data_dir),
         ("etcd_config_dir", spec.config_dir),
-        *([] if spec.contained else [("etcd_release_path", spec.release)]),
+        *([] if spec.runs_in_container else [("etcd_release_path", spec.release)]),
         *_writable_paths(spec),
     ):
         yield from check_directory(variable, path)
@@ -251,9 +253,9 @@ def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
         for variable, path in (("etcd_data_dir", effective_data_dir(spec)), ("etcd_settings: wal-dir", wal_dir)):
             hidden = hidden_directory(path)
             if hidden:
-                yield invalid("directory/hidden", variable, path=path, hidden=hidden)
+                yield make_validation_error("directory/hidden", variable, path=path, hidden=hidden)
     if is_inside(spec.config_dir, effective_data_dir(spec)):
-        yield invalid("etcd_config_dir", config_dir=spec.config_dir, data_dir=effective_data_dir(spec))
+        yield make_validation_error("etcd_config_dir", config_dir=spec.config_dir, data_dir=effective_data_dir(spec))
 
 
 def _writable_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
@@ -278,9 +280,9 @@ def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
         ("etcd_shutdown_wait", spec.shutdown_wait, 0),
     ):
         if seconds < least:
-            yield invalid("timeout", variable, seconds=seconds, least=least)
+            yield make_validation_error("timeout", variable, seconds=seconds, least=least)
     if spec.shutdown_wait > 0 and spec.auth_user and not spec.backup_every and spec.deployment != "procfile":
-        yield invalid("etcd_shutdown_wait")
+        yield make_validation_error("etcd_shutdown_wait")
 
 
 def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
@@ -291,22 +293,24 @@ def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
         yield ValidationError("etcd_image", f"{error}.", "Use REPOSITORY:TAG, with the repository in lower case.")
     else:
         if image.version and Version.parse_or_none(spec.version) not in (None, Version.parse(image.version)):
-            yield invalid("etcd_image/version", image=image, tagged=image.version, version=spec.version)
+            yield make_validation_error("etcd_image/version", image=image, tagged=image.version, version=spec.version)
     if spec.container_network not in NETWORKS:
-        yield invalid("choice", "etcd_container_network", value=spec.container_network, choices=", ".join(NETWORKS))
+        yield make_validation_error(
+            "choice", "etcd_container_network", value=spec.container_network, choices=", ".join(NETWORKS)
+        )
     for variable, path in (
         ("etcd_data_dir", effective_data_dir(spec)),
         ("etcd_config_dir", spec.config_dir),
         ("etcd_settings: wal-dir", str(spec.settings.get("wal-dir") or "/wal")),
     ):
         if not _MOUNTABLE.match(path):
-            yield invalid("directory/container", variable, path=path)
+            yield make_validation_error("directory/container", variable, path=path)
     for nameserver in spec.container_nameservers:
         if parse_ip(nameserver) is None:
-            yield invalid("etcd_container_nameservers", nameserver=nameserver)
+            yield make_validation_error("etcd_container_nameservers", nameserver=nameserver)
     for mount in spec.container_mounts:
         if not all(map(_MOUNTABLE.match, mount.split(":")[:2])) or not re.match(r"[^:]+(:[^:]+){0,2}\Z", mount):
-            yield invalid("etcd_container_mounts", mount=mount)
+            yield make_validation_error("etcd_container_mounts", mount=mount)
     yield from _check_engine_options(spec)
 
 
@@ -315,9 +319,9 @@ def _check_engine_options(spec: MemberSpec) -> t.Iterator[ValidationError]:
     for option in spec.container_options:
         name = re.split(r"[=\s]", option.strip())[0]
         if not name.startswith("-") or re.search(r"[\x00-\x08\x0b-\x1f\x7f]", option):
-            yield invalid("etcd_container_options/invalid", option=option)
+            yield make_validation_error("etcd_container_options/invalid", option=option)
         elif name in _RESERVED_OPTIONS:
-            yield invalid("etcd_container_options/own", name=name)
+            yield make_validation_error("etcd_container_options/own", name=name)
 
 
 def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]:
@@ -328,14 +332,16 @@ def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]
         yield ValidationError("etcd_version", f"{error}.", f"Supported are releases of {', '.join(LINES)}.")
         return
     if str(version) != spec.version:
-        yield invalid("etcd_version/form", given=spec.version, version=version)
+        yield make_validation_error("etcd_version/form", given=spec.version, version=version)
     if version.line not in LINES:
-        yield invalid("etcd_version/unsupported", version=version, releases=", ".join(RELEASES))
+        yield make_validation_error("etcd_version/unsupported", version=version, releases=", ".join(RELEASES))
         return
     for through in spec.upgrade_through:
         release = Version.parse_or_none(through)
         if release is None or release.line not in LINES:
-            yield invalid("etcd_upgrade_through", through=through, lines=", ".join(LINES), example=RELEASES[1])
+            yield make_validation_error(
+                "etcd_upgrade_through", through=through, lines=", ".join(LINES), example=RELEASES[1]
+            )
     for fault in setting_rules.validate(spec.settings, version, role_settings(spec)):
         yield ValidationError(f"etcd_settings: {fault.subject}", fault.problem, fault.remedy)
     for name, variable in _REQUIRED_SETTINGS.items():

@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from ..._ansible.compat import ansible_setting, command_line_option, inventory_variables, is_vaulted, raw_variables
-from ..._ansible.task_variables import find_templates, variables_behind
+from ..._ansible.task_variables import find_templates, variables_used_by
 from ..._ansible.vault_files import VaultFile
 from ..._desired.parse import to_text
 from ..._desired.variables import CONNECT_OPTIONS
@@ -61,7 +61,7 @@ def _may_be_secret(name: str, raw: t.Mapping[str, t.Any], vault_files: t.Sequenc
     owners = {"all", raw["inventory_hostname"], *raw["group_names"]}
     if name not in _ADDRESS_VARIABLES and any(name in file.names for file in vault_files if file.owner in owners):
         return True
-    used = list(variables_behind([name], raw))
+    used = list(variables_used_by([name], raw))
     templates = " ".join(template for variable in used for template in find_templates(raw[variable]))
     # Through hostvars, a template can read the files of any host.
     words = set(re.findall(r"\w+", " ".join(re.findall(r"\{[{%].*?[}%]\}", templates, re.DOTALL))))

@@ -9,7 +9,7 @@ from __future__ import annotations
 import difflib
 import os
 
-from ....module_utils._core.text import variable_option
+from ....module_utils._core.text import format_extra_vars_option
 from ....module_utils._machine.files import read_text
 from ..._adoption.inventory import has_same_content
 from ..._ansible.output import show
@@ -49,7 +49,7 @@ def write_inventory(path: str, text: str, refusals: Refusals, *, check_mode: boo
     if diff:
         lines = difflib.unified_diff(present.splitlines(), text.splitlines(), shown, "running servers", lineterm="")
         show("\n".join(lines))
-    other = variable_option("etcd_inventory_file", os.path.join(os.path.dirname(shown), "adopted.yml"))
+    other = format_extra_vars_option("etcd_inventory_file", os.path.join(os.path.dirname(shown), "adopted.yml"))
     refusals.refuse("inventory-differs", path, shown=shown, other=other)
     return False
 

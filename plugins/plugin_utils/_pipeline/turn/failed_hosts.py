@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._ansible.compat import raw_variables
-from ..._ansible.hosts import rescued_failure
+from ..._ansible.hosts import rescued_failure_digest
 
 _TURN_RESULT = "__etcd_result"  # the variable in which the role registers the result of a turn
 
@@ -24,7 +24,7 @@ def find_active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any
     active = set()
     for host in hosts & set(map(str, variables["ansible_play_hosts"])):
         host_variables = raw_variables(variables["hostvars"], host)
-        if rescued_failure(host_variables) == (host_variables.get(plan_variable) or {}).get("rescued", ""):
+        if rescued_failure_digest(host_variables) == (host_variables.get(plan_variable) or {}).get("rescued", ""):
             active.add(host)
     return active
 

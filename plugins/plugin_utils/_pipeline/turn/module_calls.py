@@ -16,7 +16,7 @@ import typing as t
 
 from ....module_utils._core.address import bracketed
 from ....module_utils._core.errors import Refused
-from ..._desired.errors import fatal
+from ..._desired.errors import make_fatal_error
 from ..._planner.plan import CERTIFY, DESTROY, RESTORE, HostPlan, Step
 from ..._planner.planner import step_text
 from ..._planner.step_options import (
@@ -92,7 +92,7 @@ class Timing:
     failed_peers: tuple[str, ...] = ()
 
 
-def take_turn(
+def generate_step_calls(
     plan: HostPlan,
     step: Step,
     timing: Timing,
@@ -121,7 +121,7 @@ def take_turn(
     if options is None or isinstance(options, _SERVER_OPTION_TYPES):
         yield from _change_server(plan, step, timing, discovery or {}, secrets or {}, check_mode=check_mode)
     elif timing.phase != "wait":
-        yield from _run_operation(plan, options)
+        yield from _generate_operation_calls(plan, options)
 
 
 def _change_server(
@@ -145,16 +145,16 @@ def _change_server(
             return
     joined: Result = {}
     if timing.phase != "wait":
-        joined = yield from _before_start(plan, step, check_mode=check_mode)
+        joined = yield from _generate_calls_before_start(plan, step, check_mode=check_mode)
     if step.action in ("remove", DESTROY):
         return
     options = _server_options(plan, step, timing, joined, discovery, secrets, check_mode=check_mode)
-    started = yield from _start(options, timing)
+    started = yield from _generate_server_calls(options, timing)
     if step.promote and timing.phase != "start" and not started.get("waiting") and not check_mode:
         yield _make_member_call(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
 
 
-def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
+def _generate_server_calls(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
     """Yield a call of the module ``server``, and further calls until it has finished. Return the last result."""
     started = yield Call("server", options)
     while started.get("job"):  # its data is being copied to another disk
@@ -165,7 +165,7 @@ def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Resul
     return started
 
 
-def _run_operation(plan: HostPlan, options: OperationOptions) -> Calls:
+def _generate_operation_calls(plan: HostPlan, options: OperationOptions) -> Calls:
     """Yield the calls for a step that starts no server, such as a backup or a stage of a restore."""
     if isinstance(options, BackupOptions):
         yield from _back_up(plan, options)
@@ -196,7 +196,7 @@ def _back_up(plan: HostPlan, options: BackupOptions) -> Calls:
     result = yield Call("snapshot", {**plan.operation, **encode_options(options)}, fetch=fetch)
     problem = (result.get("snapshot") or {}).get("problem")
     if plan.upgrade and problem:
-        raise fatal("upgrade", Refused, version=plan.upgrade[1], problem=problem)
+        raise make_fatal_error("upgrade", Refused, version=plan.upgrade[1], problem=problem)
 
 
 def _restore_keys(plan: HostPlan, options: RestoreKeysOptions) -> Calls:
@@ -268,7 +268,7 @@ def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Cal
     return Call("reconnect", {**common, **server, "endpoints": list(plan.peers), **encode_options(options)})
 
 
-def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
+def _generate_calls_before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
     """Yield the calls that precede the start of a server, such as membership changes.
 
     Return the result of the call that adds the member, or an empty dictionary if no member is added.

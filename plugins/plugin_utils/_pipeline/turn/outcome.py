@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ....module_utils._core.duration import time_text
-from ....module_utils._core.model import size_text
+from ....module_utils._core.model import format_size
 from ..._planner.plan import BACKUP, RESTORE_KEYS, USAGE, HostPlan, Step
 from .module_calls import Result
 
@@ -17,7 +17,7 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     snapshot = result.get("snapshot") or {}
     if step.action == BACKUP and snapshot:
         proof = snapshot["problem"] or "the same content as the members"
-        what = f"revision {snapshot['revision']:,} of {snapshot['member']}, {size_text(snapshot['size'])}, {proof}"
+        what = f"revision {snapshot['revision']:,} of {snapshot['member']}, {format_size(snapshot['size'])}, {proof}"
         lines = [f"cluster {cluster}: {what}", f"  {snapshot['path']} on {step.host}"]
         return "\n".join([*lines, *(f"  copied to {path}" for path in result.get("fetched", ())[:1])])
     lines = []

@@ -19,7 +19,7 @@ from ..._planner.refusals import Refusals
 from ..plan_data import decode_host_plan
 from .default_remedies import with_remedy
 from .failed_hosts import find_active_hosts, find_blocking_hosts
-from .module_calls import Sign, Timing, take_turn
+from .module_calls import Sign, Timing, generate_step_calls
 from .outcome import describe_failed_upgrade, describe_outcome, warn_of_missing_release
 from .run_calls import RunModule, RunOptions, run_calls
 
@@ -69,7 +69,7 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         return {"failed": True, "left": True, "msg": f"{', '.join(blocking)} failed earlier. {host} was not changed."}
 
     has_discovery_login = request.discovery_password and plan.spec["discovery_user"]
-    calls = take_turn(
+    calls = generate_step_calls(
         plan,
         step,
         step_timing(host_step, active, phase=request.phase, last=request.last),

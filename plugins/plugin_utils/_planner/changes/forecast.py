@@ -84,7 +84,7 @@ class Forecast:
 
     def after_move(self, member_id: str, urls: tuple[str, ...]) -> Forecast:
         """Return a copy with a member's new peer URLs, and with a refusal if another member has any of these URLs."""
-        member, holder = self.members[member_id], self._find_holder(member_id, urls)
+        member, holder = self.members[member_id], self._find_member_with_urls(member_id, urls)
         forecast = self._with_member(dataclasses.replace(member, peer_urls=urls))
         if holder is None:
             return forecast
@@ -100,7 +100,7 @@ class Forecast:
 
         :param moves: the new peer URLs by member ID.
         """
-        free = [member_id for member_id, urls in moves.items() if self._find_holder(member_id, urls) is None]
+        free = [member_id for member_id, urls in moves.items() if self._find_member_with_urls(member_id, urls) is None]
         return (free or list(moves))[0]
 
     def _check_join(self, new: Member) -> t.Iterator[Refusal]:
@@ -109,11 +109,11 @@ class Forecast:
         down = [member.label for member in voters if member.id not in self.up]
         if not new.is_learner and len(voters) > 1 and len(voters) - len(down) < quorum(len(voters) + 1):
             yield Refusal.of("members-down", new.label, count=len(voters), down=", ".join(down))
-        holder = self._find_holder(new.id, new.peer_urls)
+        holder = self._find_member_with_urls(new.id, new.peer_urls)
         if holder is not None:
             yield Refusal.of("peer-url-taken/join", new.label, urls=",".join(new.peer_urls), holder=holder.label)
 
-    def _find_holder(self, member_id: str, urls: t.Sequence[str]) -> Member | None:
+    def _find_member_with_urls(self, member_id: str, urls: t.Sequence[str]) -> Member | None:
         """Return another member that is listed with one of the peer URLs, or ``None``. etcd rejects duplicates."""
         others = (member for member in self.members.values() if member.id != member_id)
         return next((member for member in others if set(member.peer_urls) & set(urls)), None)

@@ -19,7 +19,7 @@ from ..draft import make_step
 from ..hosts.data_directory import describe_missing_data, move_aside_hint
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanNote
-from ..plan import Step, condition
+from ..plan import Step, classify_host
 from ..refusals import Refusal
 from ..upgrades.version_checks import forgets_promotions
 from ..view import ClusterView
@@ -41,18 +41,22 @@ def make_join_step(view: ClusterView, desired: Desired, member: Member | None, l
         # runs the member.
         status = observed.local.status if observed.local is not None else None
         serves_here = status is not None and status.member_id == old_id
-        return dataclasses.replace(_join(view, desired, reason, remove=old_id), unless_healthy=not serves_here)
+        return dataclasses.replace(
+            _make_add_member_step(view, desired, reason, remove=old_id), unless_healthy=not serves_here
+        )
     if _is_left_behind(view, desired, member):
         reason = "becomes a standby, now that the other data center serves" if desired.stands_by else "was left behind"
-        return _join(view, desired, f"{reason}{_describe_lost_entries(view, observed.data)}", remove=old_id)
+        return _make_add_member_step(
+            view, desired, f"{reason}{_describe_lost_entries(view, observed.data)}", remove=old_id
+        )
     if member is not None:
         reason = _find_reason_to_replace(view, desired, member)
-        return _join(view, desired, reason, remove=old_id) if reason else None
-    was_member = observed.data.initialised or (condition(observed) == "lost" and not desired.stands_by)
+        return _make_add_member_step(view, desired, reason, remove=old_id) if reason else None
+    was_member = observed.data.initialised or (classify_host(observed) == "lost" and not desired.stands_by)
     if was_member and desired.name not in view.options.replace:
         return None
-    is_clean = condition(observed) in ("blank", "waiting") and observed.process is None and not was_member
-    return _join(view, desired, "is not a member yet", decommission=not is_clean)
+    is_clean = classify_host(observed) in ("blank", "waiting") and observed.process is None and not was_member
+    return _make_add_member_step(view, desired, "is not a member yet", decommission=not is_clean)
 
 
 def note_needless_replacement(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
@@ -91,7 +95,9 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
     )
 
 
-def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "", decommission: bool = True) -> Step:
+def _make_add_member_step(
+    view: ClusterView, desired: Desired, reason: str, *, remove: str = "", decommission: bool = True
+) -> Step:
     """Return a step that adds a host as a learner, or as a voter if the cluster would forget the promotion.
 
     :param remove: the ID of the member to remove first, or an empty string to remove no member.
@@ -120,7 +126,7 @@ def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member)
     if not member.is_learner or observed.data.initialised:
         return ""
     # A learner has never voted, so it can be replaced without being named.
-    if member.started and condition(observed) == "waiting":
+    if member.started and classify_host(observed) == "waiting":
         return "lost its data before it was promoted"
     # Some versions turn a learner into a voter when its peer URLs change.
     if not member.started and set(member.peer_urls) != set(desired.peer_urls):
@@ -136,7 +142,7 @@ def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member
     if _has_usable_data(observed.data, member):
         return False
     # If the member was added and has never started, a previous run got this far.
-    return member.started or observed.data.initialised or condition(observed) != "blank"
+    return member.started or observed.data.initialised or classify_host(observed) != "blank"
 
 
 def _has_usable_data(data: ObservedData, member: Member) -> bool:

@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._core.model import Desired, Member, ObservedData
 from ..hosts.data_directory import describe_doubtful_data, describe_loss
 from ..hosts.matching import replace_option
-from ..plan import condition
+from ..plan import classify_host
 from ..refusals import Refusal
 from ..view import ClusterView
 
@@ -73,7 +73,7 @@ def _is_lost(view: ClusterView, desired: Desired, member: Member | None) -> bool
     observed = view.observed[desired.host]
     if observed.data.initialised or desired.name in view.options.replace:
         return False
-    return condition(observed) == "lost" if member is None else member.started
+    return classify_host(observed) == "lost" if member is None else member.started
 
 
 def _describe_unhealthy(

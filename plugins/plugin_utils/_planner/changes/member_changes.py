@@ -16,7 +16,7 @@ from ..hosts.adoption import find_adoption_obstacles, list_stranded_containers
 from ..hosts.data_directory import check_data_move
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanWarning
-from ..plan import Step, condition, find_file_changes
+from ..plan import Step, classify_host, find_file_changes
 from ..refusals import Refusal
 from ..upgrades.version_checks import find_cluster_version, forgets_promotions
 from ..view import ClusterView
@@ -54,13 +54,15 @@ def find_member_changes(
             messages += note_needless_replacement(view, desired, member)
             messages += refusals or _warn_of_member(view, desired, member)
             step = None if refusals else _make_member_step(view, desired, member)
-            changes += _classify(view, desired, member, step)
+            changes += _make_pending_change(view, desired, member, step)
     first_starts = _make_first_start_steps(view, changes)
     messages += warn_of_incomplete_data(view, first_starts)
     return changes + PendingChanges(starts=first_starts), messages
 
 
-def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Mapping[str, Member]) -> tuple[Step, ...]:
+def make_start_steps_for_unhealthy(
+    view: ClusterView, hosts: t.Iterable[Desired], listed: t.Mapping[str, Member]
+) -> tuple[Step, ...]:
     """Return a ``start`` step for each of the ``hosts``, whose members are unhealthy although they run as desired.
 
     Such a step only waits for the running server.
@@ -74,7 +76,7 @@ def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Map
     return tuple(steps)
 
 
-def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | None) -> PendingChanges:
+def _make_pending_change(view: ClusterView, desired: Desired, member: Member, step: Step | None) -> PendingChanges:
     """Return the pending change for a listed member: its step, or else a rolling restart, a wait, or no change."""
     if step is not None and step.move and step.action == "sync_files":
         return PendingChanges(url_updates=(step,))
@@ -102,7 +104,7 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
     if stranded:
         code = "clients-would-be-cut-off/containers"
         refusals = [*refusals, Refusal.of(code, desired.host, containers=", ".join(stranded))]
-    if refusals or condition(observed) != "unmanaged":
+    if refusals or classify_host(observed) != "unmanaged":
         return refusals
     state = "is not managed by this collection" if observed.process is not None else "has lost its configuration"
     return [
@@ -123,7 +125,7 @@ def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.It
     is_started = observed.process is None or _needs_promotion(view, desired, member)
     if observed.process is None and observed.service.away:
         yield PlanWarning(f"{desired.host} is stopped for a reboot of its machine, and is not started")
-    elif is_started and condition(observed) == "unmanaged" and observed.service.keeper is None:
+    elif is_started and classify_host(observed) == "unmanaged" and observed.service.keeper is None:
         yield PlanWarning(
             f"member {member.id} on {desired.host} is started as desired, since its previous configuration "
             "is missing; make sure that nothing else starts it, too"
@@ -148,7 +150,7 @@ def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Ste
     observed = view.observed[desired.host]
     action = "restart" if view.needs_restart(desired) else "start"
     reason = "is down" if observed.process is None else "is still a learner"
-    if condition(observed) == "unmanaged":
+    if classify_host(observed) == "unmanaged":
         reason += ", and its configuration is missing"
     # A member with data needs no bootstrap settings, and a failing DNS lookup could keep its server from starting.
     uses_dns = "ETCD_DISCOVERY_SRV" in view.bootstrap_settings(desired.host)

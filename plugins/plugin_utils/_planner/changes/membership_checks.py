@@ -11,9 +11,9 @@ import typing as t
 
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.certificate_names import TLS
-from ....module_utils._core.text import variable_option
+from ....module_utils._core.text import format_extra_vars_option
 from ..messages import Message, PlanWarning
-from ..plan import condition
+from ..plan import classify_host
 from ..refusals import Refusal
 from ..view import ClusterView
 from .pending_changes import PendingChanges
@@ -76,7 +76,7 @@ def check_foreign_cluster(
     members = view.members or ()
     joining = [view.get_desired(step.host) for step in changes.joins if not step.remove]
     joining = [new for new in joining if new.name not in view.options.replace and not _has_managed_ca(new)]
-    managed = [host for host in listed if condition(view.observed[host]) != "unmanaged"]
+    managed = [host for host in listed if classify_host(view.observed[host]) != "unmanaged"]
     voters = [member for member in members if not member.is_learner]
     others = [member for member in _find_unknown_members(view, listed) if not member.is_learner]
     # Any absent host may have a member, whatever its name is.
@@ -87,12 +87,12 @@ def check_foreign_cluster(
             ", ".join(new.host for new in joining),
             here=", ".join(managed),
             others=", ".join(f"{member.label} ({', '.join(member.peer_urls)})" for member in others),
-            leave=variable_option("etcd_remove_members", [listed[host].label for host in managed]),
-            join=variable_option("etcd_replace_members", [new.name for new in joining]),
+            leave=format_extra_vars_option("etcd_remove_members", [listed[host].label for host in managed]),
+            join=format_extra_vars_option("etcd_replace_members", [new.name for new in joining]),
         )
 
 
-def allow_for_unknown_members(
+def mark_joins_if_unknown_members(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> tuple[PendingChanges, list[Message]]:
     """Return the changes, and a warning for each listed member that is not in the inventory and is not removed.
@@ -108,7 +108,7 @@ def allow_for_unknown_members(
         warning = PlanWarning(
             f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) is listed{is_down} and is not in "
             "the inventory; it is left unchanged. If it is permanently down, no member can join until it is "
-            f"removed with {variable_option('etcd_remove_members', [member.label])}"
+            f"removed with {format_extra_vars_option('etcd_remove_members', [member.label])}"
         )
         warnings.append(warning)
     joins = tuple(dataclasses.replace(step, strangers=bool(warnings)) for step in changes.joins)

@@ -15,10 +15,10 @@ from ..messages import Message, PlanWarning
 from ..plan import Step, Turn
 from ..view import ClusterView
 from .forecast import Forecast
-from .member_changes import make_wait_steps
+from .member_changes import make_start_steps_for_unhealthy
 from .membership_checks import max_learners
 from .pending_changes import PendingChanges
-from .restarts import restart_healthy_members, restart_unhealthy_members
+from .restarts import add_healthy_member_restarts, add_unhealthy_member_restarts
 
 
 def order_changes(
@@ -31,14 +31,16 @@ def order_changes(
 
     :param listed: the listed members, by host.
     """
-    waits = make_wait_steps(view, changes.unhealthy, listed)
-    forecast = _choose_time_of_removals(view, listed, changes).with_turn(waits, "until all are healthy")
+    waits = make_start_steps_for_unhealthy(view, changes.unhealthy, listed)
+    forecast = _forecast_with_hostless_removals(view, listed, changes).with_turn(waits, "until all are healthy")
     if forecast.is_refused and waits:
-        forecast = _choose_time_of_removals(view, listed, changes + PendingChanges(starts=waits))
+        forecast = _forecast_with_hostless_removals(view, listed, changes + PendingChanges(starts=waits))
     return list(forecast.turns), list(dict.fromkeys(forecast.messages))
 
 
-def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
+def _forecast_with_hostless_removals(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> Forecast:
     """Return the forecast of all turns, with the removals of members without an available host placed early or late.
 
     Such members are removed early, as if they were down. They are removed late, with a warning, if only that order
@@ -71,25 +73,25 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
 
     down = [member.id for host, member in listed.items() if not view.is_healthy(host)]
     forecast = Forecast.begin(view.members or (), down)
-    forecast = _end_split_clusters(view, forecast, changes.joins)
-    forecast = _start_members(view, forecast, changes.starts, listed)
+    forecast = _add_split_brain_turn(view, forecast, changes.joins)
+    forecast = _add_start_turn(view, forecast, changes.starts, listed)
     # etcd adds no members while too many members are down.
-    forecast = restart_unhealthy_members(view, forecast, changes.restarts)
+    forecast = add_unhealthy_member_restarts(view, forecast, changes.restarts)
     for step in changes.early_removals:
         is_alive = step.decommission and view.is_healthy(step.host)
         reason = "a member is removed" if is_alive else "a dead member leaves"
         forecast = forecast.with_turn([step], reason).after_removal(step.remove)
-    forecast = restart_healthy_members(view, forecast, urgent_restarts, leaving_ids)
-    forecast = _update_peer_urls(view, forecast, urgent_updates)
-    forecast = _join_members(view, forecast, changes.joins)
-    forecast = _update_peer_urls(view, forecast, other_updates)
-    forecast = restart_healthy_members(view, forecast, other_restarts, leaving_ids)
+    forecast = add_healthy_member_restarts(view, forecast, urgent_restarts, leaving_ids)
+    forecast = _add_peer_url_turns(view, forecast, urgent_updates)
+    forecast = _add_join_turns(view, forecast, changes.joins)
+    forecast = _add_peer_url_turns(view, forecast, other_updates)
+    forecast = add_healthy_member_restarts(view, forecast, other_restarts, leaving_ids)
     for step in changes.late_removals:
         forecast = forecast.with_turn([step], "a member is removed").after_removal(step.remove)
     return forecast
 
 
-def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
+def _add_split_brain_turn(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
     """Add the turn that decommissions the servers of other clusters with this cluster's ID.
 
     The turn comes first, because a membership change only verifies the cluster ID, and could reach these servers.
@@ -99,7 +101,7 @@ def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence
     return forecast.with_turn(steps, "the split brain ends: only one cluster remains")
 
 
-def _start_members(
+def _add_start_turn(
     view: ClusterView, forecast: Forecast, steps: t.Sequence[Step], listed: t.Mapping[str, Member]
 ) -> Forecast:
     """Add one turn with all ``steps``, which stop no healthy server, and record the promotions and new peer URLs."""
@@ -111,7 +113,7 @@ def _start_members(
     return forecast
 
 
-def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
+def _add_join_turns(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
     """Add a turn for each join, and refusals for what etcd would reject."""
     steps = []
     for join in joins:
@@ -132,7 +134,7 @@ def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]
     return forecast
 
 
-def _update_peer_urls(view: ClusterView, forecast: Forecast, steps: t.Sequence[Step]) -> Forecast:
+def _add_peer_url_turns(view: ClusterView, forecast: Forecast, steps: t.Sequence[Step]) -> Forecast:
     """Add a turn for each step that only changes the peer URLs of a member."""
     updates = {step.member_id: step for step in steps}
     moves = {step.member_id: view.get_desired(step.host).peer_urls for step in steps}

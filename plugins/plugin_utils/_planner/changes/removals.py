@@ -10,7 +10,7 @@ import typing as t
 
 from ....module_utils._core.model import Desired, Member
 from ..messages import Message, PlanNote, PlanWarning
-from ..plan import Step, condition
+from ..plan import Step, classify_host
 from ..refusals import Refusal
 from ..view import ClusterView
 from .pending_changes import PendingChanges
@@ -58,12 +58,12 @@ def find_removals(
     changes = PendingChanges()
     for member in removed:
         if member.id in hosts:
-            changes += _remove_on_own_host(view, member, hosts[member.id].host)
+            changes += _plan_removal_on_own_host(view, member, hosts[member.id].host)
         else:
-            changes += _remove_from_other_host(view, member, [*view.desired, *leaving])
+            changes += _plan_removal_from_other_host(view, member, [*view.desired, *leaving])
     for desired in leaving:
         observed = view.observed[desired.host]
-        if desired.host not in listed and (observed.process is not None or condition(observed) != "blank"):
+        if desired.host not in listed and (observed.process is not None or classify_host(observed) != "blank"):
             step = Step(desired.host, "remove", "is no longer a member", decommission=True)
             changes += PendingChanges(late_removals=(step,))
         warning = PlanWarning(
@@ -74,7 +74,7 @@ def find_removals(
     return changes, messages
 
 
-def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> PendingChanges:
+def _plan_removal_on_own_host(view: ClusterView, member: Member, host: str) -> PendingChanges:
     """Return the step that removes a member and decommissions its host."""
     step = Step(host, "remove", "leaves the cluster", member_id=member.id, remove=member.id, decommission=True)
     if view.is_healthy(host) and not member.is_learner:
@@ -82,7 +82,7 @@ def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> Pending
     return PendingChanges(early_removals=(step,))
 
 
-def _remove_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
+def _plan_removal_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
     """Return the removal of a member whose host is not available."""
     helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
     step = Step(helper.host, "remove", f"removes {member.label}, whose host is not available", remove=member.id)

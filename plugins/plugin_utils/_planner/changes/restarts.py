@@ -8,19 +8,19 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._cluster.quorum import gate, tolerates_restart
+from ....module_utils._cluster.quorum import evaluate_quorum_gate, tolerates_restart
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ..draft import make_step
-from ..hosts.adoption import changes_in_effect
+from ..hosts.adoption import list_adoption_changes
 from ..messages import Message, PlanWarning
-from ..plan import Step, condition
+from ..plan import Step, classify_host
 from ..refusals import Refusal
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
 from .forecast import Forecast
 
 
-def restart_unhealthy_members(
+def add_unhealthy_member_restarts(
     view: ClusterView, forecast: Forecast, restarts: t.Sequence[tuple[Desired, Member]]
 ) -> Forecast:
     """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members."""
@@ -32,7 +32,7 @@ def restart_unhealthy_members(
     return forecast
 
 
-def restart_healthy_members(
+def add_healthy_member_restarts(
     view: ClusterView,
     forecast: Forecast,
     restarts: t.Sequence[tuple[Desired, Member]],
@@ -67,7 +67,9 @@ def restart_healthy_members(
 def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, step: Step) -> Forecast:
     """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum."""
     members = tuple(forecast.members.values())
-    verdict = gate(members, forecast.up, step.member_id, self_healthy=True, allow_downtime=view.options.allow_downtime)
+    verdict = evaluate_quorum_gate(
+        members, forecast.up, step.member_id, self_healthy=True, allow_downtime=view.options.allow_downtime
+    )
     if not verdict.passes:
         is_large_enough = tolerates_restart(members, step.member_id)
         code = "member-cannot-be-spared/others-down" if is_large_enough else "member-cannot-be-spared/too-few"
@@ -85,7 +87,9 @@ def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_i
     members = tuple(forecast.members.values())
     unreachable = [missing.name for missing in view.absent if missing.why == "is unreachable"]
     surely_up = {member.id for member in members if member.id in forecast.up and member.name not in unreachable}
-    if not gate(members, surely_up, member_id, self_healthy=True, allow_downtime=view.options.allow_downtime).passes:
+    if not evaluate_quorum_gate(
+        members, surely_up, member_id, self_healthy=True, allow_downtime=view.options.allow_downtime
+    ).passes:
         yield PlanWarning(
             f"if {', '.join(unreachable)} is down, too, a restart would lose the quorum, and the run stops "
             "before the first restart; to restart anyway and interrupt writes, add -e etcd_allow_downtime=true"
@@ -100,7 +104,7 @@ def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: 
 
 def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
     """Return why a healthy member restarts: "is adopted", or else the phrase from ``restart_reason``."""
-    is_adopted = condition(observed) == "unmanaged"
+    is_adopted = classify_host(observed) == "unmanaged"
     if observed.process is not None and observed.process.keeper is not None:
         return f"is {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
     return "is adopted" if is_adopted else restart_reason(desired, observed)
@@ -112,13 +116,13 @@ def _make_restart_step(
     """Return the step of a restart that waits for the quorum gate, and updates the listed peer URLs if they differ."""
     observed = view.observed[desired.host]
     has_keeper = observed.process is not None and observed.process.keeper is not None
-    is_unmanaged = condition(observed) == "unmanaged" or has_keeper
+    is_unmanaged = classify_host(observed) == "unmanaged" or has_keeper
     return make_step(
         view,
         desired,
         "restart",
         reason,
-        changes=changes_in_effect(desired, observed) if is_unmanaged else None,
+        changes=list_adoption_changes(desired, observed) if is_unmanaged else None,
         member_id=member.id,
         wait_for_quorum=True,
         transfer_to=transfer_to,

@@ -18,7 +18,7 @@ from ..refusals import Refusal
 _EXECUTABLE_TYPES = ("bin_t", "usr_t")
 
 
-def check_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
+def check_security_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
     """Yield the refusals and notes about SELinux and fapolicyd for the start of a server."""
     policy = observed.policy
     if policy is None:

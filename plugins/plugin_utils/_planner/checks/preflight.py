@@ -16,7 +16,7 @@ from ..hosts.damaged_data import is_damaged, refuse_damaged_member
 from ..hosts.data_directory import move_aside_hint
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanWarning
-from ..plan import condition
+from ..plan import classify_host
 from ..refusals import Refusal
 from ..view import ClusterView
 
@@ -94,14 +94,14 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
                 option=replace_option(view, desired),
             )
         elif (
-            condition(observed) == "unmanaged"
+            classify_host(observed) == "unmanaged"
             and not view.is_healthy(desired.host)
             and not _is_stopped_member(view, observed)
         ):
             yield _refuse_unmanaged(desired, observed)
 
 
-def check_quorum_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
+def check_servers_are_observable(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse servers that may be healthy although they gave no member list, for example because they deny access.
 
     Such a server must not be restarted as if the quorum were lost. A server whose health is unknown is only refused if

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._core.model import Desired, ObservedHost, Space, size_text
+from ....module_utils._core.model import Desired, ObservedHost, Space, format_size
 from ....module_utils._core.settings.listen_addresses import (
     listen_addresses,
     port_conflicts,
@@ -22,7 +22,7 @@ from ..messages import Message, PlanWarning
 from ..plan import RESTORE, Step, make_correction
 from ..refusals import Refusal
 from ..view import ClusterView
-from .policy import check_policy
+from .policy import check_security_policy
 
 
 def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:
@@ -35,7 +35,7 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     yield from _check_mounts(step, observed)
     yield from _check_other_files(step, observed)
     yield from _check_config_dir(desired, observed)
-    yield from check_policy(desired, observed)
+    yield from check_security_policy(desired, observed)
     yield from _check_drop_ins(desired, observed)
     yield from _check_installed_version(desired, observed)
     yield from _check_quota(view, desired)
@@ -110,9 +110,9 @@ def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
         yield Refusal.of(
             "quota-exceeded",
             desired.host,
-            size=size_text(size),
+            size=format_size(size),
             limit=space.limit,
-            limit_text=size_text(space.limit),
+            limit_text=format_size(space.limit),
             least=Space(largest, 0).least_quota,
         )
 
@@ -134,16 +134,16 @@ def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Ref
         on_port = [listener for listener in wanted if listener[1] == port]
         conflicts = port_conflicts(on_port, observed.listeners, service=desired.service, proxy=observed.files.proxy)
         for conflict in conflicts:
-            settings = _name_user_settings(str(port), desired) or "etcd_client_port and etcd_peer_port"
+            settings = _describe_listen_settings(str(port), desired) or "etcd_client_port and etcd_peer_port"
             yield Refusal.of("port-taken", desired.host, conflict=conflict, settings=settings)
     for address in unassigned_addresses(wanted, observed.system.addresses):
-        settings = _name_user_settings(address, desired)
+        settings = _describe_listen_settings(address, desired)
         code = "address-without-interface/setting" if settings else "address-without-interface/variable"
         present = ", ".join(observed.system.addresses)
         yield Refusal.of(code, desired.host, address=address, present=present, settings=settings)
 
 
-def _name_user_settings(host_or_port: str, desired: Desired) -> str:
+def _describe_listen_settings(host_or_port: str, desired: Desired) -> str:
     """Return a phrase that names the ``etcd_settings`` which listen on an address or port, or an empty string.
 
     The phrase is empty if no setting listens there, or if the value presumably comes from role variables. That is

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._core.address import addresses_overlap, http_parts, is_loopback, parse_ip, url_host
+from ....module_utils._core.address import addresses_overlap, is_loopback, parse_ip, split_http_url, url_host
 from ....module_utils._core.model import Desired, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses
 from ..plan import DESTROY, RESTORE, SWITCHOVER, Plan, Step
@@ -54,7 +54,7 @@ def warn_of_affected_clients(
     if not steps:
         return []
     members = {member.host: member for member in desired}
-    leaving = {step.host for step in steps if _leaves(step)}
+    leaving = {step.host for step in steps if _stops_server_permanently(step)}
     urls = [
         url
         for member in desired
@@ -68,7 +68,7 @@ def warn_of_affected_clients(
         host = client.member_host
         effects = list(cluster_effects)
         if host in leaving and plan.kind != DESTROY:
-            effects.append(_Effect(f"the member on {host} stops serving", _need_urls(urls)))
+            effects.append(_Effect(f"the member on {host} stops serving", _describe_needed_urls(urls)))
         elif host in restarting and host in members:
             effects += _find_restart_effects(client, members[host], observed[host], circumstances, urls)
         for effect in effects:
@@ -81,7 +81,7 @@ def warn_of_affected_clients(
     return [*warnings, *_warn_of_dependents(observed, restarting, leaving)]
 
 
-def _leaves(step: Step) -> bool:
+def _stops_server_permanently(step: Step) -> bool:
     """Return whether a step stops its host's server, and does not start the server again."""
     return step.action in (DESTROY, "stop") or (step.action == "remove" and step.decommission)
 
@@ -94,7 +94,7 @@ def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequ
     if plan.kind == DESTROY:
         yield _Effect("the cluster is destroyed", "They need another cluster")
     elif plan.kind == SWITCHOVER:
-        yield _Effect("the members of the present data center stop serving", _need_urls(urls))
+        yield _Effect("the members of the present data center stop serving", _describe_needed_urls(urls))
     elif plan.kind == RESTORE:
         yield _Effect(
             "the restore replaces all keys, and ends all connections, watches and logins",
@@ -123,11 +123,11 @@ def _find_restart_effects(
     schemes = _list_schemes(before, client.server_port)
     dropped_schemes = schemes - _list_schemes(after, client.server_port)
     if not is_served(client.server_address, client.server_port, desired):
-        yield _Effect("an address or port that clients use is closed", _need_urls(urls))
+        yield _Effect("an address or port that clients use is closed", _describe_needed_urls(urls))
     elif dropped_schemes == {"http"}:
         yield _Effect("connections without TLS are no longer accepted", "They need TLS and a client certificate")
     elif dropped_schemes == {"https"}:
-        yield _Effect("connections with TLS are no longer accepted", _need_urls(urls))
+        yield _Effect("connections with TLS are no longer accepted", _describe_needed_urls(urls))
     elif "https" in schemes and _requires_certificate(after) and not _requires_certificate(before):
         yield _Effect("a client certificate becomes mandatory", "They need a certificate of the trusted CA")
     if circumstances.has_users and before.get(_TOKEN, "simple") != after.get(_TOKEN, "simple"):
@@ -155,7 +155,7 @@ def _is_name(host: str) -> bool:
 
 def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
     """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port."""
-    urls = [http_parts(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
+    urls = [split_http_url(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
     return {url.scheme for url in urls if url is not None and url.port == port}
 
 
@@ -169,7 +169,7 @@ def uses_web_tokens(settings: t.Mapping[str, str]) -> bool:
     return settings.get(_TOKEN, "").startswith("jwt")
 
 
-def _need_urls(urls: t.Sequence[str]) -> str:
+def _describe_needed_urls(urls: t.Sequence[str]) -> str:
     """Return "They need URL1, URL2" or, without ``urls``, "They need the URLs of the remaining members"."""
     return f"They need {', '.join(dict.fromkeys(urls))}" if urls else "They need the URLs of the remaining members"
 
@@ -198,7 +198,7 @@ def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, Obs
     for member in desired:
         addresses = observed[member.host].system.addresses
         for url in () if member.stands_by else member.client_urls:
-            parts, host = http_parts(url), url_host(url)
+            parts, host = split_http_url(url), url_host(url)
             address = "127.0.0.1" if parse_ip(host) is None and is_loopback(host) else host
             if parts is None or not parts.port or not (is_loopback(host) or address in addresses):
                 continue

@@ -55,13 +55,15 @@ def list_clients(observed: t.Mapping[str, ObservedHost]) -> list[Client]:
             origin = host if client.local else hosts.get(client.address, "")
             sources = [client]
             if origin and not client.local:
-                sources = [source for source in _trace(client, observed[origin]) if source not in traced]
+                sources = [
+                    source for source in _find_source_connections(client, observed[origin]) if source not in traced
+                ]
                 traced.update(sources)
-            clients += [_name(source, origin, host) for source in sources]
+            clients += [_make_named_client(source, origin, host) for source in sources]
     return clients
 
 
-def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]:
+def _find_source_connections(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]:
     """Return the outgoing connections on another member's host that go to the address and port that a client uses.
 
     Without such connections, the result is the incoming connection itself, or empty if that host's own server or units
@@ -73,7 +75,7 @@ def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]
     return sources if sources or client.server_address in seen.own_destinations else [client]
 
 
-def _name(client: ObservedClient, origin: str, member_host: str) -> Client:
+def _make_named_client(client: ObservedClient, origin: str, member_host: str) -> Client:
     """Return a ``Client`` that is named after the connection's container, or else its unit, or else its command.
 
     :param origin: the inventory host on which the client runs, or an empty string if it is unknown.

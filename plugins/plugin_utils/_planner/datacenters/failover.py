@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.model import Desired, FenceRecord, Member
-from ....module_utils._core.text import printable
+from ....module_utils._core.text import escape_unprintable
 from ..._desired.datacenters import STANDS_BY
 from ..draft import Draft
 from ..hosts.matching import match_members
@@ -26,8 +26,8 @@ from ..view import ClusterView
 from .lost_members import (
     changes_peer_tls,
     describe_lost,
-    find_lost,
-    find_witnesses,
+    find_lost_in_record,
+    find_members_at_recorded_addresses,
     forget_option,
     merge_records,
     prune_record,
@@ -46,7 +46,7 @@ def has_all_votes(survivors: ClusterView) -> bool:
     return bool(voter_ids) and voter_ids.issubset(member.id for member in match_members(survivors, members).values())
 
 
-def has_stragglers(survivors: ClusterView) -> bool:
+def has_survivors_with_other_cluster_id(survivors: ClusterView) -> bool:
     """Return whether a survivor's data has another ID than the serving cluster, as after an interrupted failover."""
     cluster_ids = {survivors.observed[desired.host].data.cluster_id for desired in survivors.desired}
     return bool(cluster_ids - {"", survivors.cluster_id})
@@ -84,7 +84,7 @@ def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
         )
 
 
-def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
+def with_merged_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
     """Return the view with the same merged fence record on all desired members, and that record.
 
     A cluster without data centers has no fencing: the view is unchanged, and the record is ``None``.
@@ -92,11 +92,11 @@ def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | No
     if not view.options.datacenter:
         return view, None
     merged = merge_records(view.observed.values(), view.cluster_id)
-    record = prune_record(merged, view.members or (), _find_staying(view), view.options.remove)
+    record = prune_record(merged, view.members or (), _list_members_after_run(view), view.options.remove)
     return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
 
 
-def _find_staying(view: ClusterView) -> list[Member | Desired]:
+def _list_members_after_run(view: ClusterView) -> list[Member | Desired]:
     """Return the members as they are after the run: the desired members, and the listed members without a host."""
     members = view.members or ()
     on_hosts, named = match_members(view, members).values(), set(view.options.remove)
@@ -111,15 +111,15 @@ def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None
     Some member must keep an address that the lost members know, because they learn at these addresses that they are
     fenced.
     """
-    members, staying = view.members or (), _find_staying(view)
-    lost = find_lost(record, [*members, *staying]) if record is not None else []
+    members, staying = view.members or (), _list_members_after_run(view)
+    lost = find_lost_in_record(record, [*members, *staying]) if record is not None else []
     if not lost:
         return
     yield PlanWarning(describe_lost(lost))
     labels = [member.label for member in lost]
     known_to_lost = merge_records(view.observed.values(), view.cluster_id)
-    witnesses = find_witnesses(known_to_lost, members)
-    if witnesses and not find_witnesses(known_to_lost, staying):
+    witnesses = find_members_at_recorded_addresses(known_to_lost, members)
+    if witnesses and not find_members_at_recorded_addresses(known_to_lost, staying):
         option = forget_option([*view.options.remove, *labels])
         yield Refusal.of("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
     if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
@@ -134,7 +134,7 @@ def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
     datacenter = view.options.failover_to
     # Members that this run cannot log in to may still answer on their peer ports.
     serving_peers = [name for host in view.observed.values() if host.fence for name in host.fence.serving_peers]
-    healthy = next(filter(view.is_healthy, view.observed), "") or printable("".join(serving_peers[:1]))
+    healthy = next(filter(view.is_healthy, view.observed), "") or escape_unprintable("".join(serving_peers[:1]))
     if healthy:
         yield Refusal.of("datacenter-not-lost/quorum", datacenter, hosts=healthy)
     for host in view.absent:

@@ -20,7 +20,7 @@ from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.former_members import address_of, combine_members
 from ....module_utils._core.lineage import distance, is_related
 from ....module_utils._core.model import Change, Desired, FenceRecord, Member, ObservedHost
-from ....module_utils._core.text import printable, variable_option
+from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 
 _PEER_TLS_PREFIX = "ETCD_PEER_"
 
@@ -39,7 +39,7 @@ class LostMember:
     @property
     def label(self) -> str:
         """The value for etcd_remove_members that drops this member from the record, and removes no current member."""
-        return printable(self.address if self.is_replaced else self.name)
+        return escape_unprintable(self.address if self.is_replaced else self.name)
 
     def is_named_in(self, names: t.Collection[str]) -> bool:
         """Return whether the values of etcd_remove_members have this member's label or its address."""
@@ -68,12 +68,14 @@ def prune_record(
     :param forgotten: the values of etcd_remove_members.
     """
     dropped = _addresses_of(listed) - _addresses_of(staying)
-    dropped |= {lost.address for lost in find_lost(record, [*listed, *staying]) if lost.is_named_in(forgotten)}
+    dropped |= {
+        lost.address for lost in find_lost_in_record(record, [*listed, *staying]) if lost.is_named_in(forgotten)
+    }
     members = {name: url for name, url in record.members.items() if address_of(url) not in dropped}
     return dataclasses.replace(record, members=members)
 
 
-def find_lost(record: FenceRecord, present: t.Sequence[Member | Desired]) -> list[LostMember]:
+def find_lost_in_record(record: FenceRecord, present: t.Sequence[Member | Desired]) -> list[LostMember]:
     """Return the members in the fence record whose addresses no present member has."""
     names, addresses = {member.name for member in present}, _addresses_of(present)
     return [
@@ -96,11 +98,11 @@ def find_lost_members(
     present += [desired for desired in joining if desired.name not in forgotten]
     cluster_ids = {host.data.cluster_id for host in serving or observed}
     records = [merge_records(observed, cluster_id) for cluster_id in cluster_ids if present]
-    lost = {member for record in records for member in find_lost(record, present)}
+    lost = {member for record in records for member in find_lost_in_record(record, present)}
     return sorted(member for member in lost if not member.is_named_in(forgotten))
 
 
-def find_witnesses(record: FenceRecord, members: t.Iterable[Member | Desired]) -> list[str]:
+def find_members_at_recorded_addresses(record: FenceRecord, members: t.Iterable[Member | Desired]) -> list[str]:
     """Return the names of the members whose peer addresses are in the fence record, so lost members can reach them."""
     known = set(map(address_of, record.members.values()))
     return [member.name for member in members if not known.isdisjoint(_addresses_of([member]))]
@@ -113,13 +115,13 @@ def _addresses_of(members: t.Iterable[Member | Desired]) -> set[str]:
 
 def forget_option(labels: t.Sequence[str]) -> str:
     """Return the ``-e etcd_remove_members=...`` option that declares that the named members will never start again."""
-    return variable_option("etcd_remove_members", labels)
+    return format_extra_vars_option("etcd_remove_members", labels)
 
 
 def describe_lost(lost: t.Sequence[LostMember]) -> str:
     """Return the warning about lost members: what their fencing depends on, and how to resolve the situation."""
     missing = [member.label for member in lost if not member.is_replaced]
-    replaced = [printable(f"{member.address} ({member.name})") for member in lost if member.is_replaced]
+    replaced = [escape_unprintable(f"{member.address} ({member.name})") for member in lost if member.is_replaced]
     option = forget_option([member.label for member in lost])
     sentences = []
     if missing:
@@ -158,7 +160,7 @@ def describe_problems(observed: t.Mapping[str, ObservedHost], *, repairs: bool =
     for host, observation in observed.items():
         for text in _describe_host(observation, repairs=repairs):
             hosts_by_text.setdefault(text, []).append(host)
-    return (printable(f"{', '.join(hosts)}: {text}") for text, hosts in hosts_by_text.items())
+    return (escape_unprintable(f"{', '.join(hosts)}: {text}") for text, hosts in hosts_by_text.items())
 
 
 def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
@@ -197,7 +199,7 @@ def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change
     if fence is None or record is None:
         return
     if fence.record != record and observed.data.initialised:
-        before, after = (printable(", ".join(each.members)) or None for each in (fence.record, record))
+        before, after = (escape_unprintable(", ".join(each.members)) or None for each in (fence.record, record))
         yield Change("previous members for fencing", before, after)
     if fence.watcher in (MISSING, OUTDATED):
         yield Change(f"{desired.service}-fence.service", fence.watcher, "running")

@@ -15,10 +15,10 @@ import typing as t
 from ....module_utils._cluster.health import assess_health, switchover_obstacles
 from ....module_utils._core.model import Desired, Member
 from ..changes.forecast import Forecast
-from ..changes.restarts import restart_healthy_members
+from ..changes.restarts import add_healthy_member_restarts
 from ..draft import Draft
 from ..hosts.matching import match_members
-from ..messages import PlanNote, raise_if_refused, refused, select_refusals
+from ..messages import PlanNote, make_refusal_error, raise_if_refused, select_refusals
 from ..plan import SWITCHOVER, Step
 from ..refusals import Refusal
 from ..step_options import SwitchoverOptions
@@ -36,21 +36,21 @@ def draft_switchover(view: ClusterView) -> Draft:
     """
     datacenter, members = view.options.switchover_to, view.members
     if not members:
-        raise refused(view, Refusal.of("datacenter-not-ready/no-quorum", datacenter))
+        raise make_refusal_error(view, Refusal.of("datacenter-not-ready/no-quorum", datacenter))
     coming = [desired for desired in view.desired if not desired.stands_by]
     listed = match_members(view, members)
     raise_if_refused(view, _check_readiness(view, coming, listed))
     unsafe = ", ".join(hosts_that_fail_after_removal(view.observed))
     if unsafe:
         refusal = Refusal.of("datacenter-not-ready/version", datacenter, hosts=unsafe, version=MIN_VERSION_FOR_REMOVAL)
-        raise refused(view, refusal)
+        raise make_refusal_error(view, refusal)
     new_voters = [listed[desired.host] for desired in coming]
     old_voters = [member for member in members if not member.is_learner and member not in new_voters]
     if not old_voters and not any(member.is_learner for member in new_voters):
         return Draft(view, "nothing", messages=[PlanNote(f"{datacenter} serves already")])
 
     restarts = [(desired, listed[desired.host]) for desired in coming if view.needs_restart(desired)]
-    forecast = restart_healthy_members(view, Forecast.begin(members), restarts)
+    forecast = add_healthy_member_restarts(view, Forecast.begin(members), restarts)
     hosts = {member.id: host for host, member in listed.items()}
     step = Step(
         hosts.get(view.leader_id(), coming[0].host),

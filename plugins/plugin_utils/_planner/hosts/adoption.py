@@ -15,7 +15,7 @@ from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.settings.environment import BOOTSTRAP
 from ....module_utils._core.settings.flags import variable_for_flag
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
-from ....module_utils._core.settings.surroundings import NETWORK, directives, lost_directives
+from ....module_utils._core.settings.surroundings import NETWORK, lost_directives, parse_directives
 from ....module_utils._core.version import Version
 from ..._desired.settings.settings import NAMES, effective_value
 from ..._desired.tls import USER_TLS_SETTINGS
@@ -36,7 +36,7 @@ _LOSS_DESCRIPTIONS = {
 }
 
 
-def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
+def list_adoption_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
     """Return the changes that an adoption makes to a server's version, effective settings, and unit or container.
 
     A different spelling, an explicitly set default value, or a flag instead of an environment variable is not a change.
@@ -97,7 +97,7 @@ def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[
     process = observed.process
     if process is None:
         return
-    after = directives(desired.unit)
+    after = parse_directives(desired.unit)
     for name, values in lost_directives(process.surroundings, after).items():
         meaning = next((meaning for kind, meaning in _LOSS_DESCRIPTIONS.items() if name.startswith(kind)), None)
         if name == NETWORK and listens_on_loopback_only(desired.environment):
@@ -165,7 +165,7 @@ def find_adoption_obstacles(
         yield f"it is listed as {member.name}, as other members are, not as {desired.name}", SHARED_NAME_REMEDY
     elif member.name != desired.name:
         yield f"it is listed as {member.name}, not as {desired.name}", f"Set etcd_name to {member.name}."
-    yield from _compare_urls(desired, member, observed)
+    yield from _find_url_obstacles(desired, member, observed)
     owner = next(
         (directory.owner for directory in observed.directories if directory.path == observed.data.path), desired.user
     )
@@ -175,7 +175,7 @@ def find_adoption_obstacles(
         yield f"its data belongs to {owner}, not to {desired.user}", remedy
 
 
-def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
+def _find_url_obstacles(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
     """Yield one (problem, remedy) pair if a listed peer URL is not desired, and one if a listed client URL is not."""
     for word, urls, expected, port in (
         ("peer", member.peer_urls, desired.peer_urls, "etcd_peer_port"),

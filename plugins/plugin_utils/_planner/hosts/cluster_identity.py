@@ -10,15 +10,15 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.model import Desired, Member, ObservedHost
-from ....module_utils._core.text import variable_option
-from ..messages import Message, PlanWarning, refused
+from ....module_utils._core.text import format_extra_vars_option
+from ..messages import Message, PlanWarning, make_refusal_error
 from ..plan import CONVERGE
 from ..refusals import Refusal
 from ..view import ClusterView
 from .split import group_by_cluster
 
 
-def read_member_list(view: ClusterView) -> ClusterView:
+def with_member_list(view: ClusterView) -> ClusterView:
     """Return the view with the ID and the member list of the cluster that has a quorum.
 
     Without such a cluster, ``cluster_id`` is empty and ``members`` is ``None``.
@@ -28,7 +28,7 @@ def read_member_list(view: ClusterView) -> ClusterView:
     """
     split_clusters = find_split_clusters(view)
     if split_clusters:
-        raise refused(view, _refuse_split_clusters(view, split_clusters))
+        raise make_refusal_error(view, _refuse_split_clusters(view, split_clusters))
     view = choose_cluster(view, find_hosts_with_quorum(view))
     return dataclasses.replace(view, members=_collect_member_lists(view).get(view.cluster_id))
 
@@ -52,7 +52,7 @@ def choose_cluster(view: ClusterView, hosts: t.Iterable[Desired]) -> ClusterView
     named = set(view.options.replace if view.options.operation == CONVERGE else ())
     kept = [cluster_id for cluster_id, names in clusters.items() if len(clusters) == 1 or set(names.values()) - named]
     if clusters and len(kept) != 1:
-        raise refused(view, refuse_several_clusters(view.options.cluster, clusters, view.observed.values()))
+        raise make_refusal_error(view, refuse_several_clusters(view.options.cluster, clusters, view.observed.values()))
     return dataclasses.replace(view, cluster_id=next(iter(kept), ""))
 
 
@@ -74,7 +74,7 @@ def choose_cluster_by_data(view: ClusterView, *, only_healthy: bool = False) -> 
     return choose_cluster(view, hosts)
 
 
-def leave_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple[ClusterView, list[Message]]:
+def ignore_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple[ClusterView, list[Message]]:
     """Return a view that ignores what the servers of other clusters report, and a warning for each such cluster.
 
     :param hosts: the hosts to consider. Their cluster IDs are compared with ``view.cluster_id``.
@@ -88,7 +88,7 @@ def leave_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple
     return _ignore_answers(view, [host for names in others.values() for host in names]), warnings
 
 
-def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]:
+def resolve_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     """Resolve a split into clusters with the same ID, if etcd_replace_members names the members of all but one cluster.
 
     This function must run before anything reads a member list, because the lists of these clusters have the same member
@@ -135,7 +135,7 @@ def refuse_several_clusters(
     options = []
     for cluster in [cluster for cluster in clusters if cluster not in former_ids] or clusters:
         others = [name for other, names in clusters.items() if other != cluster for name in names.values()]
-        option = variable_option("etcd_replace_members", others)
+        option = format_extra_vars_option("etcd_replace_members", others)
         options.append(f"{option} keeps the cluster of {', '.join(clusters[cluster])}")
     return Refusal.of("clusters-mixed/members", subject, details=details, options=", and ".join(options))
 
@@ -154,7 +154,7 @@ def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[De
             for cluster, revision in zip(clusters, revisions)
         ),
         kept=", ".join(desired.host for desired in kept),
-        option=variable_option("etcd_replace_members", others),
+        option=format_extra_vars_option("etcd_replace_members", others),
     )
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.model import Desired, ObservedHost
-from ..plan import condition
+from ..plan import classify_host
 from ..refusals import Refusal
 from ..view import ClusterView
 from .matching import replace_option
@@ -16,7 +16,7 @@ from .matching import replace_option
 
 def is_damaged(observed: ObservedHost) -> bool:
     """Return whether a member that has completed its first start has a WAL, but files with which it must not start."""
-    return observed.data.salvage is not None and condition(observed) == "formed"
+    return observed.data.salvage is not None and classify_host(observed) == "formed"
 
 
 def describe_damage(desired: Desired, observed: ObservedHost) -> str:

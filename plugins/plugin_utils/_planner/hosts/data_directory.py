@@ -10,7 +10,7 @@ import posixpath
 import typing as t
 
 from ....module_utils._core.model import Desired, ObservedData, ObservedHost, Space
-from ..plan import condition
+from ..plan import classify_host
 from ..refusals import Refusal
 from .adoption import must_move_data
 
@@ -30,7 +30,7 @@ def describe_loss(desired: Desired, observed: ObservedHost) -> str:
     state = describe_missing_data(observed.data)
     if observed.data.missing_mounts:
         return f"{desired.host} ({desired.name}) cannot access its data: {state}"
-    if condition(observed) == "lost":
+    if classify_host(observed) == "lost":
         return f"{desired.host} ({desired.name}) has lost its data: {state}"
     return (
         f"{desired.host} ({desired.name}) has not finished its first start, or has lost its data and "
@@ -65,7 +65,7 @@ def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
     """Return a refusal if the data or WAL is outside the desired directory and cannot move there, or else ``[]``."""
     wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
     problem = next((move.problem for move in observed.data.moves if move.problem), "")
-    if condition(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):
+    if classify_host(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):
         problem = "another tool runs the server. Its data can move once it is adopted"
     path, wal_path = observed.data.path, observed.data.wal_path
     if problem and posixpath.normpath(path) != posixpath.normpath(desired.data_dir):

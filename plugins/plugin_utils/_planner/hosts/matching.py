@@ -10,7 +10,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import Desired, Member
-from ....module_utils._core.text import variable_option
+from ....module_utils._core.text import format_extra_vars_option
 from ..plan import find_current_name
 from ..refusals import Refusal
 from ..view import ClusterView
@@ -25,7 +25,8 @@ def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, M
     matched: dict[str, Member] = {}
     rules: tuple[t.Callable[[Desired, Member], bool], ...] = (
         lambda desired, member: (
-            view.observed[desired.host].data.member_id == member.id and _find_home(view, member) in ("", desired.host)
+            view.observed[desired.host].data.member_id == member.id
+            and _find_host_with_original_data(view, member) in ("", desired.host)
         ),
         lambda desired, member: set(member.peer_urls) == set(desired.peer_urls),
         lambda desired, member: member.name == desired.name,
@@ -49,8 +50,8 @@ def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[s
     """
     named, refusals = [], []
     for member in members:
-        home = _find_home(view, member)
-        holders = sorted(_find_holders(view, member), key=lambda desired: desired.host != home)
+        home = _find_host_with_original_data(view, member)
+        holders = sorted(_find_hosts_with_member_data(view, member), key=lambda desired: desired.host != home)
         for desired in holders[1:]:
             if home and desired.name in view.options.replace:
                 named.append(desired.host)
@@ -94,17 +95,17 @@ def replace_option(view: ClusterView, desired: Desired) -> str:
     others = [name for host, name in current.items() if host != desired.host]
     is_taken = desired.name in [*(member.name for member in members), *others]
     names = dict.fromkeys([*view.options.replace, current[desired.host] if is_taken else desired.name])
-    return variable_option("etcd_replace_members", list(names))
+    return format_extra_vars_option("etcd_replace_members", list(names))
 
 
-def _find_holders(view: ClusterView, member: Member) -> list[Desired]:
+def _find_hosts_with_member_data(view: ClusterView, member: Member) -> list[Desired]:
     """Return the desired members whose hosts have data with this member's ID."""
     return [desired for desired in view.desired if view.observed[desired.host].data.member_id == member.id]
 
 
-def _find_home(view: ClusterView, member: Member) -> str:
+def _find_host_with_original_data(view: ClusterView, member: Member) -> str:
     """Return the host that has the original of a member's data, or an empty string if that is unknown."""
-    holders = _find_holders(view, member)
+    holders = _find_hosts_with_member_data(view, member)
     names = {holder.host: view.future_names.get(holder.host, holder.name) for holder in holders}
     unnamed = [host for host, name in names.items() if name not in view.options.replace]
     homes = [holder.host for holder in holders if set(holder.peer_urls) == set(member.peer_urls)]
@@ -116,4 +117,6 @@ def _find_home(view: ClusterView, member: Member) -> str:
 def _has_copy(view: ClusterView, host: str, members: t.Iterable[Member]) -> bool:
     """Return whether a host's data, and with it its configuration, was copied from a member on another host."""
     own_id = view.observed[host].data.member_id
-    return any(member.id == own_id and _find_home(view, member) not in ("", host) for member in members)
+    return any(
+        member.id == own_id and _find_host_with_original_data(view, member) not in ("", host) for member in members
+    )

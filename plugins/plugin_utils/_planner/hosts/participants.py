@@ -13,7 +13,7 @@ from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.address import is_loopback, url_host
 from ....module_utils._core.model import Desired
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
-from ..plan import condition, decommissioned, kept_names
+from ..plan import as_decommissioned, classify_host, find_names_to_keep
 from ..refusals import Refusal
 from ..view import ClusterView
 from .cluster_identity import find_split_clusters
@@ -35,7 +35,7 @@ def postpone_renames(
         return view, []
     members = listed_members(view.observed.values())
     current = find_current_names(view, members)
-    kept = kept_names(view.desired, current, [member.name for member in members], view.options)
+    kept = find_names_to_keep(view.desired, current, [member.name for member in members], view.options)
     if not kept:
         return view, []
     future = {desired.host: desired.name for desired in view.desired if desired.host in kept}
@@ -62,7 +62,7 @@ def ignore_unused_servers(view: ClusterView) -> ClusterView:
         observed = view.observed[desired.host]
         if any(map(_is_local, desired.peer_urls)):
             continue
-        is_unmanaged = condition(observed) == "unmanaged"
+        is_unmanaged = classify_host(observed) == "unmanaged"
         members = observed.local.members if is_unmanaged and observed.local is not None else None
         # If the variables name its data directory, the server is to be adopted, and other members are to join it.
         is_described = observed.data.path == desired.data_dir
@@ -78,7 +78,7 @@ def ignore_unused_servers(view: ClusterView) -> ClusterView:
             )
             refusals.append(refusal)
     raise_if_refused(view, refusals)
-    view = view.with_observed({host: decommissioned(view.observed[host]) for host in unused})
+    view = view.with_observed({host: as_decommissioned(view.observed[host]) for host in unused})
     return dataclasses.replace(view, unused=tuple(unused))
 
 
@@ -89,7 +89,7 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     members = view.members or ()
     matched = match_members(view, members)
     unmatched = [desired for desired in view.desired if desired.host not in matched]
-    blank = [desired for desired in unmatched if condition(view.observed[desired.host]) == "blank"]
+    blank = [desired for desired in unmatched if classify_host(view.observed[desired.host]) == "blank"]
     # Hosts of a formed cluster that are not listed join again, unless they are to be removed.
     leaving = view.options.remove if view.members is not None else ()
     rejoining = [desired for desired in unmatched if desired not in blank and desired.name not in leaving]

@@ -24,7 +24,7 @@ _CONSEQUENCES = {
 }
 
 
-def handle_alarms(
+def plan_alarm_disarming(
     view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[str, Member]
 ) -> tuple[list[Turn], list[Message]]:
     """Add the disarming of NOSPACE to the turns if that is safe, and return the turns and the warnings.

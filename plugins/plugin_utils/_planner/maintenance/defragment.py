@@ -9,11 +9,11 @@ from __future__ import annotations
 import dataclasses
 
 from ....module_utils._core.defragmentation import is_worth_defragmenting
-from ....module_utils._core.model import NOSPACE, size_text
+from ....module_utils._core.model import NOSPACE, format_size
 from ..draft import Draft
 from ..hosts.data_directory import move_aside_hint
 from ..hosts.matching import replace_option
-from ..messages import PlanNote, PlanWarning, refused, warn_of_absent_hosts
+from ..messages import PlanNote, PlanWarning, make_refusal_error, warn_of_absent_hosts
 from ..plan import DEFRAGMENT, Step, Turn
 from ..refusals import Refusal
 from ..step_options import DefragmentOptions
@@ -29,7 +29,7 @@ def draft_defragmentation(view: ClusterView) -> Draft:
     :raises PlanRefused: the cluster has no quorum.
     """
     if view.members is None:
-        raise refused(view, Refusal.of("no-healthy-member/defragment", view.options.cluster))
+        raise make_refusal_error(view, Refusal.of("no-healthy-member/defragment", view.options.cluster))
     messages = warn_of_absent_hosts(view)
     corrupt_ids = {alarm.member_id for alarm in view.alarms() if alarm.kind != NOSPACE}
     is_full = any(alarm.kind == NOSPACE for alarm in view.alarms())
@@ -45,7 +45,7 @@ def draft_defragmentation(view: ClusterView) -> Draft:
             )
             messages.append(warning)
         elif is_full or is_worth_defragmenting(status.db_size, free):
-            reason = f"{size_text(free)} of {size_text(status.db_size)} is free"
+            reason = f"{format_size(free)} of {format_size(status.db_size)} is free"
             options = DefragmentOptions(compact=is_full)
             steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id, options=options))
     if is_full and steps:

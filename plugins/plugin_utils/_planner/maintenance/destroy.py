@@ -11,12 +11,12 @@ import typing as t
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.address import parse_url
 from ....module_utils._core.model import Desired, ObservedFirewall, ObservedHost
-from ....module_utils._core.text import variable_option
+from ....module_utils._core.text import format_extra_vars_option
 from ..draft import Draft
 from ..hosts.cluster_identity import choose_cluster_by_data
 from ..hosts.matching import match_members
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
-from ..plan import DESTROY, Step, Turn, condition
+from ..plan import DESTROY, Step, Turn, classify_host
 from ..refusals import Refusal
 from ..step_options import DestroyOptions
 from ..view import ClusterView
@@ -47,7 +47,7 @@ def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
     """Return "its data in PATH is deleted" (or "moved aside"), or an empty string if the host has nothing to remove."""
     if observed.data.initialised:
         return f"its data in {observed.data.path} is {'deleted' if delete_data else 'moved aside'}"
-    if condition(observed) != "blank" or observed.process is not None or observed.files.proxy:
+    if classify_host(observed) != "blank" or observed.process is not None or observed.files.proxy:
         return "has no data"
     return ""
 
@@ -57,7 +57,9 @@ def _check_destruction(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator
     cluster = view.options.cluster
     if not view.options.destroy:
         hosts = ", ".join(step.host for step in steps)
-        yield Refusal.of("destroy-unconfirmed", cluster, hosts=hosts, option=variable_option("etcd_destroy", [cluster]))
+        yield Refusal.of(
+            "destroy-unconfirmed", cluster, hosts=hosts, option=format_extra_vars_option("etcd_destroy", [cluster])
+        )
     if view.absent:
         absent = ", ".join(f"{missing.host} {missing.why}" for missing in view.absent)
         yield Refusal.of("hosts-missing/destroy", cluster, absent=absent)
@@ -86,7 +88,7 @@ def _warn_of_open_ports(view: ClusterView) -> t.Iterator[Message]:
     hosts_by_command: dict[str, list[str]] = {}
     for desired in view.desired:
         firewall = view.observed[desired.host].firewall
-        command = _closing_command(desired, firewall) if firewall else ""
+        command = _format_close_ports_command(desired, firewall) if firewall else ""
         if command:
             hosts_by_command.setdefault(command, []).append(desired.host)
     for command, hosts in hosts_by_command.items():
@@ -96,7 +98,7 @@ def _warn_of_open_ports(view: ClusterView) -> t.Iterator[Message]:
         )
 
 
-def _closing_command(desired: Desired, firewall: ObservedFirewall) -> str:
+def _format_close_ports_command(desired: Desired, firewall: ObservedFirewall) -> str:
     """Return the command that removes the firewall rules for a member's open ports, or an empty string."""
     urls = [parse_url(url) for url in (*desired.client_urls, *desired.peer_urls)]
     zone = next((zone for zone in firewall.zones if any(url.host in zone.addresses for url in urls)), None)

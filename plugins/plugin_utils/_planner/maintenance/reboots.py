@@ -15,7 +15,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._cluster.quorum import gate, listed_members
+from ....module_utils._cluster.quorum import evaluate_quorum_gate, listed_members
 from ....module_utils._core.model import Member, ObservedHost
 from ..hosts.cluster_identity import refuse_several_clusters
 from ..refusals import PlanRefused, Refusals
@@ -69,7 +69,7 @@ class Place:
         return has_formed and not (local is not None and local.may_be_healthy)
 
     @property
-    def leads(self) -> bool:
+    def is_leader(self) -> bool:
         """Whether the host's member is the leader of a cluster with several members."""
         local = self.observed.local
         status = local.status if local is not None else None
@@ -128,7 +128,7 @@ class _Machine:
         return {group for place in self.places for group in place.groups}
 
     @property
-    def is_away(self) -> bool:
+    def is_drained(self) -> bool:
         """Whether a member is drained for a reboot of the machine that has not happened yet."""
         return any(place.observed.service.away and place.observed.process is None for place in self.places)
 
@@ -144,7 +144,7 @@ class _Machine:
         A machine with a member that is down comes first, because the other machines would wait for it.
         """
         is_down = any(place.is_down for place in self.places)
-        return 3 if self.by_hand else 0 if is_down else 1 + any(place.leads for place in self.places)
+        return 3 if self.by_hand else 0 if is_down else 1 + any(place.is_leader for place in self.places)
 
     @property
     def acting(self) -> tuple[Place, ...]:
@@ -232,8 +232,8 @@ def _check_group(
         _refuse_shared_machine(machine, group, refusals)
     if group.is_cluster:
         own = [place for place in places if group in place.groups]
-        _refuse_members(group, machines if with_tasks or is_alone else going, own, refusals)
-    if controller is not None and (controller.is_away or (is_alone and not with_tasks)):
+        _refuse_unsafe_reboots(group, machines if with_tasks or is_alone else going, own, refusals)
+    if controller is not None and (controller.is_drained or (is_alone and not with_tasks)):
         host = controller.places[0].host
         if host not in refusals:
             refusals.add("machine-runs-ansible", host, command=_choose_manual_command(controller, places))
@@ -270,7 +270,9 @@ def _refuse_shared_machine(machine: _Machine, group: Group, refusals: Refusals) 
         refusals.add("machine-shared", machine.places[0].host, others=", ".join(others))
 
 
-def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequence[Place], refusals: Refusals) -> None:
+def _refuse_unsafe_reboots(
+    group: Group, machines: t.Sequence[_Machine], own: t.Sequence[Place], refusals: Refusals
+) -> None:
     """Add refusals for the reboots of ``machines``, in this order, that would endanger the cluster's quorum.
 
     Members on hosts that were not observed count as healthy here. The module checks them just before each reboot.
@@ -300,7 +302,7 @@ def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequenc
         for place in here:
             identifier = ids[place.host]
             away = down | {ids[other.host] for other in here}
-            verdict = gate(
+            verdict = evaluate_quorum_gate(
                 members,
                 {member.id for member in members} - away,
                 identifier,
@@ -366,7 +368,7 @@ def _format_group_plan(
         lines = [f"{group.title}: reboot, {number} of {len(own)} machines" + ("" if selected else " need it")]
     for machine in going:
         here = [place for place in machine.places if group in place.groups]
-        leads = "; transfers leadership first" if any(place.leads for place in here) else ""
+        leads = "; transfers leadership first" if any(place.is_leader for place in here) else ""
         stays = "; only runs your tasks" if machine is controller else ""
         hosts = ", ".join(place.host for place in here)
         lines.append(f"  turn {turns[machine]}: {hosts} ({machine.reason}{leads}{stays})")

@@ -14,7 +14,7 @@ from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.lineage import Restore, WantedCluster, choose_token
 from ....module_utils._core.model import ObservedHost
-from ....module_utils._core.text import printable, variable_option
+from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ....module_utils._core.version import Version
 from ..datacenters.lost_members import find_latest_id
 from ..draft import Draft
@@ -22,7 +22,7 @@ from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
 from ..hosts.data_directory import make_space
 from ..hosts.participants import select_proxies
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
-from ..plan import RESTORE, Step, Turn, decommissioned
+from ..plan import RESTORE, Step, Turn, as_decommissioned
 from ..refusals import Refusal
 from ..startup.bootstrap import fresh_token
 from ..step_options import (
@@ -61,7 +61,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     raise_if_refused(view, messages)
 
     # The new cluster is planned as if all hosts were blank. ``view`` still shows the old cluster.
-    blank = {host: decommissioned(observed) for host, observed in view.observed.items()}
+    blank = {host: as_decommissioned(observed) for host, observed in view.observed.items()}
     new, notes = select_proxies(dataclasses.replace(view, observed=blank, members=None))
     new = new.with_desired(desired for desired in new.desired if desired.name not in view.options.remove)
     if not new.desired:
@@ -79,8 +79,8 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     restore = dataclasses.replace(view.options.source.restore, cluster_id=new.cluster_id, time=now)
     verify = Step(new.desired[0].host, "verify", "writes and reads a key", options=VerifyOptions())
     turns = [
-        *_prepare_data(new, restore, token, _compute_revision_bump(view)),
-        _restart_with_new_data(view, ids),
+        *_make_prepare_turns(new, restore, token, _compute_revision_bump(view)),
+        _make_restart_turn(view, ids),
         Turn((verify,), "verify that all members have the same data"),
     ]
     notes += [PlanNote("as a copy")] if restore.declared == COPY else []
@@ -133,7 +133,7 @@ def make_provide_step(view: ClusterView, options: ProvideOptions) -> Step:
     return Step(source.host or view.desired[0].host, "provide", str(source), options=options)
 
 
-def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump: int) -> t.Iterator[Turn]:
+def _make_prepare_turns(view: ClusterView, restore: Restore, token: str, revision_bump: int) -> t.Iterator[Turn]:
     """Yield an optional turn that reads the snapshot, and a turn in which each member makes its new data from it.
 
     The snapshot stays on its host, and only passes through the controller for other hosts.
@@ -149,7 +149,7 @@ def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump
     download = bool(set(receiving) - {reader})
     # Only the host that reads the repository learns which cluster the backup belongs to, so it records the history.
     is_restic = source.kind == "restic"
-    former_ids, branches = ((), ()) if is_restic else restore.record(source.cluster, source.origin)
+    former_ids, branches = ((), ()) if is_restic else restore.build_lineage(source.cluster, source.origin)
     if reader and (download or source.kind != "file"):
         provide = make_provide_options(
             view, keep=reader in hosts, download=download, restore=restore if is_restic else None
@@ -182,7 +182,7 @@ def _prepare_data(view: ClusterView, restore: Restore, token: str, revision_bump
     yield Turn(tuple(steps), "the snapshot is tested, and new data is prepared while the cluster serves")
 
 
-def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
+def _make_restart_turn(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
     """Return the turn that replaces the data on the hosts in ``new_ids``.
 
     The leader stops last, so that it spends no time on a leadership transfer.
@@ -242,7 +242,7 @@ def _check_original_is_kept(view: ClusterView) -> t.Iterator[Refusal]:
     if source.restore.declared == COPY and (source.kind == "data" or _is_copy_onto_original(view)):
         yield Refusal.of("copy-onto-original", view.options.cluster, cluster_id=source.restore.hosts.cluster_id)
     fences = [observed.fence for observed in view.observed.values() if observed.fence]
-    serving = sorted({printable(name) for fence in fences for name in fence.serving_peers})
+    serving = sorted({escape_unprintable(name) for fence in fences for name in fence.serving_peers})
     is_here = view.absent or any(observed.process for observed in view.observed.values())
     if serving and not is_here and not source.restore.declared and not view.options.failover_to:
         yield Refusal.of("cluster-serves-elsewhere", view.options.cluster, members=", ".join(serving))
@@ -258,7 +258,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
     """Yield the refusals and warnings about data that a restore would lose."""
     if view.options.source.kind == "data" and view.healthy_voters():
         yield Refusal.of("quorum-present", view.options.cluster)
-    for risk in _find_risks(view):
+    for risk in _find_data_loss_risks(view):
         if view.options.check_mode:
             yield PlanWarning(f"{risk.reason}. This is only a dry run. {risk.remedy}")
         elif view.options.allow_data_loss:
@@ -266,7 +266,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
         else:
             yield risk
     if view.absent:
-        option = variable_option("etcd_replace_members", [host.name for host in view.absent])
+        option = format_extra_vars_option("etcd_replace_members", [host.name for host in view.absent])
         yield PlanWarning(
             f"{', '.join(f'{host.host} {host.why}' for host in view.absent)}, and is left out. Its data belongs to "
             "the previous cluster, and a server that is still running there may accept writes, which are lost. Once "
@@ -276,7 +276,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
             yield PlanWarning(f"whether {', '.join(host.host for host in view.absent)} has a later backup is not known")
 
 
-def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
+def _find_data_loss_risks(view: ClusterView) -> t.Iterator[Refusal]:
     """Yield the refusals that etcd_allow_data_loss overrides."""
     if view.options.source.loss:
         yield refuse_possible_loss(view)

@@ -15,8 +15,8 @@ from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member
 from ....module_utils._core.model import Desired, ObservedHost
 from ..draft import Draft, make_step, warn_of_incomplete_data
 from ..hosts.data_directory import check_data_move
-from ..messages import Message, PlanNote, PlanWarning, raise_if_refused, refused
-from ..plan import Step, Turn, condition, decommissioned
+from ..messages import Message, PlanNote, PlanWarning, make_refusal_error, raise_if_refused
+from ..plan import Step, Turn, as_decommissioned, classify_host
 from ..refusals import Refusal
 from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
@@ -31,7 +31,7 @@ def draft_bootstrap(view: ClusterView) -> Draft | None:
 
     :raises PlanRefused: hosts are absent although nothing was written yet, or the chosen draft is refused.
     """
-    if any(condition(view.observed[desired.host]) not in ("blank", "waiting") for desired in view.desired):
+    if any(classify_host(view.observed[desired.host]) not in ("blank", "waiting") for desired in view.desired):
         return None
     with_data = [desired for desired in view.desired if view.observed[desired.host].data.initialised]
     if not with_data:
@@ -64,7 +64,7 @@ def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
     Nothing has been written to such a member.
     """
     size = len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
-    is_waiting = condition(view.observed[desired.host]) == "waiting"
+    is_waiting = classify_host(view.observed[desired.host]) == "waiting"
     return is_waiting and _last_index(view, desired) <= (size or len(view.desired))
 
 
@@ -88,7 +88,7 @@ def _draft_first_start(view: ClusterView) -> Draft:
             desired,
             "bootstrap",
             "first start",
-            bootstrap=_make_first_settings(view, desired, token),
+            bootstrap=_make_bootstrap_settings(view, desired, token),
             member_id=member_id(desired.peer_urls, token) if has_known_ids else "",
             token=token if desired.bootstrap == "discovery" else "",
         )
@@ -135,13 +135,13 @@ def _draft_repetition(view: ClusterView, with_data: t.Sequence[Desired]) -> Draf
     """
     states = [view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE") for desired in with_data]
     if "existing" in states or len(view.desired) < max(_last_index(view, desired) for desired in with_data):
-        raise refused(view, *_refuse_other_bootstrap(view, with_data))
+        raise make_refusal_error(view, *_refuse_other_bootstrap(view, with_data))
     steps = []
     for desired in with_data:
         data = view.observed[desired.host].data
         reason = f"its data in {data.path} does not match the variables and is moved aside"
         steps.append(Step(desired.host, "remove", reason, decommission=True, last_index=data.last_index))
-    cleaned = view.with_observed({step.host: decommissioned(view.observed[step.host]) for step in steps})
+    cleaned = view.with_observed({step.host: as_decommissioned(view.observed[step.host]) for step in steps})
     cleanup = Turn(tuple(steps), "a failed first start is cleaned up")
     return dataclasses.replace(_draft_first_start(cleaned), cleanup=[cleanup])
 
@@ -191,7 +191,7 @@ def _warn_of_reused_token(view: ClusterView) -> t.Iterator[Message]:
         )
 
 
-def _make_first_settings(view: ClusterView, desired: Desired, token: str) -> dict[str, str]:
+def _make_bootstrap_settings(view: ClusterView, desired: Desired, token: str) -> dict[str, str]:
     """Return the environment variables with which a member bootstraps a new cluster.
 
     etcd treats an empty ``ETCD_INITIAL_CLUSTER`` as unset.

@@ -12,11 +12,11 @@ import typing as t
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.model import Desired, ObservedHost
 from ..draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
-from ..hosts.cluster_identity import choose_cluster, cluster_id_on, leave_other_clusters
+from ..hosts.cluster_identity import choose_cluster, cluster_id_on, ignore_other_clusters
 from ..hosts.damaged_data import describe_damage, is_damaged, refuse_too_few_members
 from ..hosts.data_directory import check_data_move, describe_loss
 from ..hosts.matching import check_copies, match_members
-from ..messages import Message, PlanWarning, raise_if_refused, refused, warn_of_absent_hosts
+from ..messages import Message, PlanWarning, make_refusal_error, raise_if_refused, warn_of_absent_hosts
 from ..plan import Step, Turn
 from ..refusals import Refusal
 from ..step_options import StartAfterReconnecting, StartWithoutWaiting
@@ -24,7 +24,13 @@ from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
 from .bootstrap import has_only_initial_entries
-from .last_membership import count_voters, find_last_member_list, find_moved_members, list_members_in_data, log_end
+from .last_membership import (
+    estimate_voter_count,
+    find_last_member_list,
+    find_moved_members,
+    last_term_and_index,
+    list_members_in_data,
+)
 
 
 def draft_cold_start(view: ClusterView) -> Draft:
@@ -36,7 +42,7 @@ def draft_cold_start(view: ClusterView) -> Draft:
     messages = list(_warn_of_options(view))
     view, with_data, warnings = _keep_one_cluster(view)
     messages += warnings
-    size, warnings = count_voters(view)
+    size, warnings = estimate_voter_count(view)
     messages += warnings
     needed = quorum(size)
     copies, refusals = check_copies(view, find_last_member_list(view) or list_members_in_data(view, with_data))
@@ -67,9 +73,9 @@ def draft_cold_start(view: ClusterView) -> Draft:
     messages += _warn_of_missing_data(view, first_starts)
     messages += warn_of_absent_hosts(view)
     if moved and 1 < needed <= len(with_data):
-        turns = _reconnect(view, _choose_first_voters(view, with_data, needed))
+        turns = _make_reconnect_turns(view, _choose_first_voters(view, with_data, needed))
     else:
-        turns, warnings = _start_together(view, with_data, first_starts, needed)
+        turns, warnings = _make_simultaneous_start_turns(view, with_data, first_starts, needed)
         messages += warnings
     return Draft(view, "cold-start", turns, messages, version_paths)
 
@@ -84,7 +90,7 @@ def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], li
     with_data = [desired for desired in view.desired if _has_intact_data(view.observed[desired.host])]
     view = choose_cluster(view, with_data)
     own = [desired for desired in with_data if cluster_id_on(view, desired.host) == view.cluster_id]
-    view, warnings = leave_other_clusters(view, with_data)
+    view, warnings = ignore_other_clusters(view, with_data)
     view = view.with_desired(desired for desired in view.desired if desired in own or desired not in with_data)
     return view, own, warnings
 
@@ -120,7 +126,7 @@ def _warn_of_missing_data(view: ClusterView, first_starts: t.Sequence[Step]) -> 
             )
 
 
-def _start_together(
+def _make_simultaneous_start_turns(
     view: ClusterView, with_data: t.Sequence[Desired], first_starts: t.Sequence[Step], needed: int
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns in which the members start at the same time, and warnings about postponed restarts.
@@ -149,7 +155,7 @@ def _start_together(
     return [turn for turn in turns if turn.steps], warnings
 
 
-def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
+def _make_reconnect_turns(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
     """Return two turns that start the voters at their new addresses and update the member list.
 
     The caller must have found that too few voters are still at their listed addresses to form a quorum.
@@ -157,7 +163,7 @@ def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
     The member with the newest WAL starts in the second turn and updates the member list: it can become the leader, and
     it reaches all other members.
     """
-    newest = max(voters, key=lambda desired: log_end(view.observed[desired.host].data))
+    newest = max(voters, key=lambda desired: last_term_and_index(view.observed[desired.host].data))
     others = tuple(
         dataclasses.replace(_make_start_step(view, desired), options=StartWithoutWaiting())
         for desired in voters
@@ -188,7 +194,7 @@ def _draft_minority_start(
     ]
     all_have_data = all(desired in with_data for desired in view.desired)
     if not (down and all_have_data and len(with_data) + len(view.absent) >= quorum(size)):
-        raise refused(view, *_refuse_lost_quorum(view, with_data, size))
+        raise make_refusal_error(view, *_refuse_lost_quorum(view, with_data, size))
     version_paths, found = check_version_changes(view, down, has_quorum=False)
     raise_if_refused(view, found)
     steps = tuple(_make_start_step(view, desired) for desired in down)

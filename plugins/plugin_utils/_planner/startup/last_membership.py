@@ -11,11 +11,11 @@ import typing as t
 from ....module_utils._cluster.quorum import cluster_id, member_id, parse_initial_cluster
 from ....module_utils._core.model import Desired, Member, ObservedData
 from ..messages import Message, PlanWarning
-from ..plan import condition
+from ..plan import classify_host
 from ..view import ClusterView
 
 
-def log_end(data: ObservedData) -> tuple[int, int]:
+def last_term_and_index(data: ObservedData) -> tuple[int, int]:
     """Return the term and the index of the last raft entry in the data. An unknown index counts as 0.
 
     A member does not vote for a candidate whose pair is lower than its own.
@@ -55,7 +55,7 @@ def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dic
     return moved
 
 
-def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
+def estimate_voter_count(view: ClusterView) -> tuple[int, list[Message]]:
     """Return the estimated number of voters, and a warning about hosts that are assumed to be new.
 
     An underestimate is safe, because the servers themselves use the real number from their WALs.
@@ -67,7 +67,7 @@ def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
     initial_sizes = [
         len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
         for desired in possible
-        if condition(view.observed[desired.host]) == "waiting"
+        if classify_host(view.observed[desired.host]) == "waiting"
     ]
     if 0 in initial_sizes:
         return len(view.desired) + len(view.absent), []
@@ -93,7 +93,7 @@ def _may_be_member(view: ClusterView, desired: Desired) -> bool:
     observed = view.observed[desired.host]
     if observed.data.initialised:
         return True
-    if condition(observed) == "blank" or desired.name in view.options.remove:
+    if classify_host(observed) == "blank" or desired.name in view.options.remove:
         return False
     settings = view.bootstrap_settings(desired.host)
     founders = parse_initial_cluster(settings.get("ETCD_INITIAL_CLUSTER", ""))
@@ -106,4 +106,4 @@ def _may_be_member(view: ClusterView, desired: Desired) -> bool:
 
 def _read_peer_urls_from_wal(view: ClusterView) -> dict[str, tuple[str, ...]]:
     """Return the peer URLs by member ID from the newest WAL. The result is empty if no WAL was read."""
-    return max((host.data for host in view.observed.values()), key=log_end).peer_urls
+    return max((host.data for host in view.observed.values()), key=last_term_and_index).peer_urls

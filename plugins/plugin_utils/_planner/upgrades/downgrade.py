@@ -18,7 +18,7 @@ from ..view import ClusterView
 from .version_checks import find_agreed_versions
 
 
-def cancel_downgrade(
+def plan_downgrade_cancellation(
     view: ClusterView, turns: t.Sequence[Turn], staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns with a step that cancels a downgrade in progress, and a note about the cancellation.

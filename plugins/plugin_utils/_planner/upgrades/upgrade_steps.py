@@ -24,7 +24,7 @@ from ....module_utils._core.model import (
     Status,
     Versions,
 )
-from ....module_utils._core.text import variable_option
+from ....module_utils._core.text import format_extra_vars_option
 from ....module_utils._core.version import Version
 from ..._desired.settings.settings_table import RELEASES
 from ..plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
@@ -55,7 +55,7 @@ def list_intermediate_versions(
     return tuple(versions[1:-1])
 
 
-def plan_steps(
+def plan_upgrade_steps(
     steps: t.Sequence[t.Sequence[Desired]],
     observed: t.Mapping[str, ObservedHost],
     absent: t.Sequence[AbsentHost],
@@ -131,7 +131,7 @@ def _check_missing_members(
     for member in listed_members(observed.values()):
         leaves = member.id in options.remove or member.name in options.remove
         if member.id not in at_hand and not leaves and urls.isdisjoint(member.peer_urls):
-            option = variable_option("etcd_remove_members", [member.label])
+            option = format_extra_vars_option("etcd_remove_members", [member.label])
             reason = why.get(member.name, "it is not in the inventory")
             yield Refusal.of("member-not-upgraded", member.label, reason=reason, option=option)
 

@@ -13,7 +13,7 @@ from ....module_utils._core.model import Desired, ObservedData, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
 from ....module_utils._core.version import Version, keeps_promotions
 from ..messages import Message, PlanNote, PlanWarning
-from ..plan import condition
+from ..plan import classify_host
 from ..refusals import Refusal
 from ..view import ClusterView
 from .versions import (
@@ -135,7 +135,7 @@ def _find_obstacle(
         return VersionPath("upgrade-with-authentication")
     if observed.running.get("ETCD_ENABLE_V2") == "true" and before[:2] < MINOR_WITHOUT_V2_KEYS <= after[:2]:
         return VersionPath("v2-api-enabled")
-    if path.snapshot and condition(observed) == "unmanaged":
+    if path.snapshot and classify_host(observed) == "unmanaged":
         return VersionPath("adoption-before-upgrade")
     if path.snapshot and not has_quorum:
         return VersionPath("snapshot-needs-quorum", {"path": observed.data.path, "index": path.snapshot})

@@ -29,11 +29,11 @@ from ....module_utils._core.finding import (
     ObservedPerformance,
     cpu_wait_share,
     finding,
-    milliseconds,
+    format_milliseconds,
     slow_writes_text,
     write_latency_limit,
 )
-from ....module_utils._core.model import ObservedHost, size_text
+from ....module_utils._core.model import ObservedHost, format_size
 from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.version import Version
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
@@ -158,7 +158,7 @@ class Server(t.NamedTuple):
         return self.performance.after.time - self.value("process_start_time_seconds")
 
     @property
-    def waits(self) -> float:
+    def cpu_wait_fraction(self) -> float:
         """The fraction of its runnable time that the process spent waiting for a CPU."""
         return cpu_wait_share(self.performance.ran, self.performance.waited)
 
@@ -220,14 +220,14 @@ def _check_package(server: Server) -> str:
 def _check_memory(server: Server) -> str:
     """Describe the memory usage if it exceeds ``MAX_MEMORY_SHARE`` of the limit, or else return an empty string."""
     used, limit = server.performance.memory_used, server.performance.memory_limit
-    return f"{size_text(used)} of {size_text(limit)} are in use" if used > MAX_MEMORY_SHARE * limit > 0 else ""
+    return f"{format_size(used)} of {format_size(limit)} are in use" if used > MAX_MEMORY_SHARE * limit > 0 else ""
 
 
 def _check_cpu_wait(server: Server) -> str:
     """Describe etcd's share of time waiting for a CPU if it exceeds ``MAX_CPU_WAIT_SHARE``, or else return ``""``."""
     return (
-        f"etcd has to wait for a CPU {100 * server.waits:.0f} % of the time"
-        if server.waits > MAX_CPU_WAIT_SHARE
+        f"etcd has to wait for a CPU {100 * server.cpu_wait_fraction:.0f} % of the time"
+        if server.cpu_wait_fraction > MAX_CPU_WAIT_SHARE
         else ""
     )
 
@@ -247,7 +247,7 @@ def _check_write_latency(server: Server, writes: str, series: str, limit: float)
     before, after = server.performance.before, server.performance.after
     ever = Histogram.read(after.series, series)
     recent = ever.since(Histogram.read(before.series, series))
-    longest = write_latency_limit(limit, server.waits)
+    longest = write_latency_limit(limit, server.cpu_wait_fraction)
     if recent.exceeds(longest):
         return slow_writes_text(recent.total, f"{writes} in {after.time - before.time:.0f} s", recent.percentile, limit)
     if (
@@ -284,7 +284,7 @@ def _check_network(servers: t.Sequence[Server]) -> _Evidence:
         yield (
             "network-slow",
             "",
-            f"{way} takes {milliseconds(round_trip)}, heartbeat-interval is {milliseconds(heartbeat)}",
+            f"{way} takes {format_milliseconds(round_trip)}, heartbeat-interval is {format_milliseconds(heartbeat)}",
         )
 
 

@@ -11,8 +11,8 @@ import math
 import typing as t
 
 from ....module_utils._core.duration import time_option_text, time_text
-from ....module_utils._core.model import size_text
-from ....module_utils._core.text import aligned, shortened, variable_option
+from ....module_utils._core.model import format_size
+from ....module_utils._core.text import format_extra_vars_option, format_table, shortened
 
 _KEY_COLUMNS, _VALUE_COLUMNS = 60, 100  # longer keys and values are shortened
 _DATE_FORMAT = "%Y-%m-%d"
@@ -61,7 +61,7 @@ def format_history(result: Data, keys: t.Sequence[str], restore: str, *, values:
     lines = [f"{count}{where} from {since:%Y-%m-%d %H:%M:%S} to {end}{source}"]
     if changes:
         heads = ["TIME", "REVISION", "WHAT", "USER", "THROUGH", *(["VALUE"] if values else [])]
-        lines += aligned([heads, *(_row(change, since.tzinfo, several_days, values=values) for change in changes)])
+        lines += format_table([heads, *(_row(change, since.tzinfo, several_days, values=values) for change in changes)])
     if result["more"]:
         text = "Set etcd_history_since or etcd_history_until to see the others, or raise etcd_history_limit"
         lines.append(f"  There are more than {len(changes):,}. {text}")
@@ -117,7 +117,7 @@ def _keys_text(change: Data) -> str:
     name = shortened(first["key"], _KEY_COLUMNS)
     if first["action"] == "deleted":
         return f"{name} gone, its lease ended" if change["lease_ended"] else f"{name} deleted"
-    return f"{name} {first['action']}, {size_text(first['size'])}"
+    return f"{name} {first['action']}, {format_size(first['size'])}"
 
 
 def _value_text(change: Data) -> str:
@@ -145,6 +145,6 @@ def _restore_hint(changes: t.Sequence[Data], restore: str) -> list[str]:
         return []
     change = max(deleted, key=lambda change: (change["count"], change["time"]))
     moment = time_option_text(math.floor(change.get("first", change["time"]) * 1000 - 1) / 1000)
-    keys = variable_option("etcd_restore_keys", [change["prefix"]])
+    keys = format_extra_vars_option("etcd_restore_keys", [change["prefix"]])
     what = "the key" if change["count"] == 1 else f"the {change['count']:,} keys"
     return [f"  → to bring {what} back: {restore} -e etcd_restore={moment} {keys} {_LEAVE_OTHERS}"]

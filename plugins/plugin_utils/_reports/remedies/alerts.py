@@ -14,7 +14,7 @@ import urllib.parse
 from ansible.module_utils.urls import open_url
 
 from ....module_utils._core.duration import parse_time
-from ..._desired.errors import fatal
+from ..._desired.errors import make_fatal_error
 
 # A notice is sent again with each notification. It is resolved when a playbook has fixed the problem, or expires this
 # long after the last notification.
@@ -26,7 +26,7 @@ def parse_alerts(alerts: str) -> list[dict[str, t.Any]]:
     try:
         return [{**alert, "labels": dict(alert["labels"])} for alert in json.loads(urllib.parse.unquote(alerts))]
     except (KeyError, TypeError, ValueError):
-        raise fatal("alerts") from None
+        raise make_fatal_error("alerts") from None
 
 
 def parse_timestamp(text: str) -> float:
@@ -34,10 +34,10 @@ def parse_timestamp(text: str) -> float:
     try:
         return parse_time(text)
     except ValueError:
-        raise fatal("received", text=text) from None
+        raise make_fatal_error("received", text=text) from None
 
 
-def send(alertmanager: str, notices: t.Mapping[str, str]) -> None:
+def send_notices(alertmanager: str, notices: t.Mapping[str, str]) -> None:
     """Send each cluster's notice to Alertmanager as the critical alert ``etcdNeedsPerson``.
 
     An empty notice resolves the cluster's alert.

@@ -60,7 +60,7 @@ class Attempt:
     inventory: str = ""
 
 
-def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
+def choose_remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
     """Return the remedies for the firing alerts of an Alertmanager notification. Unknown alerts are ignored.
 
     If an alert of a cluster needs an operator, that cluster only gets manual remedies.
@@ -94,7 +94,7 @@ def has_run_since(remedy: Remedy, attempts: t.Iterable[Attempt], time: float, no
     )
 
 
-def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
+def find_objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
     """Return why a remedy must not run automatically, or an empty string if it may run.
 
     ``now`` is in seconds since the epoch.
@@ -109,7 +109,7 @@ def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
     return f"{remedy.playbook} has run {len(outcomes)} times within a day ({', '.join(outcomes)}), and is not run again"
 
 
-def needs_operator(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
+def find_reason_for_operator(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
     """Return why a cluster's status needs an operator and which playbook to start with, or two empty strings.
 
     The status is checked because alerts may arrive late.
@@ -128,7 +128,7 @@ def _matching_attempts(remedy: Remedy, attempts: t.Iterable[Attempt]) -> t.Itera
             yield attempt
 
 
-def failure(outcome: t.Mapping[str, t.Any]) -> str:
+def describe_failure(outcome: t.Mapping[str, t.Any]) -> str:
     """Describe why a run failed, given the content of its outcome file, or return an empty string if it succeeded.
 
     A run without an outcome counts as killed.
@@ -141,6 +141,6 @@ def failure(outcome: t.Mapping[str, t.Any]) -> str:
     return "\n  ".join((f"the run was not successful ({outcome.get('outcome', 'killed')})", *reasons))
 
 
-def notice(remedy: Remedy, reason: str, command: str) -> str:
+def format_notification(remedy: Remedy, reason: str, command: str) -> str:
     """Format the notification for an operator, with the alerts, the reason, and the command to run next."""
     return f"etcd cluster {remedy.cluster}: {', '.join(remedy.alerts)}: {reason}\nTo continue, run:\n  {command}"

@@ -67,7 +67,7 @@ class Inventory:
                 command,
                 cwd=self.directory,
                 env={
-                    **users_environment(os.environ),
+                    **without_runner_changes(os.environ),
                     "ANSIBLE_CALLBACKS_ENABLED": "quorum.etcd.outcome",
                     "QUORUM_ETCD_OUTCOME_FILE": outcome,
                 },
@@ -81,7 +81,7 @@ class Inventory:
                     show(line.rstrip("\n"))
             return t.cast("t.Dict[str, t.Any]", json.loads(read_text(outcome) or "{}"))
 
-    def status(self, cluster: str) -> dict[str, t.Any]:
+    def run_status_playbook(self, cluster: str) -> dict[str, t.Any]:
         """Run ``quorum.etcd.status`` while showing its output, and return the cluster's status as a dictionary.
 
         The dictionary has the fields of ``ClusterStatus``. It is empty if the run wrote no status for the cluster.
@@ -139,7 +139,7 @@ def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:
     return clusters
 
 
-def users_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
+def without_runner_changes(environment: t.Mapping[str, str]) -> dict[str, str]:
     """Return a copy of an environment without the changes that ansible-runner has made to it."""
     variables = {name: value for name, value in environment.items() if name not in _RUNNER_VARIABLES}
     # ansible-runner appends its own plugin directory, whose callback adds event data to each line of output.

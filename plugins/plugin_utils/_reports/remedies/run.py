@@ -12,7 +12,15 @@ import time
 import typing as t
 
 from ..._ansible.output import show
-from .decide import Attempt, Remedy, failure, has_run_since, needs_operator, notice, objection
+from .decide import (
+    Attempt,
+    Remedy,
+    describe_failure,
+    find_objection,
+    find_reason_for_operator,
+    format_notification,
+    has_run_since,
+)
 from .inventory import Inventory
 
 
@@ -30,13 +38,13 @@ def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float,
         attempts, command = inventory.attempts(), inventory.command(remedy.cluster, remedy.playbook)
         now = time.time()
         if not has_run_since(remedy, attempts, received, now):
-            reason = objection(remedy, attempts, now)
+            reason = find_objection(remedy, attempts, now)
             if not reason:
-                reason, playbook = needs_operator(inventory.status(remedy.cluster))
+                reason, playbook = find_reason_for_operator(inventory.run_status_playbook(remedy.cluster))
                 command = inventory.command(remedy.cluster, playbook) if reason else command
             reason = reason or run_remedy(inventory, remedy, command, check=check)
             if reason:
-                notices[remedy.cluster] = notice(remedy, reason, shlex.join(command))
+                notices[remedy.cluster] = format_notification(remedy, reason, shlex.join(command))
     return notices
 
 
@@ -44,9 +52,9 @@ def run_remedy(inventory: Inventory, remedy: Remedy, command: list[str], *, chec
     """Print and run the remedy's command, and return why it failed, or an empty string on success."""
     show(f"etcd cluster {remedy.cluster}: {', '.join(remedy.alerts)}: {shlex.join(command)}")
     if check:
-        return failure(inventory.run([*command, "--check"]))
+        return describe_failure(inventory.run([*command, "--check"]))
     attempt = Attempt(remedy.cluster, remedy.playbook, time.time())
     inventory.record(attempt)
     outcome = inventory.run(command)
     inventory.record(dataclasses.replace(attempt, outcome=outcome.get("outcome", attempt.outcome)))
-    return failure(outcome)
+    return describe_failure(outcome)

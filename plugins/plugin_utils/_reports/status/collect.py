@@ -10,11 +10,11 @@ import functools
 import typing as t
 
 from ..._ansible.hosts import PlayHost, VariablesOf, play_hosts
-from ..._ansible.inventory_addresses import name_addresses
+from ..._ansible.inventory_addresses import find_hosts_by_address
 from .status import ClusterStatus, cluster_status
 
 
-def statuses(
+def build_cluster_statuses(
     hosts: t.Sequence[str],
     variables: t.Mapping[str, t.Any],
     variables_of: VariablesOf | None = None,
@@ -36,7 +36,7 @@ def statuses(
             {host.known.host: host.absent for host in members if host.observed is None},
             {host.known.host: host.known.name for host in members},
             {host.known.host: host.performance for host in members if host.performance is not None},
-            functools.partial(name_addresses, variables),
+            functools.partial(find_hosts_by_address, variables),
         )
         for name, members in clusters.items()
         if any(host.known.host in selected for host in members)

@@ -10,8 +10,8 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.health import ServersView, member_health
-from ....module_utils._core.model import Member, ObservedData, ObservedHost, fill, size_text
-from ....module_utils._machine.systemd.jobs import queued_text
+from ....module_utils._core.model import Member, ObservedData, ObservedHost, dataclass_from_mapping, format_size
+from ....module_utils._machine.systemd.jobs import describe_awaited_units
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import observed_cluster_id
@@ -121,7 +121,7 @@ def observed_row(
     role = server.role if status or (member and not member.started) else _role_of_host(observed, member)
     expiry = first_expiry(observed)
     settings = observed.environment or {}
-    return fill(
+    return dataclass_from_mapping(
         Row,
         vars(server),
         name=server.label,
@@ -173,7 +173,7 @@ def _describe_disk_problems(data: ObservedData) -> t.Iterator[str]:
     """Yield a phrase if a disk of the data lacks 64 MiB for a new WAL file, and a phrase if a disk is not mounted."""
     if data.free is not None and data.free < _WAL_SEGMENT_BYTES:
         place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
-        yield f"the disk of {place} is full ({size_text(data.free)} free)"
+        yield f"the disk of {place} is full ({format_size(data.free)} free)"
     if data.missing_mounts:
         yield describe_missing_mounts(data)
 
@@ -186,7 +186,7 @@ def _why_down(observed: ObservedHost) -> str:
     if service.fenced:
         return "its server has not started yet: fencing cannot rule out a failover"
     if service.queued:
-        return f"its server has not started yet: systemd waits for {queued_text(service.queued_behind)}"
+        return f"its server has not started yet: systemd waits for {describe_awaited_units(service.queued_behind)}"
     if observed.data.damage:
         return f"its server is not running: its data is damaged or outdated ({service.error or observed.data.damage})"
     return "its server is not running" + (f" (etcd logged: {service.error})" if service.error else "")

@@ -16,12 +16,12 @@ from ....module_utils._core.duration import HOUR_SECONDS
 from ....module_utils._core.finding import Finding, ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
 from ....module_utils._core.model import ObservedHost, Space
-from ....module_utils._data_directory.catching_up import rejection_text, rejects_leader
+from ....module_utils._data_directory.catching_up import is_term_of_healthy_member, rejection_text
 from ..._desired.variables import cluster_id_history, observed_cluster_id
 from ..._pipeline.cluster_history import (
     OwnBackups,
     build_history,
-    describe_wanted,
+    build_wanted_cluster,
     find_current_id,
     list_host_backups,
     select_backups,
@@ -126,7 +126,7 @@ def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[
     if identity.ids:
         chosen = [find_current_id(observed, history, identity.ids[0]) or identity.ids[0]]
     else:
-        chosen = history.choose(describe_wanted(identity, history, ""))
+        chosen = history.choose(build_wanted_cluster(identity, history, ""))
     if len(chosen) != 1:
         return OwnBackups(history, {}, ())
     return select_backups(history, chosen[0], list_host_backups(observed))
@@ -244,11 +244,13 @@ def _find_clusters(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, se
         key = (cluster, labels[host])
         if cluster:
             clusters.setdefault(key, set()).add(host)
-    running = {key: hosts for key, hosts in clusters.items() if any(_runs(observed[host]) for host in hosts)}
+    running = {
+        key: hosts for key, hosts in clusters.items() if any(_has_running_server(observed[host]) for host in hosts)
+    }
     return [(cluster, hosts) for (cluster, _host), hosts in (running or clusters).items()]
 
 
-def _runs(observed: ObservedHost) -> bool:
+def _has_running_server(observed: ObservedHost) -> bool:
     """Return whether a host has an etcd process or an observed endpoint."""
     return observed.process is not None or observed.local is not None
 
@@ -307,7 +309,7 @@ def _single_cluster_status(
             if row.lag is None and applied:
                 row = dataclasses.replace(row, lag=max((view.leader_index or 0) - int(applied), 0))
             data = observed[host].data
-            if rejects_leader(data.stuck_term, answers):
+            if is_term_of_healthy_member(data.stuck_term, answers):
                 problem = (
                     f"{row.problem.rstrip('.')}: {rejection_text(data.stuck_term, data.path)}. Keep that directory"
                 )

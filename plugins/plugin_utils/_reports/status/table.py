@@ -11,8 +11,8 @@ import typing as t
 
 from ....module_utils._core.defragmentation import is_worth_defragmenting
 from ....module_utils._core.duration import duration_text, time_text
-from ....module_utils._core.model import size_text
-from ....module_utils._core.text import aligned
+from ....module_utils._core.model import format_size
+from ....module_utils._core.text import format_table
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
 from .rows import HIDDEN, Row
 from .status import ClusterChange, ClusterStatus
@@ -24,7 +24,7 @@ _REMEDIES = {
 _QUOTA_WARNING_PERCENT = 80  # percent of the quota
 
 
-def table(status: ClusterStatus, now: float = 0.0) -> str:
+def format_status(status: ClusterStatus, now: float = 0.0) -> str:
     """Format a cluster's status as a title, a table of members, and notes.
 
     :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates. The
@@ -34,7 +34,7 @@ def table(status: ClusterStatus, now: float = 0.0) -> str:
         return _cluster_text(_title(status), status, now)
     unplaced = f"cluster {status.name}: hosts that are in none of these clusters, or whose cluster is unknown"
     tables = [_cluster_text(_title(part) if part.id else unplaced, part, now) for part in status.parts]
-    return "\n\n".join([_parts_text(status), *tables])
+    return "\n\n".join([_format_several_clusters_warning(status), *tables])
 
 
 def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
@@ -49,7 +49,7 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
         lines = [(*line, cell) for line, cell in zip(lines, expiry_cells)]
     text = [title, *(f"  {kind}: {_REMEDIES[kind]}" for kind in status.alarms if kind in _REMEDIES)]
     text += [f"  {finding}" for finding in status.findings]
-    text += aligned(lines)
+    text += format_table(lines)
     text += [f"  {row.name}: {row.problem}" for row in status.rows if row.problem]
     text += [f"  {line}" for line in status.fencing]
     soon = [
@@ -66,7 +66,7 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     return "\n".join([*text, *_backup_text(status, now), *_space_text(status), *_changes_text(status.changes)])
 
 
-def _parts_text(status: ClusterStatus) -> str:
+def _format_several_clusters_warning(status: ClusterStatus) -> str:
     """Format the warning that the hosts are in several clusters, with the hosts of each cluster and what to do."""
     hosts = [
         (part.id, ", ".join(row.host for row in part.rows if row.host and row.role not in ("none", "proxy")))
@@ -124,7 +124,7 @@ def _standby_summary(rows: t.Sequence[Row]) -> str:
 def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
     """Format all ``changes`` as the lines of the table "LAST CHANGES", or return ``[]`` if there are no changes."""
     rows = [(_format_utc(change.time), ", ".join(change.hosts), change.text) for change in changes]
-    return aligned([("LAST CHANGES", "HOSTS", "WHAT"), *rows]) if rows else []
+    return format_table([("LAST CHANGES", "HOSTS", "WHAT"), *rows]) if rows else []
 
 
 def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
@@ -172,8 +172,8 @@ def _space_text(status: ClusterStatus) -> t.Iterator[str]:
     space = status.fullest
     is_loose = space is not None and is_worth_defragmenting(space.size, status.free)
     if space is not None and (space.percent >= _QUOTA_WARNING_PERCENT or is_loose):
-        free = size_text(status.free)
-        yield f"  space: {space.percent} % of {size_text(space.limit)} used, defragmenting frees {free}"
+        free = format_size(status.free)
+        yield f"  space: {space.percent} % of {format_size(space.limit)} used, defragmenting frees {free}"
 
 
 def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
@@ -201,8 +201,8 @@ def _cells(row: Row) -> tuple[str, ...]:
         row.role,
         "healthy" if row.healthy else "-",
         row.version or "-",
-        size_text(row.db_size) if row.db_size else "-",
-        size_text(row.db_size_in_use) if row.db_size_in_use else "-",
+        format_size(row.db_size) if row.db_size else "-",
+        format_size(row.db_size_in_use) if row.db_size_in_use else "-",
         str(row.raft_index or "-"),
         "-" if row.lag is None else str(row.lag),
         ",".join(row.alarms) or "-",

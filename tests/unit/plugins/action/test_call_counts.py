@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import dec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import raw_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import evaluate_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
@@ -62,7 +62,7 @@ class Calls:
             self.evaluated[frame.f_locals["name"]] += 1
         elif code is decode.__code__:
             self.decoded[frame.f_locals["kind"].__name__] += 1
-        elif code is desired_member.__code__ or code is read.__code__ or code is raw_variables.__code__:
+        elif code is desired_member.__code__ or code is parse_member_spec.__code__ or code is raw_variables.__code__:
             self.others[code.co_name] += 1
 
 

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.modules import certificate_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import ownership
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.application import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.application import validate_names
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -167,7 +167,7 @@ def test_a_new_authority_replaces_the_certificate_and_the_previous_stays_trusted
     assert application.run()["reason"] == "client.crt is from another CA"
     present, previous = certificates.read_certificates((application.path / "ca.crt").read_text())
     assert previous == before
-    assert certificates.is_issuer(present, application.certificate())
+    assert certificates.is_named_as_issuer(present, application.certificate())
     (application.authority / "previous-ca.crt").unlink()
     assert application.run()["actions"] == ["write ca.crt"]
 
@@ -196,9 +196,9 @@ def test_a_file_that_would_be_both() -> None:
     tried(
         "plugin_utils/_controller_state/tls/application.py",
         "Set file or ca_file.",
-        lambda: check("", ["app1"], "ca.crt", "ca.crt"),
-        lambda: check("", ["app1"], "client.crt", "ca.crt"),
-        lambda: check("", ["app1"], "ca.crt", "authority.crt"),
+        lambda: validate_names("", ["app1"], "ca.crt", "ca.crt"),
+        lambda: validate_names("", ["app1"], "client.crt", "ca.crt"),
+        lambda: validate_names("", ["app1"], "ca.crt", "authority.crt"),
     )
 
 

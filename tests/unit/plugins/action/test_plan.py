@@ -50,22 +50,22 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
     Members,
+    build_host_plan,
+    client_tls_options,
     collect_members,
-    credentials,
     etcdctl_environment,
-    host_plan,
-    is_at_once,
     is_idle,
     is_install_only,
+    list_other_voters_client_urls,
     list_task_files,
     make_host_step,
-    peers,
+    runs_on_all_hosts_at_once,
     without_turns,
     without_users_and_schedule,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import statuses
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.simulation import UNIT, World, make_desired, run
 
@@ -157,7 +157,7 @@ def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any
     plugin = action.ActionModule(task, mock.Mock(), mock.Mock(), loader, Templar(loader), mock.Mock())
     options = {"operation": "converge", "other_hosts": [], "spec": "__etcd_spec", "plans": "__etcd_plans"}
     given = {"inventory_hostname": "etcd1", "groups": {}, "playbook_dir": "/", **known}
-    with mock.patch.object(action, "variables_in", return_value=known["hostvars"].__getitem__):
+    with mock.patch.object(action, "make_variables_getter", return_value=known["hostvars"].__getitem__):
         return plugin.act({**options, "hosts": hosts, "again": False, "client_installed": False, **arguments}, given)
 
 
@@ -212,7 +212,7 @@ def test_a_member_that_is_removed_is_not_counted() -> None:
 )
 def test_the_next_command_is_for_the_group_of_the_cluster(groups: dict[str, list[str]], option: str) -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
-    text = plan_cluster.done_text(
+    text = plan_cluster.format_final_summary(
         cluster, [desired_member(one) for one in cluster.specs], Plan("etcd", "bootstrap"), {"groups": groups}
     )
     assert text.endswith(f"ansible-playbook quorum.etcd.status{option}")
@@ -263,9 +263,9 @@ def test_absent_hosts_have_a_reason(lists: dict[str, list[str]], shown: dict[str
 
 def test_the_status_leaves_out_clusters_that_a_limit_excludes() -> None:
     theirs = hostvars(observe(world(formed=True)), etcd3={"cluster": "other"})
-    assert [one.name for one in statuses(HOSTS, variables(theirs))] == ["etcd", "other"]
+    assert [one.name for one in build_cluster_statuses(HOSTS, variables(theirs))] == ["etcd", "other"]
     limited = variables(theirs, active=["etcd3"], everyone=["etcd3"], batch=["etcd3"])
-    assert [one.name for one in statuses(HOSTS, limited)] == ["other"]
+    assert [one.name for one in build_cluster_statuses(HOSTS, limited)] == ["other"]
 
 
 class Factless(t.Dict[str, t.Any]):
@@ -396,7 +396,7 @@ def test_a_timer_of_another_tool_is_reported_before_anything_changes() -> None:
     cluster = gather("etcd1", HOSTS, variables(theirs))
     now = dt.datetime.now(dt.timezone.utc)
     with pytest.raises(InvalidInput, match=r"1 error .*\n.*etcd1: etcd_backup_every: another tool has written /etc"):
-        _secured_plan.prepare_tls(cluster, pytest.fail, now, (), check_mode=True)
+        _secured_plan.plan_with_tls(cluster, pytest.fail, now, (), check_mode=True)
 
 
 def restoring(prefixes: t.Any) -> Cluster:
@@ -427,21 +427,21 @@ def test_a_name_in_two_clusters_means_the_member_of_one(field: str, other: str) 
     known = variables(theirs)
     cluster, everyone = gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts
     if not other:
-        plan_cluster.refuse_shared_names(cluster, everyone)
+        plan_cluster.refuse_ambiguous_member_names(cluster, everyone)
         return
     with pytest.raises(InvalidInput, match=f"etcd_{field}_members: etcd1 is a member of .* etcd and b.*--limit etcd1"):
-        plan_cluster.refuse_shared_names(cluster, everyone)
+        plan_cluster.refuse_ambiguous_member_names(cluster, everyone)
 
     def limit() -> None:
         selected = ["etcd1", "etcd3"]
         theirs["etcd2"] = {"etcd_cluster_name": "b", "etcd_name": "etcd1"}
         limited = variables(theirs, active=selected, everyone=selected, batch=selected)
-        plan_cluster.refuse_shared_names(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited).hosts)
+        plan_cluster.refuse_ambiguous_member_names(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited).hosts)
 
     tried(
         "plugin_utils/_pipeline/plan_cluster.py",
         "To select only the member of etcd, add --limit etcd1,etcd3.",
-        lambda: plan_cluster.refuse_shared_names(cluster, everyone),
+        lambda: plan_cluster.refuse_ambiguous_member_names(cluster, everyone),
         limit,
     )
 
@@ -515,7 +515,7 @@ def members_of(cluster: Cluster) -> Members:
 
 def host_part(desired: Desired, cluster_plan: Plan, cluster: Cluster, **options: t.Any) -> dict[str, t.Any]:
     """The plan of a host as the role gets it."""
-    return encode_host_plan(host_plan(desired, cluster_plan, cluster, members_of(cluster), **options))
+    return encode_host_plan(build_host_plan(desired, cluster_plan, cluster, members_of(cluster), **options))
 
 
 def planned(
@@ -544,7 +544,7 @@ def test_a_bootstrap_takes_two_tasks_with_too_few_forks(at_once: bool) -> None:
     ],
 )
 def test_tasks_run_on_all_hosts_at_once(forks: dict[str, int], throttle: int, expected: bool) -> None:
-    assert is_at_once({**variables({}, active=HOSTS[:1]), **forks}, throttle=throttle) is expected
+    assert runs_on_all_hosts_at_once({**variables({}, active=HOSTS[:1]), **forks}, throttle=throttle) is expected
 
 
 def test_a_host_with_a_proxy_is_known() -> None:
@@ -743,7 +743,7 @@ def test_etcdctl_gets_the_servers_certificates(settings: dict[str, str], files: 
     url = "https://10.0.0.1:2379" if settings else "http://10.0.0.1:2379"
     served = {"listen-client-urls": url, "advertise-client-urls": url, **settings}
     spec = gather("etcd1", HOSTS, variables(hostvars(observe(world()), etcd1={"settings": served}))).specs[0]
-    known = credentials(desired_member(spec))
+    known = client_tls_options(desired_member(spec))
     assert known == dict(zip(("ca_path", "client_cert", "client_key"), files))
     expected = dict(zip(("ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"), files))
     others = ["http://10.0.0.2:2379", "http://[2001:db8::3]:2379"]
@@ -894,7 +894,9 @@ def test_peers_include_members_that_are_absent() -> None:
     theirs = hostvars(observe(world(formed=True)))
     theirs["etcd3"] = {"__etcd_observed": {"unreachable": True}}
     cluster = gather("etcd1", HOSTS, variables(theirs, active=["etcd1", "etcd2"]))
-    assert peers(desired_member(cluster.specs[0]), Plan("etcd", "nothing"), cluster, members_of(cluster)) == [
+    assert list_other_voters_client_urls(
+        desired_member(cluster.specs[0]), Plan("etcd", "nothing"), cluster, members_of(cluster)
+    ) == [
         "http://10.0.0.2:2379",
         "http://10.0.0.3:2379",
     ]
@@ -909,7 +911,9 @@ def test_peers_exclude_loopback_urls() -> None:
     cluster.observed["etcd1"] = dataclasses.replace(
         cluster.observed["etcd1"], local=dataclasses.replace(local, members=members)
     )
-    found = peers(desired_member(cluster.specs[1]), Plan("etcd", "nothing"), cluster, members_of(cluster))
+    found = list_other_voters_client_urls(
+        desired_member(cluster.specs[1]), Plan("etcd", "nothing"), cluster, members_of(cluster)
+    )
     assert found == ["http://10.0.0.1:2379", "http://10.0.0.3:2379"]
 
 
@@ -949,14 +953,14 @@ def two_clusters(**of_b: t.Any) -> dict[str, t.Any]:
 def test_a_mistake_in_one_cluster_ends_no_other(monkeypatch: pytest.MonkeyPatch, mistake: str) -> None:
     known = two_clusters(**({"version": "3.6"} if mistake == "variable" else {}))
     if mistake == "unexpected":
-        made = _secured_plan.prepare_tls
+        made = _secured_plan.plan_with_tls
 
         def prepare_tls(cluster: Cluster, *arguments: t.Any, **options: t.Any) -> t.Any:
             if cluster.name != "etcd":
                 raise KeyError("nothing")
             return made(cluster, *arguments, **options)
 
-        monkeypatch.setattr(plan_cluster, "prepare_tls", prepare_tls)
+        monkeypatch.setattr(plan_cluster, "plan_with_tls", prepare_tls)
     result = act(HOSTS, known)
     assert not result.get("failed")
     assert [result["hosts"][host].get("kind") for host in HOSTS] == ["bootstrap", "bootstrap", None]

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFiles,
     ObservedHost,
     ObservedService,
-    fill,
+    dataclass_from_mapping,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import system as _system
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
@@ -48,7 +48,7 @@ def planned(boot: str, namespace: str, **variables: str) -> str:
     hosts = {"a": observed(boot_id=boot, pid_namespace=namespace), "b": observed(boot_id=ELSEWHERE)}
     known = [PlayHost(KnownHost(name, "etcd", name, name), observed=host) for name, host in hosts.items()]
     return reboot_hosts.plan_host_reboots(
-        known, fill(reboot_hosts.RebootRequest, arguments), HostVars(a=variables, b={})
+        known, dataclass_from_mapping(reboot_hosts.RebootRequest, arguments), HostVars(a=variables, b={})
     ).text
 
 

@@ -27,12 +27,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import (
     parse_alerts,
     parse_timestamp,
-    send,
+    send_notices,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import remedies
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import choose_remedies
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import (
     Inventory,
-    users_environment,
+    without_runner_changes,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.run import run_remedies
 
@@ -79,7 +79,7 @@ def calls(inventory: Inventory) -> list[str]:
 
 def answer(inventory: Inventory, *names: str, cluster: str = "etcd", received: float = 0.0, check: bool = False) -> str:
     labels = [{"alertname": name, "cluster": cluster} for name in names]
-    due = remedies([{"status": "firing", "labels": each} for each in labels])
+    due = choose_remedies([{"status": "firing", "labels": each} for each in labels])
     return run_remedies(inventory, due, received or time.time(), check=check).get(cluster, "")
 
 
@@ -205,9 +205,9 @@ def alertmanager() -> t.Iterator[http.server.HTTPServer]:
 
 def test_a_notice_reaches_alertmanager(alertmanager: t.Any) -> None:
     url, text = f"http://127.0.0.1:{alertmanager.server_port}", "etcd cluster main: lost\nTo go on, type:\n  command"
-    send(f"{url}/", {})
+    send_notices(f"{url}/", {})
     assert not alertmanager.requests
-    send(f"{url}/", {"main": text})
+    send_notices(f"{url}/", {"main": text})
     ((path, content_type, (alert,)),) = alertmanager.requests
     assert (path, content_type) == ("/api/v2/alerts", "application/json")
     assert alert["labels"] == {"alertname": "etcdNeedsPerson", "cluster": "main", "severity": "critical"}
@@ -267,5 +267,7 @@ def test_the_environment_is_the_users() -> None:
         "ANSIBLE_HOST_KEY_CHECKING": "False",
         "ANSIBLE_STDOUT_CALLBACK": "awx_display",
     }
-    assert users_environment(after) == before
-    assert users_environment({**before, "ANSIBLE_HOST_KEY_CHECKING": "false"})["ANSIBLE_HOST_KEY_CHECKING"] == "false"
+    assert without_runner_changes(after) == before
+    assert (
+        without_runner_changes({**before, "ANSIBLE_HOST_KEY_CHECKING": "false"})["ANSIBLE_HOST_KEY_CHECKING"] == "false"
+    )

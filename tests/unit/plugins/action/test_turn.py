@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     CLIENTS,
@@ -197,7 +197,7 @@ def test_a_failure_that_was_rescued_prevents_the_step() -> None:
     """In a block with ``rescue``, Ansible goes on as if the host had not failed."""
     known = variables(LEAVING, "etcd2")
     known["hostvars"]["etcd2"] = {"ansible_failed_result": {"msg": "of an earlier block"}}
-    known["hostvars"]["etcd2"]["planned"] = {"rescued": rescued_failure(known["hostvars"]["etcd2"])}
+    known["hostvars"]["etcd2"]["planned"] = {"rescued": rescued_failure_digest(known["hostvars"]["etcd2"])}
     assert "failed" not in Turn([{}, {}]).run(task_vars=known)
     known["hostvars"]["etcd2"]["ansible_failed_result"] = {"msg": "not healthy"}
     assert Turn([]).run(task_vars=known)["msg"] == "etcd2 failed earlier. etcd1 was not changed."

@@ -15,8 +15,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.task import Task
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule, lost_tags
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.arguments import lacks_facts, problems
+from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule, find_unapplied_include_tags
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.arguments import find_argument_errors, lacks_facts
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.roles import variables
 
@@ -130,21 +130,21 @@ def options(role: str) -> dict[str, t.Any]:
     ],
 )
 def test_one_fault_is_one_line(given: dict[str, t.Any], named: list[str]) -> None:
-    (found,) = problems(options("etcd"), given)
+    (found,) = find_argument_errors(options("etcd"), given)
     assert all(word in found for word in named), found
     assert len(found) < 300
 
 
 @pytest.mark.parametrize("value", ["secret", "{app: [secret", ["secret"]])
 def test_users_are_not_shown_where_they_cannot_be_read(value: t.Any) -> None:
-    (found,) = problems(options("etcd"), {"etcd_users": value})
+    (found,) = find_argument_errors(options("etcd"), {"etcd_users": value})
     assert found.startswith("etcd_users is not")
     assert "secret" not in found
     assert "no_log" not in options("etcd")["etcd_users"], "ansible-core 2.16 would refuse passwords from a vault"
 
 
 def test_release_sources_are_not_shown_where_they_cannot_be_read() -> None:
-    (found,) = problems(options("etcd"), {"etcd_release_sources": "[https://user:secret@mirror"})
+    (found,) = find_argument_errors(options("etcd"), {"etcd_release_sources": "[https://user:secret@mirror"})
     assert found.startswith("etcd_release_sources is not")
     assert "secret" not in found
 
@@ -155,7 +155,7 @@ def test_text_and_what_was_left_empty_are_valid() -> None:
         specified = options(role)
         for values in (text, {"list": None, "dict": None}):
             given = {name: values[one["type"]] for name, one in specified.items() if one["type"] in values}
-            assert problems(specified, given) == []
+            assert find_argument_errors(specified, given) == []
 
 
 @pytest.mark.parametrize(
@@ -171,8 +171,8 @@ def test_tags_that_an_include_does_not_pass_on(inner: list[str], selected: list[
     """Ansible then leaves out all tasks of the role, and the run is green."""
     include = types.SimpleNamespace(statically_loaded=False, tags=["etcd"], _parent=None)
     block = types.SimpleNamespace(statically_loaded=True, tags=[], _parent=include)
-    assert lost_tags(types.SimpleNamespace(tags=inner, _parent=block), set(selected)) == lost
-    assert lost_tags(types.SimpleNamespace(tags=inner, _parent=None), set(selected)) == []
+    assert find_unapplied_include_tags(types.SimpleNamespace(tags=inner, _parent=block), set(selected)) == lost
+    assert find_unapplied_include_tags(types.SimpleNamespace(tags=inner, _parent=None), set(selected)) == []
 
 
 @pytest.mark.parametrize("name", ["etcd_cluster_name", "etcd_data_dir", "etcd_auth_password"])

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from ansible.executor.stats import AggregateStats
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.outcome import find_mixed_clusters, summary
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.outcome import find_mixed_clusters, summarize_run
 
 CACHE = Path(__file__).resolve().parents[4] / ".cache"
 REFUSAL = {"code": "member-data-lost", "subject": "a", "reason": "a has lost its data", "remedy": "Replace it."}
@@ -50,11 +50,11 @@ def stats(**hosts: str) -> AggregateStats:
     ],
 )
 def test_the_outcome(hosts: dict[str, str], failures: dict[str, t.Any], *, check_mode: bool, outcome: str) -> None:
-    assert summary(stats(**hosts), failures, check_mode=check_mode)["outcome"] == outcome
+    assert summarize_run(stats(**hosts), failures, check_mode=check_mode)["outcome"] == outcome
 
 
 def test_a_refusal_that_all_hosts_of_a_cluster_report_is_listed_once() -> None:
-    content = summary(stats(a="failures", b="failures", c="dark"), {"a": REFUSED, "b": REFUSED})
+    content = summarize_run(stats(a="failures", b="failures", c="dark"), {"a": REFUSED, "b": REFUSED})
     assert content["refusals"] == [REFUSAL]
     assert (content["failed"], content["unreachable"], content["errors"]) == (["a", "b"], ["c"], {})
 

@@ -12,7 +12,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape_targets
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.scrape_targets import targets
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.scrape_targets import build_target_groups
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -69,8 +69,8 @@ def test_invalid_variables_are_reported(name: str, value: str) -> None:
     tried(
         "plugin_utils/_desired/scrape_targets.py",
         "Correct it.",
-        lambda: targets([("n1", {"etcd_bootstrap": "discovery", name: value})]),
-        lambda: targets([("n1", {"etcd_bootstrap": "discovery", name: "1"})]),
+        lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: value})]),
+        lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: "1"})]),
     )
 
 
@@ -83,6 +83,6 @@ def test_members_that_stand_by_have_metrics_elsewhere() -> None:
     tried(
         "plugin_utils/_desired/scrape_targets.py",
         "Set listen-metrics-urls in etcd_settings, for example to http://0.0.0.0:2381.",
-        lambda: targets([("n1", {"etcd_datacenter": "ams"})]),
-        lambda: targets([("n1", variables)]),
+        lambda: build_target_groups([("n1", {"etcd_datacenter": "ams"})]),
+        lambda: build_target_groups([("n1", variables)]),
     )

@@ -45,7 +45,7 @@ def test_nothing_of_a_cluster_is_a_template(tmp_path: Path, cached: bool) -> Non
     path.write_text(f"plugin: quorum.etcd.members\n{cache}")
     for _run in range(2):
         plugin, inventory = inventory_loader.get("quorum.etcd.members"), InventoryData()
-        with mock.patch.object(plugin, "_members", return_value=[MEMBER]):
+        with mock.patch.object(plugin, "_fetch_members", return_value=[MEMBER]):
             plugin.parse(inventory, DataLoader(), str(path))
         if cached:
             plugin.update_cache_if_changed()

@@ -74,7 +74,7 @@ def test_remedies(capfd: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch
         return t.cast("dict[str, t.Any]", json.loads(capfd.readouterr().out))
 
     def create() -> dict[str, t.Any]:
-        monkeypatch.setattr(Owner, "missing", lambda _self: False)
+        monkeypatch.setattr(Owner, "is_missing", lambda _self: False)
         monkeypatch.setattr(Owner, "ids", lambda _self: (os.getuid(), os.getgid()))
         return call(keys=["client"], owner="app", group="app")
 

@@ -74,7 +74,7 @@ def test_a_wait_that_ends_in_time(cluster: FakeCluster, monkeypatch: pytest.Monk
     clock = FakeTime(start)
     monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
-    assert cluster_info.gather(cluster_client.observe, "complete", 60)["complete"]
+    assert cluster_info.observe_and_wait(cluster_client.observe, "complete", 60)["complete"]
     assert clock.now == 3 * cluster_info.POLL_INTERVAL_SECONDS
 
 
@@ -90,7 +90,7 @@ def test_a_wait_that_does_not(
     monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     with pytest.raises(QuorumError, match=reported) as failed:
-        cluster_info.gather(cluster_client.observe, wait_for, 2)
+        cluster_info.observe_and_wait(cluster_client.observe, wait_for, 2)
     assert 2 <= clock.now < 3
     assert "There is no quorum" in str(failed.value)
     assert failed.value.details["members"], "what was seen last comes with it"

@@ -66,7 +66,7 @@ def test_a_slow_disk_is_a_warning(
 def test_what_cannot_be_tried_does_not_count_as_open(
     capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, options: dict[str, t.Any], reported: str
 ) -> None:
-    monkeypatch.setattr(port_check, "blocked", lambda _urls, _timeout: {})
+    monkeypatch.setattr(port_check, "find_blocked_urls", lambda _urls, _timeout: {})
     with patch_module_args({"host": "etcd1", "peers": {}, **options}), pytest.raises(SystemExit):
         peer_ports.main()
     assert reported in json.loads(capfd.readouterr().out)["msg"]
@@ -74,7 +74,9 @@ def test_what_cannot_be_tried_does_not_count_as_open(
 
 def test_remedies(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     def call(url: str = "http://192.0.2.12:2380", closed: bool = False, **options: t.Any) -> dict[str, t.Any]:
-        monkeypatch.setattr(port_check, "blocked", lambda urls, _timeout: {url: "refused" for url in urls if closed})
+        monkeypatch.setattr(
+            port_check, "find_blocked_urls", lambda urls, _timeout: {url: "refused" for url in urls if closed}
+        )
         with patch_module_args({"host": "etcd1", "peers": {"etcd2": url}, **options}), pytest.raises(SystemExit):
             peer_ports.main()
         return t.cast("dict[str, t.Any]", json.loads(capfd.readouterr().out))

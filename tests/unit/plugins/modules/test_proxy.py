@@ -39,7 +39,7 @@ def test_started(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
         asked.append((world.service.name, world.dry, words, options))
         return stateless.Outcome(["define"], None, "unit\n", 7)
 
-    monkeypatch.setattr(proxy, "run", run)
+    monkeypatch.setattr(proxy, "ensure_running", run)
     answer = call(unit="[Service]", listen_address="::1", port=1, timeout=3, _ansible_diff=True)
     assert asked == [("etcd-proxy", False, ("[Service]", ("::1", 1)), {"timeout": 3.0})]
     assert answer == {
@@ -66,6 +66,6 @@ def test_failures(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
         raise ServerFailed("It did not come up.", remedy="Look.", log=["line"])
 
     assert "unit" in call()["msg"]
-    monkeypatch.setattr(proxy, "run", run)
+    monkeypatch.setattr(proxy, "ensure_running", run)
     answer = call(definition="[Service]")
     assert (answer["failed"], answer["log"], answer["remedy"]) == (True, ["line"], "Look.")

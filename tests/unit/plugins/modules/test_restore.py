@@ -67,7 +67,7 @@ def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch)
 
     monkeypatch.setattr(verify, "verify_cluster", verify_cluster)
     monkeypatch.setattr(restore, "connection_from_params", lambda params: params["password"])
-    monkeypatch.setattr(restore, "connected", lambda _urls, password, _transport: contextlib.nullcontext([password]))
+    monkeypatch.setattr(restore, "open_clients", lambda _urls, password, _transport: contextlib.nullcontext([password]))
     monkeypatch.setattr(restore, "lock_instance", contextlib.nullcontext)
     defaults = {name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()}
 
@@ -125,7 +125,7 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
         Path(file).touch()
         return Salvaged(1, "database", "")
 
-    monkeypatch.setattr(sources, "snapshot_of_data", snapshot_of_data)
+    monkeypatch.setattr(sources, "salvage_snapshot", snapshot_of_data)
     monkeypatch.setattr(provide, "find_binaries", lambda _request, _run: Binaries("/nowhere"))
     request = make_request(source="data", data_dir=str(data), backups=str(prepared), keep=True, check_mode=check_mode)
     assert ("kept" in provide.provide_snapshot(request, run_command)) != check_mode
@@ -136,7 +136,7 @@ def test_new_data_needs_the_members_and_a_token(tmp_path: Path, monkeypatch: pyt
     """Without them, etcdutl would take the text None."""
     (tmp_path / "db").touch()
     monkeypatch.setattr(prepare, "find_binaries", lambda _request, _run: Binaries("/nowhere"))
-    monkeypatch.setattr(prepare, "prepare", lambda *_arguments, **_options: None)
+    monkeypatch.setattr(prepare, "stage_restored_data", lambda *_arguments, **_options: None)
     given = {"name": "n1", "data_dir": str(tmp_path / "etcd"), "snapshot": str(tmp_path / "db")}
 
     def prepared(**options: str) -> dict[str, t.Any]:
@@ -223,7 +223,7 @@ def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch:
         clock[0] += 500
         return Snapshot(file, "etcd", "c1", "n1", "3.6.16", 7, 5000.0, 0)
 
-    monkeypatch.setattr(sources, "snapshot_from_archive", make)
+    monkeypatch.setattr(sources, "write_snapshot_from_archive", make)
     monkeypatch.setattr("time.time", lambda: clock[0])
     paths = {"config_dir": "/", "release": "/", "data_dir": str(tmp_path / "etcd"), "backups": str(tmp_path)}
     request = make_request(source="moment", cluster="etcd", complete=True, keep=True, **paths)
@@ -237,7 +237,7 @@ def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch:
 
 def test_the_latest_moment_is_not_an_hour_old() -> None:
     """The plan takes a log for complete that was written to within the last hour."""
-    sources.verify_age(3590.0, 3600.0, "etcd")
+    sources.verify_archive_age(3590.0, 3600.0, "etcd")
 
     def all_the_same() -> None:
         """A moment that somebody names is not verified."""
@@ -247,8 +247,8 @@ def test_the_latest_moment_is_not_an_hour_old() -> None:
         "module_utils/_backup/restore/sources.py",
         "Check `journalctl --unit=events-backup-log` on this host. To restore anyway, add "
         "-e etcd_restore=1970-01-01T00:10:01Z.",
-        lambda: sources.verify_age(600.5, 3600.0, "events"),
-        lambda: sources.verify_age(3599.0, 3600.0, "events"),
+        lambda: sources.verify_archive_age(600.5, 3600.0, "events"),
+        lambda: sources.verify_archive_age(3599.0, 3600.0, "events"),
         all_the_same,
     )
 
@@ -279,7 +279,7 @@ def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.Monk
     def stored(_programs: object, repository: OwnBackups, cluster: str, file: str, _moment: object) -> Snapshot:
         return Snapshot(file, cluster, "c1", "n1", "3.6.16", 7, 5.0, 0)
 
-    monkeypatch.setattr(sources, "snapshot_from_repository", stored)
+    monkeypatch.setattr(sources, "write_snapshot_from_repository", stored)
     monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
     tried(
         "module_utils/_backup/restore/sources.py",
@@ -299,7 +299,7 @@ def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pyt
         return sources.build_snapshot(request, Binaries("/nowhere"), str(tmp_path / "restore.db"), run_command)
 
     snapshot = Snapshot("", "etcd", "c1", "n1", "3.6.16", 7, 5.0, 0)
-    monkeypatch.setattr(sources, "snapshot_from_repository", lambda *_arguments: snapshot)
+    monkeypatch.setattr(sources, "write_snapshot_from_repository", lambda *_arguments: snapshot)
     monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
     tried(
         "module_utils/_backup/restore/sources.py",
@@ -345,18 +345,18 @@ def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(
     program.chmod(0o755)
     request = make_request(restic={"RESTIC_REPOSITORY": "/srv"}, identity={"members": ["etcd1"]}, cluster="etcd")
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    text = lost_clusters.list_backups(request)["progress"]
+    text = lost_clusters.check_for_previous_backups(request)["progress"]
     assert re.search(told, text) if told else not text
     monkeypatch.setenv("PATH", "/nowhere")
     monkeypatch.setattr(binaries, "_USUAL_PATH", "")
-    assert "restic cannot be run" in lost_clusters.list_backups(request)["progress"]
+    assert "restic cannot be run" in lost_clusters.check_for_previous_backups(request)["progress"]
 
 
 def test_a_lost_cluster_is_named_with_the_command_that_brings_it_back() -> None:
     now = time.time()
     lost = Trace(Identity(("2ae5f1",), (), ("etcd1",)), (), now - 90000, now - 7300, 53201, "etcd")
-    text = lost_clusters.first_start_text("etcd", [lost])
+    text = lost_clusters.format_bootstrap_notice("etcd", [lost])
     assert "etcd (2ae5f1, etcd1), 2 h old, revision 53,201" in text
     assert "quorum.etcd.restore -e etcd_restore=restic@2ae5f1" in text
-    renamed = lost_clusters.first_start_text("etcd", [dataclasses.replace(lost, name="events")])
+    renamed = lost_clusters.format_bootstrap_notice("etcd", [dataclasses.replace(lost, name="events")])
     assert "-e etcd_restore=restic@2ae5f1 -e etcd_cluster_name=events" in renamed

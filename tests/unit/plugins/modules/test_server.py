@@ -125,7 +125,7 @@ def test_a_member_that_has_formed_since_is_not_removed(
     options = params(state="absent", **named, config_dir=str(tmp_path), owner="root")
     module = SimpleNamespace(params=options, check_mode=False, run_command=None)
     with pytest.raises(Refused, match="has been written to since") if kept else contextlib.nullcontext():
-        assert server.update(module).actions == ["decommission"]  # type: ignore[arg-type]
+        assert server.update_with_lock(module).actions == ["decommission"]  # type: ignore[arg-type]
     assert observed["last_index"] is (last_index is not None)
 
 
@@ -147,7 +147,7 @@ def test_a_copy_of_the_data_goes_on_in_the_background(
         time.sleep(0.5)
         return UpdateResult(pid=7)
 
-    monkeypatch.setattr(server, "update", update)
+    monkeypatch.setattr(server, "update_with_lock", update)
     environment = {"ETCD_NAME": "infra1", "ETCD_DATA_DIR": str(present)}
     environment.update({"ETCD_WAL_DIR": str(target)} if copied else {})
     options = params(environment=environment, return_after=0.1, config_dir=str(tmp_path), owner="root")
@@ -209,7 +209,7 @@ def test_data_that_a_person_has_moved_is_moved_aside(
     )
     given = {"member_id": member_id, "last_index": 0, "data_dir": "/new"}
     options = params(state="absent", **given, config_dir=str(tmp_path), owner="root")
-    server.update(SimpleNamespace(params=options, check_mode=False, run_command=None))  # type: ignore[arg-type]
+    server.update_with_lock(SimpleNamespace(params=options, check_mode=False, run_command=None))  # type: ignore[arg-type]
     assert retired == [["/new"] if member_id == "a1" else []]
 
 
@@ -231,15 +231,15 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
     monkeypatch.setattr(removal, "decommission", decommission)
     module = mock.Mock(params=params(state="absent", unused=True), check_mode=False)
     if unused:
-        server._update(module, context)
+        server._apply_state(module, context)
     else:
         with pytest.raises(Refused, match="/var/lib/etcd/default has been written to since the plan was made"):
-            server._update(module, context)
+            server._apply_state(module, context)
         replanned = mock.Mock(params=params(state="stopped"), check_mode=False)  # its data is that of a member
         tried(
             "module_utils/_rollout/removal.py",
             "Run again.",
-            lambda: server._update(module, context),
-            lambda: server._update(replanned, context),
+            lambda: server._apply_state(module, context),
+            lambda: server._apply_state(replanned, context),
         )
     assert retired == ([["/var/lib/etcd"]] if unused else [])

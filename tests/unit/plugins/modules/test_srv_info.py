@@ -120,7 +120,7 @@ def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> 
     clock = FakeTime()
     monkeypatch.setattr(waiting, "time", clock)
     results: list[dict[str, t.Any]] = [{"ok": False, "domain": "d", "problems": ["a"]}, {"ok": True}]
-    assert srv_query.gather(lambda: results.pop(0), 10) == {"ok": True}
+    assert srv_query.wait_for_correct_records(lambda: results.pop(0), 10) == {"ok": True}
     assert clock.now == srv_query.POLL_INTERVAL_SECONDS
 
 
@@ -128,7 +128,7 @@ def test_gives_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = FakeTime()
     monkeypatch.setattr(waiting, "time", clock)
     with pytest.raises(QuorumError, match=r"The DNS records of d are not correct\. a") as caught:
-        srv_query.gather(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)
+        srv_query.wait_for_correct_records(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)
     assert clock.now == 2
     assert caught.value.details["problems"] == ["a"]
 

@@ -19,8 +19,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import point_in_time as _moment
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
     choose_replay,
-    compatible_binaries,
-    snapshot_from_repository,
+    find_compatible_binaries,
+    write_snapshot_from_repository,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
@@ -45,7 +45,7 @@ class Repository:
 def test_the_newest_snapshot_is_restored_without_a_log_that_cannot_be_read(tmp_path: Path) -> None:
     repository: t.Any = Repository()
     file = tmp_path / "restore.db"
-    restored = snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(file))
+    restored = write_snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(file))
     assert (file.read_bytes(), restored.time) == (b"x", 5.0)
     assert restored.problem == "without the log since then: restic restore failed: no space left on device."
 
@@ -57,16 +57,18 @@ def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
     repository: t.Any = Repository()
     made = Snapshot("", "etcd", "c", "n1", "3.6.16", 3, 2.0, 1)
     monkeypatch.setattr(repository, "fetch_logs", lambda *_arguments: [tempfile.mkdtemp(dir=tmp_path)])
-    monkeypatch.setattr(_moment, "_stored_replay", lambda *_arguments: types.SimpleNamespace(index=4, base=made))
+    monkeypatch.setattr(
+        _moment, "_plan_replay_from_repository", lambda *_arguments: types.SimpleNamespace(index=4, base=made)
+    )
     monkeypatch.setattr(_moment, "_write_snapshot", lambda *_arguments: made)
-    restored = snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
+    restored = write_snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
     assert (restored.revision, restored.problem) == (7, "without the log since then: it ends before the snapshot")
 
 
 def test_a_moment_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
     repository: t.Any = Repository()
     with pytest.raises(SnapshotError, match=r"has no WAL archive from which .* no space left on device"):
-        snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"), 6.0)
+        write_snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"), 6.0)
 
 
 def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -74,7 +76,7 @@ def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.Monke
     former = Chain("m1", "c1", (Piece("", 0, 10.0, 5, 0), Piece("", 1, 20.0, 9)))
     present = Chain("m2", "c2", (Piece("", 0, 30.0, 5, 3), Piece("", 1, 40.0, 9)))
 
-    monkeypatch.setattr(_moment, "raft_index", lambda path: 12 if path == "at 50.0" else 6)
+    monkeypatch.setattr(_moment, "read_applied_index", lambda path: 12 if path == "at 50.0" else 6)
 
     def chosen(*times: float) -> str | None:
         taken = [Snapshot(f"at {moment}", "etcd", "c2", "n1", "3.6.16", 7, moment, 1) for moment in times]
@@ -95,18 +97,21 @@ def release(directory: Path, version: str) -> Path:
 def test_a_moment_from_before_a_downgrade_is_read_by_the_release_of_its_time(tmp_path: Path) -> None:
     present = Binaries(str(release(tmp_path / "3.6.16", "3.6.16")))
     for readable in ("3.6.20", "3.5.35", ""):
-        assert compatible_binaries(present, readable) is present
+        assert find_compatible_binaries(present, readable) is present
     with pytest.raises(Refused) as caught:
-        compatible_binaries(present, "3.7.3")
+        find_compatible_binaries(present, "3.7.3")
     needs = caught.value.details["needs"]
     assert needs == {"release": str(tmp_path / "3.7.3"), "version": "3.7.3"}
 
     def install() -> None:
         release(Path(needs["release"]), "3.7.3")
-        assert compatible_binaries(present, "3.7.3").directory == needs["release"]
+        assert find_compatible_binaries(present, "3.7.3").directory == needs["release"]
 
     tried(
-        "module_utils/_backup/point_in_time.py", "Install it.", lambda: compatible_binaries(present, "3.7.3"), install
+        "module_utils/_backup/point_in_time.py",
+        "Install it.",
+        lambda: find_compatible_binaries(present, "3.7.3"),
+        install,
     )
 
 
@@ -125,5 +130,5 @@ def test_where_programs_are_not_in_a_directory_of_their_version(
     monkeypatch.setenv("PATH", str(tmp_path))
     present = Binaries(str(release(tmp_path / "etcd" / "programs" / "sha256-1", "3.6.16")), image=image)
     with pytest.raises(Refused, match=r"from etcd 3\.7\.3, which etcd 3\.6\.16 cannot read") as caught:
-        compatible_binaries(present, "3.7.3")
+        find_compatible_binaries(present, "3.7.3")
     assert caught.value.details["needs"]["release"] == former

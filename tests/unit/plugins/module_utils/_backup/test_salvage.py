@@ -55,7 +55,7 @@ def test_another_member_is_used_if_nothing_is_left(tmp_path: Path, monkeypatch: 
     write(str(tmp_path / "other/member/wal"), [[entry(2, 1)]])
 
     def recover(name: str) -> salvage.Salvaged:
-        return salvage.snapshot_of_data(Binaries("/nowhere"), str(tmp_path / name), "", str(tmp_path / "snapshot.db"))
+        return salvage.salvage_snapshot(Binaries("/nowhere"), str(tmp_path / name), "", str(tmp_path / "snapshot.db"))
 
     tried(
         "module_utils/_backup/salvage.py",

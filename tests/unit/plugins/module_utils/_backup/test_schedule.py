@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.repository_check import find_repository_problem
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule, report
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule, write_snapshot_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_gauges, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
@@ -224,13 +224,13 @@ def test_a_renamed_cluster_has_no_metrics_under_its_former_name(tmp_path: Path) 
 def test_snapshots_that_the_timer_has_not_taken_are_in_its_metrics(tmp_path: Path) -> None:
     """Otherwise the alert for old backups would fire until the timer succeeds."""
     snapshot, metrics = Snapshot("", "a", "", "n1", "", 7, 500, 3), tmp_path / "etcd_backup_etcd.prom"
-    report(snapshot, str(tmp_path))
+    write_snapshot_metrics(snapshot, str(tmp_path))
     config = {"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60}
     schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
     schedule.write({**FILES, "config": json.dumps(config)}, check_mode=False)
-    report(dataclasses.replace(snapshot, cluster="b"), str(tmp_path))
+    write_snapshot_metrics(dataclasses.replace(snapshot, cluster="b"), str(tmp_path))
     assert not list(tmp_path.glob("*.prom"))
-    report(snapshot, str(tmp_path))
+    write_snapshot_metrics(snapshot, str(tmp_path))
     text = metrics.read_text()
     assert 'etcd_backup_last_success_timestamp_seconds{cluster="a",service="etcd"} 500\n' in text
     assert 'etcd_backup_interval_seconds{cluster="a",service="etcd"} 60\n' in text
@@ -357,5 +357,5 @@ def test_units_that_are_ordered_after_a_pending_job_are_not_awaited(tmp_path: Pa
     schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
     schedule.write({**FILES, "log_service": UNIT}, check_mode=False)
     assert systemd.calls.count("restart") == 2
-    schedule.flush_log()
+    schedule.flush_wal_archive()
     assert systemd.calls[-2:] == ["stop", "start"]

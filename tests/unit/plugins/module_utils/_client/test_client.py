@@ -53,7 +53,7 @@ CALLS: dict[str, t.Callable[[Client], t.Any]] = {
     "hash_kv": lambda client: client.hash_kv(),
     "lease_grant": lambda client: client.lease_grant(5),
     "lease_revoke": lambda client: client.lease_revoke(1),
-    "leases": lambda client: client.leases(),
+    "leases": lambda client: client.count_leases(),
     "member_add": lambda client: client.member_add(URLS, learner=True),
     "member_promote": lambda client: client.member_promote("a2"),
     "member_remove": lambda client: client.member_remove("a2"),

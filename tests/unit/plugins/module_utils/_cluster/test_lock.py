@@ -41,38 +41,38 @@ def scene_fixture() -> Scene:
 
 def test_take_returns_the_other_holder(scene: Scene) -> None:
     first, second = scene.lock("etcd1 on a"), scene.lock("etcd2 on b")
-    assert first.take(scene.clients()) == ""
-    assert (first.held, second.take(scene.clients()), second.held) == (True, "etcd1 on a", False)
+    assert first.try_acquire(scene.clients()) == ""
+    assert (first.held, second.try_acquire(scene.clients()), second.held) == (True, "etcd1 on a", False)
     first.release()
-    assert second.take(scene.clients()) == ""
+    assert second.try_acquire(scene.clients()) == ""
     assert not first.held
 
 
 def test_lock_expires(scene: Scene) -> None:
-    scene.lock("killed").take(scene.clients())
+    scene.lock("killed").try_acquire(scene.clients())
     scene.clients()[0].lease_revoke(scene.cluster.leased[KEY])
-    assert scene.lock("next").take(scene.clients()) == ""
+    assert scene.lock("next").try_acquire(scene.clients()) == ""
 
 
 def test_a_lock_expires_before_its_lease(scene: Scene) -> None:
     """With long election timeouts, etcd keeps leases for longer than they were asked for."""
     killed, waiting = scene.lock("killed"), scene.lock("next")
-    killed.take(scene.clients())
-    assert waiting.take(scene.clients()) == "killed"
+    killed.try_acquire(scene.clients())
+    assert waiting.try_acquire(scene.clients()) == "killed"
     scene.time += TTL_SECONDS - 1
-    assert waiting.take(scene.clients()) == "killed"
+    assert waiting.try_acquire(scene.clients()) == "killed"
     scene.time += 1
     assert not killed.held
-    assert waiting.take(scene.clients()) == ""
+    assert waiting.try_acquire(scene.clients()) == ""
     killed.renew()
     assert (killed.held, waiting.held) == (False, True)
 
 
 def test_a_renewed_lock_does_not_expire(scene: Scene) -> None:
     running, waiting = scene.lock("running"), scene.lock("next")
-    running.take(scene.clients())
+    running.try_acquire(scene.clients())
     for _second in range(3 * TTL_SECONDS):
-        assert waiting.take(scene.clients()) == "running"
+        assert waiting.try_acquire(scene.clients()) == "running"
         scene.time += 1
         running.renew()
     assert running.held
@@ -81,13 +81,13 @@ def test_a_renewed_lock_does_not_expire(scene: Scene) -> None:
 def test_take_after_a_lost_answer(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     scene.cluster.loses.append("KV/Txn")
-    assert lock.take(scene.clients()) == ""
+    assert lock.try_acquire(scene.clients()) == ""
     assert lock.held
 
 
 def test_renew(scene: Scene) -> None:
     lock = scene.lock("etcd1")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     before = scene.cluster.leased[KEY]
     lock.renew()
     assert scene.cluster.leased[KEY] == before
@@ -102,7 +102,7 @@ def test_renew(scene: Scene) -> None:
 
 def test_renew_retries_after_a_failure(scene: Scene) -> None:
     lock = scene.lock("etcd1")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.time += RENEW_INTERVAL_SECONDS + 1
     scene.cluster.hangs += ["Lease/LeaseGrant"] * 3
     lock.renew()
@@ -114,29 +114,29 @@ def test_renew_retries_after_a_failure(scene: Scene) -> None:
 
 def test_lock_is_not_held_after_a_long_pause(scene: Scene) -> None:
     lock = scene.lock("etcd1")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.time += TTL_SECONDS - CALL_TIMEOUT_SECONDS
     assert not lock.held
-    assert lock.take(scene.clients()) == ""
+    assert lock.try_acquire(scene.clients()) == ""
     assert lock.held
 
 
 def test_lock_is_lost_to_another_run_after_it_expired(scene: Scene) -> None:
     lock, other = scene.lock("etcd1"), scene.lock("etcd2")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.clients()[0].lease_revoke(scene.cluster.leased[KEY])
-    assert other.take(scene.clients()) == ""
+    assert other.try_acquire(scene.clients()) == ""
     scene.time += RENEW_INTERVAL_SECONDS
     lock.renew()
     assert (lock.held, other.held) == (False, True)
-    assert lock.take(scene.clients()) == "etcd2"
+    assert lock.try_acquire(scene.clients()) == "etcd2"
     lock.release()
     assert scene.cluster.keys[KEY]
 
 
 def test_renew_takes_an_expired_lock_again(scene: Scene) -> None:
     lock = scene.lock("etcd1")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.clients()[0].lease_revoke(scene.cluster.leased[KEY])
     scene.time += TTL_SECONDS
     assert not lock.held
@@ -146,12 +146,12 @@ def test_renew_takes_an_expired_lock_again(scene: Scene) -> None:
 
 def test_renew_after_a_lost_answer(scene: Scene) -> None:
     lock, other = scene.lock("etcd1"), scene.lock("etcd2")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.time += RENEW_INTERVAL_SECONDS
     scene.cluster.loses.append("KV/Txn")
     lock.renew()
     assert lock.held
-    assert other.take(scene.clients()) == "etcd1"
+    assert other.try_acquire(scene.clients()) == "etcd1"
     scene.time += TTL_SECONDS - RENEW_INTERVAL_SECONDS
     lock.renew()
     assert lock.held
@@ -159,7 +159,7 @@ def test_renew_after_a_lost_answer(scene: Scene) -> None:
 
 def test_take_after_all_answers_were_lost(scene: Scene) -> None:
     lock = scene.lock("etcd1")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.time += RENEW_INTERVAL_SECONDS
     scene.cluster.loses += ["KV/Txn"]
     scene.cluster.hangs += ["KV/Txn"] * 2
@@ -175,7 +175,7 @@ def test_unused_lease_is_revoked(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     scene.cluster.hangs += ["KV/Txn"] * 3
     with pytest.raises(Unreachable):
-        lock.take(scene.clients())
+        lock.try_acquire(scene.clients())
     assert not lock.held
     lock.release()
 
@@ -183,14 +183,14 @@ def test_unused_lease_is_revoked(scene: Scene) -> None:
 def test_take_without_permission(scene: Scene) -> None:
     scene.cluster.users = {"root": "secret"}
     with pytest.raises(Unauthenticated):
-        scene.lock("etcd1").take(scene.clients())
+        scene.lock("etcd1").try_acquire(scene.clients())
 
 
 def test_no_server_answers(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     scene.cluster.hangs += ["Lease/LeaseGrant"] * 3
     with pytest.raises(Unreachable):
-        lock.take(scene.clients())
+        lock.try_acquire(scene.clients())
     lock.release()
 
 
@@ -200,7 +200,7 @@ def test_no_server_answers(scene: Scene) -> None:
 def test_renew_only_when_due(scene: Scene) -> None:
     """A turn asks for it at each look at its server, several times a second."""
     lock = scene.lock("etcd1")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     asked = len(scene.cluster.asked)
     for _observe in range(10):
         scene.time += RENEW_INTERVAL_SECONDS / 20
@@ -210,7 +210,7 @@ def test_renew_only_when_due(scene: Scene) -> None:
 
 def test_failed_renewal_is_not_retried_at_once(scene: Scene) -> None:
     lock = scene.lock("etcd1")
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.time += RENEW_INTERVAL_SECONDS
     scene.cluster.hangs += ["Lease/LeaseGrant"] * 3
     lock.renew()
@@ -231,6 +231,6 @@ def test_lease_counts_from_its_request(scene: Scene, monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(Client, "lease_grant", slowly)
     lock = scene.lock("etcd1")
     begun = scene.time
-    lock.take(scene.clients())
+    lock.try_acquire(scene.clients())
     scene.time = begun + TTL_SECONDS - CALL_TIMEOUT_SECONDS
     assert not lock.held

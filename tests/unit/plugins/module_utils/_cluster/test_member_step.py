@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member_step i
     DONE,
     DesiredMember,
     decide,
-    explain,
+    explain_temporary_rejection,
     parse_desired_member,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
@@ -230,15 +230,18 @@ def test_removal_never_costs_quorum(healthy: list[bool], learners: int, target: 
     ],
 )
 def test_explain_temporary_rejections(reason: str, now: ClusterHealth, reported: str) -> None:
-    explained = explain(reason, DesiredMember("learner", NEW), now)
+    explained = explain_temporary_rejection(reason, DesiredMember("learner", NEW), now)
     assert explained is not None
     assert reported in explained[1]
     assert all(sentence.endswith((".", "?")) for sentence in explained)
 
 
 def test_permanent_rejections_are_not_explained() -> None:
-    assert explain("etcdserver: given member URLs are invalid", DesiredMember("learner", NEW), THREE) is None
-    assert explain("etcdserver: permission denied", DesiredMember("learner", NEW), THREE) is None
+    assert (
+        explain_temporary_rejection("etcdserver: given member URLs are invalid", DesiredMember("learner", NEW), THREE)
+        is None
+    )
+    assert explain_temporary_rejection("etcdserver: permission denied", DesiredMember("learner", NEW), THREE) is None
 
 
 def desired_by(state: str, **options: t.Any) -> DesiredMember:

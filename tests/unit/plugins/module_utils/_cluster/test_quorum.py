@@ -80,7 +80,9 @@ def test_ids_do_not_depend_on_order_and_have_no_leading_zeros() -> None:
 def test_gate(
     *, members: list[Member], healthy: str, self_healthy: bool, allow: bool, passes: bool, downtime: bool, words: str
 ) -> None:
-    verdict = membership.gate(members, set(healthy), "a", self_healthy=self_healthy, allow_downtime=allow)
+    verdict = membership.evaluate_quorum_gate(
+        members, set(healthy), "a", self_healthy=self_healthy, allow_downtime=allow
+    )
     assert (verdict.passes, verdict.downtime) == (passes, downtime)
     assert words in verdict.reason
 
@@ -109,7 +111,9 @@ def test_a_pass_without_downtime_never_takes_a_working_quorum_away(
     healthy = {member.id for number, member in enumerate(members) if number in up}
     for member in members:
         self_healthy = member.id in healthy
-        verdict = membership.gate(members, healthy, member.id, self_healthy=self_healthy, allow_downtime=allow)
+        verdict = membership.evaluate_quorum_gate(
+            members, healthy, member.id, self_healthy=self_healthy, allow_downtime=allow
+        )
         left = {other.id for other in members if other.id in healthy and other.id != member.id and not other.is_learner}
         # A healthy voter shows that there is a quorum, though some of it may answer no clients.
         if verdict.passes and not verdict.downtime and (self_healthy or left) and not member.is_learner:
@@ -133,11 +137,11 @@ def test_three_or_more_voters_tolerate_a_restart(size: int) -> None:
 )
 def test_one_of_the_other_voters_must_accept_peer_connections(reachable: set[str] | None, passes: bool) -> None:
     members = [Member(name, name, (f"http://{name}:2380",)) for name in "abc"]
-    verdict = membership.gate(members, {"b", "c"}, "a", self_healthy=True, reachable=reachable)
+    verdict = membership.evaluate_quorum_gate(members, {"b", "c"}, "a", self_healthy=True, reachable=reachable)
     assert (verdict.passes, verdict.downtime) == (passes, False)
     if not passes:
         assert "b (http://b:2380), c (http://c:2380)" in verdict.reason
-        assert membership.gate(
+        assert membership.evaluate_quorum_gate(
             members, {"b", "c"}, "a", self_healthy=True, reachable=reachable, allow_downtime=True
         ).downtime
 
@@ -145,6 +149,6 @@ def test_one_of_the_other_voters_must_accept_peer_connections(reachable: set[str
 def test_learners_keep_no_machine_from_a_reboot() -> None:
     """Those that stand by serve their own machines only, so others do not find them healthy."""
     members = [Member(name, name, (), (), is_learner=name == "d") for name in "abcd"]
-    assert membership.gate(members, {"b", "c"}, "a", self_healthy=True, everyone=True).passes
-    assert membership.gate(members, {"a", "b", "c"}, "d", self_healthy=True, everyone=True).passes
-    assert not membership.gate(members, {"b", "d"}, "a", self_healthy=True, everyone=True).passes
+    assert membership.evaluate_quorum_gate(members, {"b", "c"}, "a", self_healthy=True, everyone=True).passes
+    assert membership.evaluate_quorum_gate(members, {"a", "b", "c"}, "d", self_healthy=True, everyone=True).passes
+    assert not membership.evaluate_quorum_gate(members, {"b", "d"}, "a", self_healthy=True, everyone=True).passes

@@ -136,8 +136,8 @@ def test_it_does_not_go_on_without_the_lock() -> None:
     """The link was cut for so long that another run has taken it."""
 
     class LostLock(FakeLock):
-        def take(self, clients: t.Sequence[t.Any]) -> str:
-            holder = super().take(clients)
+        def try_acquire(self, clients: t.Sequence[t.Any]) -> str:
+            holder = super().try_acquire(clients)
             self.others = 1000
             return holder
 

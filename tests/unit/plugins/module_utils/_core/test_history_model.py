@@ -132,7 +132,9 @@ def test_the_parent_ends_when_the_last_host_had_the_new_data() -> None:
 def test_staging_keeps_its_own_past_when_it_receives_other_data() -> None:
     staging = Trace(Identity(("staging",), (SPARE,), ("etcd1",)), (), 95 * DAY, RESTORED_AT)
     production = original(RESTORED_AT + HOUR)
-    former_ids, branches = Restore("", staging, (), "new", RESTORED_AT).record(production, Position("original", 7))
+    former_ids, branches = Restore("", staging, (), "new", RESTORED_AT).build_lineage(
+        production, Position("original", 7)
+    )
     history = History([staging, production, Trace(Identity(("new", *former_ids)), branches)], RESTORED_AT + 99 * DAY)
     assert list(history.own_periods("new")) == ["new", "staging"]
     assert history.prunable("new", HOUR) == {"new", "staging"}

@@ -64,7 +64,7 @@ def test_entries_and_free_pages(file: Path) -> None:
         assert not list(database.entries(b"other"))
         for entry in (*entries, *database.entries(b"inline")):
             assert database.read(entry.position, len(entry.value)) == entry.value
-        assert (database.size, database.free()) == (9 * SIZE, 2 * SIZE)
+        assert (database.size, database.count_free_bytes()) == (9 * SIZE, 2 * SIZE)
 
 
 @pytest.mark.parametrize(("compacted", "revision"), [(5, 7), (9, 9)])
@@ -88,11 +88,11 @@ def test_what_it_has_of_the_log(tmp_path: Path, compacted: int, revision: int) -
     ]
     (tmp_path / "db").write_bytes(b"".join(one.ljust(SIZE, b"\0") for one in pages))
     with contextlib.closing(Database(str(tmp_path / "db"))) as database:
-        assert database.applied() == (70, revision)
+        assert database.read_index_and_revision() == (70, revision)
     damaged = (tmp_path / "db").read_bytes().replace(struct.pack("<IIQIIQ", 0, 0, 4, 0, 0, 5), bytes(32))
     (tmp_path / "db").write_bytes(damaged)
     with contextlib.closing(Database(str(tmp_path / "db"))) as database, pytest.raises(DataError, match="is damaged"):
-        database.applied()
+        database.read_index_and_revision()
 
 
 def test_files_that_are_no_database(file: Path, tmp_path: Path) -> None:

@@ -444,7 +444,7 @@ def test_renames_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert synced.get(changed) == sorted(os.listdir(changed))
     if is_link:
         assert synced.get(Path(aside).resolve()) == ["member"]
-    _datadir.move_in(str(path))
+    _datadir.move_staged_data_into_place(str(path))
     assert synced.get(changed) == sorted(os.listdir(changed))
     assert _datadir.observe(str(path)).cluster_id == "b"
 

@@ -44,7 +44,7 @@ def test_a_restore_replaces_only_the_data(shared: Path) -> None:
     assert datadir.observe(str(shared)).state == "empty"
     assert datadir.move_aside(str(shared), now=1) is None, "as in the run after an interruption"
     assert find_occupying_files(str(shared)) == []
-    datadir.move_in(str(shared))
+    datadir.move_staged_data_into_place(str(shared))
     assert list_files(Path(aside)) == {"member/snap/db", "restored"}
     assert {name for name in list_files(shared) if ".aside-" not in name} == {"member/wal/0.wal", *OTHER_FILES}
     assert not staged.exists()

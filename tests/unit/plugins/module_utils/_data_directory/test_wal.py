@@ -66,11 +66,11 @@ def read_all(files: t.Iterable[t.Iterable[Record]]) -> Mark:
     """Term and index after all records in their order."""
     last = (0, 0)
     for kind, data in (record for records in files for record in records):
-        fields = wal_record.fields(data)
+        fields = wal_record.decode_fields(data)
         if kind == wal_record.ENTRY:
-            last = (wal_record.number(fields.get(2)), wal_record.number(fields.get(3)))
-        elif kind == wal_record.SNAPSHOT and wal_record.number(fields.get(1)) > last[1]:
-            last = (wal_record.number(fields.get(2)), wal_record.number(fields.get(1)))
+            last = (wal_record.as_integer(fields.get(2)), wal_record.as_integer(fields.get(3)))
+        elif kind == wal_record.SNAPSHOT and wal_record.as_integer(fields.get(1)) > last[1]:
+            last = (wal_record.as_integer(fields.get(2)), wal_record.as_integer(fields.get(1)))
     return last
 
 

@@ -23,21 +23,21 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     METADATA,
     SNAPSHOT,
     STATE,
+    as_integer,
     crc32c,
+    decode_fields,
     decode_frame_length,
+    encode_frame,
     encode_message,
     fast_crc32c,
-    fields,
-    frame,
     is_whole_raft_snapshot,
-    number,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import (
     Gap,
     NewRecords,
     Position,
     find_start_position,
-    is_valid,
+    is_valid_position,
     newest_raft_snapshot,
     read_new_records,
 )
@@ -55,9 +55,9 @@ def raft(index: int) -> Record:
 
 def segment(records: t.Iterable[Record], before: int) -> tuple[bytes, int]:
     """A file of a log after one whose checksum is ``before``, and its own checksum."""
-    written = [frame(CHECKSUM, b"", before)]
+    written = [encode_frame(CHECKSUM, b"", before)]
     for kind, data in ((METADATA, encode_message({1: 0x1F, 2: 0xF1})), *records):
-        written.append(frame(kind, data, before))
+        written.append(encode_frame(kind, data, before))
         before = crc32c(data, before)
     return b"".join(written), before
 
@@ -67,12 +67,12 @@ def records_in(log: bytes, before: int) -> list[Record]:
     records, start = [], 0
     while start < len(log):
         size, padding = decode_frame_length(int.from_bytes(log[start : start + 8], "little"))
-        record = fields(log[start + 8 : start + 8 + size])
+        record = decode_fields(log[start + 8 : start + 8 + size])
         data = record.get(3, b"")
         assert isinstance(data, bytes)
         before = before if record[1] == CHECKSUM else crc32c(data, before)
         assert record[2] == before
-        records.append((number(record[1]), data))
+        records.append((as_integer(record[1]), data))
         start += 8 + size + padding
     return records
 
@@ -102,7 +102,7 @@ def test_a_log_is_read_once_however_it_grows(sizes: list[int], ends: list[int]) 
             position, last = growth.position, growth.last or last
             collected += growth.records
         assert (position.end, position.checksum, last) == (len(text), checksum, len(sizes))
-        assert is_valid(directory, position)
+        assert is_valid_position(directory, position)
         assert not read_new_records(directory, position, last, 0).records
     records = records_in(collected, 0)
     assert [record for record in records if record in entries] == entries
@@ -185,9 +185,9 @@ def test_files_that_were_deleted_or_exchanged_are_noticed(tmp_path: Path) -> Non
     with pytest.raises(Gap, match="does not continue"):
         read_new_records(str(tmp_path), position, 1, 0)
     path.write_bytes(text[:-24] + bytes(64))
-    assert not is_valid(str(tmp_path), position)
+    assert not is_valid_position(str(tmp_path), position)
     path.unlink()
-    assert not is_valid(str(tmp_path), position)
+    assert not is_valid_position(str(tmp_path), position)
     with pytest.raises(Gap, match="was deleted"):
         read_new_records(str(tmp_path), position, 1, 0)
     with pytest.raises(Gap, match="does not reach back"):

@@ -91,7 +91,7 @@ def test_image_id(name: str) -> None:
     assert engine.image_id(OLD) == OLD
     assert engine.image_id("no name") == ""
     assert DIGEST in engine.digests(NEW)
-    assert engine.fetched(ImageName.parse("quay.io/coreos/etcd:v3.6.16")) == NEW
+    assert engine.pulled_image_id(ImageName.parse("quay.io/coreos/etcd:v3.6.16")) == NEW
     assert Engine(name, Answers()).image_id("quay.io/coreos/etcd:v3.6.16") == ""
 
 
@@ -99,7 +99,7 @@ def test_engine_is_not_installed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shutil, "which", lambda _name: None)
     engine = Engine("docker", Answers())
     assert not engine.present
-    assert (engine.container("etcd"), engine.images(), engine.image_id("a:b"), engine.version(OLD)[0]) == (
+    assert (engine.container("etcd"), engine.images(), engine.image_id("a:b"), engine.read_etcd_version(OLD)[0]) == (
         None,
         (),
         "",
@@ -110,11 +110,14 @@ def test_engine_is_not_installed(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_version_of_an_image() -> None:
     run = Answers(run="etcd Version: 3.6.16\nGit SHA: v3.6.16\n")
-    assert Engine("podman", run).version(NEW) == ("3.6.16", "")
+    assert Engine("podman", run).read_etcd_version(NEW) == ("3.6.16", "")
     assert run.calls[0][0] == "run"
     assert "--entrypoint=etcd" in run.calls[0]
     assert "--network=none" in run.calls[0]
-    assert Engine("podman", Answers(run=(127, "", "not found in $PATH"))).version(NEW) == ("", "not found in $PATH")
+    assert Engine("podman", Answers(run=(127, "", "not found in $PATH"))).read_etcd_version(NEW) == (
+        "",
+        "not found in $PATH",
+    )
 
 
 class Limits(Answers):
@@ -132,7 +135,7 @@ def test_calls_have_a_timeout() -> None:
     engine = Engine("docker", run)
     engine.call("pull", "a", timeout=2.5)
     engine.images()
-    engine.version(NEW)
+    engine.read_etcd_version(NEW)
     engine.stop("other")
     assert run.calls == [["2.5", "pull"], ["30", "image"], ["30", "run"], ["30", "inspect"]]
     run.calls.clear()
@@ -148,7 +151,7 @@ def test_calls_have_a_timeout() -> None:
         (lambda engine: engine.container("etcd"), "docker inspect etcd"),
         (lambda engine: engine.images(), "docker image ls"),
         (lambda engine: engine.image_id("a/b:c"), "docker image inspect docker.io/a/b:c"),
-        (lambda engine: engine.version(NEW), f"docker run {NEW}"),
+        (lambda engine: engine.read_etcd_version(NEW), f"docker run {NEW}"),
         (lambda engine: engine.stop("etcd"), "docker inspect etcd"),
     ],
 )

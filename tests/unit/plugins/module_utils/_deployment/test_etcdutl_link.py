@@ -22,7 +22,7 @@ def files(tmp_path: Path) -> Files:
         (tmp_path / name).parent.mkdir()
         (tmp_path / name).write_text(name)
     instance = Files(str(tmp_path / "config"), command=Command(str(tmp_path / "bin/etcdctl"), ("etcdctl",)))
-    instance.link_release(str(tmp_path / "3.5"))
+    instance.select_release(str(tmp_path / "3.5"))
     return instance
 
 
@@ -31,7 +31,7 @@ def test_etcdutl_follows_the_release_until_the_member_is_removed(files: Files, t
     assert dataclasses.replace(files, dry=True).write_etcdctl(ENVIRONMENT)
     assert not os.path.lexists(link)
     assert files.write_etcdctl(ENVIRONMENT)
-    files.link_release(str(tmp_path / "3.6"))
+    files.select_release(str(tmp_path / "3.6"))
     assert not files.write_etcdctl(ENVIRONMENT)
     assert link.read_text() == "3.6/etcdutl"
     files.clear()
@@ -40,7 +40,7 @@ def test_etcdutl_follows_the_release_until_the_member_is_removed(files: Files, t
 
 def test_a_release_without_etcdutl_leaves_no_broken_link(files: Files, tmp_path: Path) -> None:
     files.write_etcdctl(ENVIRONMENT)
-    files.link_release(str(tmp_path / "3.4"))
+    files.select_release(str(tmp_path / "3.4"))
     assert files.write_etcdctl(ENVIRONMENT)
     assert not os.path.lexists(tmp_path / "bin/etcdutl")
     assert not files.write_etcdctl(ENVIRONMENT)

@@ -30,7 +30,7 @@ def mode_of(path: Path) -> int:
 
 def fill(files: Files, value: str = "1", release: str = "/opt/etcd/1") -> None:
     files.write_environment({"ETCD_NAME": value})
-    files.link_release(release)
+    files.select_release(release)
 
 
 def test_files_are_written_once_with_their_modes(config: Path) -> None:
@@ -40,14 +40,14 @@ def test_files_are_written_once_with_their_modes(config: Path) -> None:
         assert files.write_environment({"A": "x y"})
         assert files.write_bootstrap({"B": "2"})
         assert files.write_etcdctl({"C": "3"})
-        assert files.link_release("/opt/etcd/1")
+        assert files.select_release("/opt/etcd/1")
     finally:
         os.umask(before)
     assert not files.write_environment({"A": "x y"})
     assert not files.write_bootstrap({"B": "2"})
     assert not files.write_etcdctl({"C": "3"})
-    assert not files.link_release("/opt/etcd/1")
-    assert files.link_release("/opt/etcd/2")
+    assert not files.select_release("/opt/etcd/1")
+    assert files.select_release("/opt/etcd/2")
     assert (config / "etcd.env").read_text() == 'A="x y"\n'
     assert os.readlink(config / "release") == "/opt/etcd/2"
     modes = {name: mode_of(config / name) for name in ("etcd.env", "bootstrap.env", "etcdctl.env")}
@@ -215,7 +215,7 @@ def test_a_server_can_be_adopted_twice(config: Path, is_lost: bool) -> None:
         files.save_previous(unit=unit, unmanaged=True)
         assert files.finish_update()
         assert files.previous() is None
-    former = files.former()
+    former = files.read_pre_adoption_files()
     assert former is not None
     assert former.unit == ("first" if is_lost else "second")
 
@@ -255,11 +255,11 @@ def test_dry_files_write_nothing(config: Path) -> None:
     dry = Files(str(config), dry=True)
     assert dry.write_environment({"A": "1"})
     assert dry.write_bootstrap({"A": "1"})
-    assert dry.link_release("/x")
+    assert dry.select_release("/x")
     dry.save_previous(unit=None)
     assert not dry.drop_bootstrap()
     assert not dry.drop_previous()
-    dry.sweep()
+    dry.remove_temporary_files()
     assert not config.exists()
     files = Files(str(config))
     fill(files)
@@ -282,7 +282,7 @@ def test_sweep_removes_only_temporary_files(config: Path) -> None:
     left[3].symlink_to("/opt")
     (config / ".mine").write_text("")
     (config / "notes").write_text("")
-    files.sweep()
+    files.remove_temporary_files()
     assert sorted(path.name for path in config.iterdir()) == [".mine", "etcd.env", "notes", "release"]
 
 
@@ -306,20 +306,20 @@ def contained(config: Path, *, dry: bool = False) -> Files:
 
 def test_container_env_pins_the_image_id(config: Path) -> None:
     files = contained(config)
-    assert files.link_release(IMAGE)
+    assert files.select_release(IMAGE)
     assert (config / "container.env").read_text() == (
         f"QUORUM_IMAGE={IMAGE}\nQUORUM_IMAGE_ID={ID}\nQUORUM_USER=999:997\n"
     )
     assert files.observed().release == IMAGE
     assert files.release() == f"{IMAGE} {ID} 999:997"
-    assert not files.link_release(IMAGE)
-    assert not contained(config, dry=True).link_release(IMAGE)
-    assert contained(config, dry=True).link_release("quay.io/coreos/etcd:v3.6.16")
+    assert not files.select_release(IMAGE)
+    assert not contained(config, dry=True).select_release(IMAGE)
+    assert contained(config, dry=True).select_release("quay.io/coreos/etcd:v3.6.16")
 
 
 def test_environment_of_a_container_is_not_quoted(config: Path) -> None:
     files = contained(config)
-    files.link_release(IMAGE)
+    files.select_release(IMAGE)
     files.write_environment(SPECIAL)
     assert (config / "etcd.env").read_text() == "ETCD_NAME=a b\nETCD_X=$x \"y\" 'z' #\n"
     assert files.observed().environment == SPECIAL
@@ -329,10 +329,10 @@ def test_environment_of_a_container_is_not_quoted(config: Path) -> None:
 def test_rollback_restores_the_image_id_even_if_the_tag_has_moved(config: Path) -> None:
     files = contained(config)
     files.write_environment(SPECIAL)
-    files.link_release(IMAGE)
+    files.select_release(IMAGE)
     files.save_previous(unit="unit", version="3.6.14")
     moved = Files(str(config), container=lambda _name: "sha256:" + "75" * 32 + " 999:997")
-    assert moved.link_release(IMAGE)
+    assert moved.select_release(IMAGE)
     moved.roll_back()
     assert moved.release() == f"{IMAGE} {ID} 999:997"
 
@@ -342,9 +342,9 @@ def test_change_between_release_and_image_and_back(config: Path, first: str) -> 
     second = IMAGE if first.startswith("/") else "/opt/etcd/3.6.14"
     files = contained(config)
     files.write_environment({})
-    files.link_release(first)
+    files.select_release(first)
     files.save_previous(unit="unit")
-    files.link_release(second)
+    files.select_release(second)
     assert files.observed().release == second
     assert (config / "release").is_symlink() != (config / "container.env").exists()
     files.roll_back()

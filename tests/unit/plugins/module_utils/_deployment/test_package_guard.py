@@ -20,7 +20,7 @@ def files(tmp_path: Path) -> Files:
     """A managed instance on a machine with dpkg."""
     (tmp_path / "etc/dpkg/dpkg.cfg.d").mkdir(parents=True)
     made = Files(str(tmp_path / "etcd"), guard=PackageGuard("etcd", str(tmp_path / "etcd"), root=str(tmp_path)))
-    made.link_release("/usr/bin")
+    made.select_release("/usr/bin")
     made.write_environment({"ETCD_NAME": "a"})
     return made
 
@@ -62,7 +62,7 @@ def test_guard_against_packages_of_rpm(tmp_path: Path, managers: list[str], rele
     for directory in ("usr/lib/systemd/system", *(f"etc/{name}" for name in managers)):
         (tmp_path / directory).mkdir(parents=True)
     files = Files(str(tmp_path / "etcd"), guard=PackageGuard("etcd", str(tmp_path / "etcd"), root=str(tmp_path)))
-    files.link_release(release)
+    files.select_release(release)
     files.write_environment({"ETCD_NAME": "a"})
     assert files.write_guard() == (managers == ["rpm"])
     assert (files.observed().guarded, files.observed().package) == (True, "")
@@ -104,7 +104,7 @@ def test_needrestart_leaves_the_server_alone(tmp_path: Path, service: str, has_n
     def instance() -> Files:
         return Files(config_dir, guard=PackageGuard(service, config_dir, has_names=has_names, root=str(tmp_path)))
 
-    instance().link_release("/opt/etcd/3.6.16")
+    instance().select_release("/opt/etcd/3.6.16")
     instance().write_environment({"ETCD_NAME": "a"})
     assert instance().observed().guarded, "the machine has no needrestart"
     snippets.mkdir(parents=True)
@@ -125,7 +125,7 @@ def test_needrestart_is_no_guard_against_scripts(tmp_path: Path) -> None:
     (tmp_path / "usr/lib/systemd/system/etcd.service").touch()
     guard = PackageGuard("etcd", str(tmp_path / "etcd"), root=str(tmp_path))
     Files(str(tmp_path / "etcd"), guard=guard).write_guard()
-    assert (guard.missing(), guard.threat()) == (False, "etcd")
+    assert (guard.is_outdated(), guard.find_harmful_package()) == (False, "etcd")
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless 
     Outcome,
     Running,
     ServiceContext,
-    accepts,
+    accepts_connections,
     add_digest,
     observe,
     remove,
@@ -38,7 +38,7 @@ def run(world: ServiceContext, unit: str, listen: tuple[str, int], *, timeout: f
     host = world.service
     assert isinstance(host, Host)
     with mock.patch.object(proxy, "read_bytes", host.read):
-        return proxy.run(world, unit, listen, timeout=timeout)
+        return proxy.ensure_running(world, unit, listen, timeout=timeout)
 
 
 @pytest.fixture
@@ -250,10 +250,10 @@ def test_a_process_is_observed() -> None:
 def test_connections_are_tried() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
-        assert accepts("127.0.0.1", port)
-        assert accepts("0.0.0.0", port)
-    assert not accepts("127.0.0.1", port)
-    assert not accepts("no.such.host.invalid", port)
+        assert accepts_connections("127.0.0.1", port)
+        assert accepts_connections("0.0.0.0", port)
+    assert not accepts_connections("127.0.0.1", port)
+    assert not accepts_connections("no.such.host.invalid", port)
 
 
 @pytest.mark.parametrize(

@@ -336,11 +336,11 @@ def test_a_copy_beside_the_data(
 ) -> None:
     after = machine.places("new")
     shutil.copytree(machine.before.data, after.data)
-    monkeypatch.setattr(_relocation, "identity", lambda _log: ("a1", "cc"))
+    monkeypatch.setattr(_relocation, "read_member_and_cluster_id", lambda _log: ("a1", "cc"))
     lasts = {machine.before.log: (2, ends[0]), after.log: (2, ends[1])}
     monkeypatch.setattr(_relocation, "last_entry", lambda log: lasts[log])
     assert all(text in problem for problem in machine.problems(after))
-    monkeypatch.setattr(_relocation, "identity", lambda log: (log, "cc"))
+    monkeypatch.setattr(_relocation, "read_member_and_cluster_id", lambda log: (log, "cc"))
     assert all("is already there" in problem for problem in machine.problems(after))
 
 

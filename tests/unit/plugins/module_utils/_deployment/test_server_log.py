@@ -10,7 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.server_log
     MAX_LINES,
     fatal_error,
     relevant_lines,
-    summary,
+    summarize_failure,
 )
 
 
@@ -55,7 +55,7 @@ def test_secrets_are_left_out() -> None:
     ],
 )  # fmt: skip
 def test_summary(lines: list[str], text: str) -> None:
-    assert summary(lines) == text
+    assert summarize_failure(lines) == text
 
 
 def test_only_an_error_that_ends_the_server_is_fatal() -> None:
@@ -72,4 +72,4 @@ def test_a_panic_is_shown_with_the_error_that_etcd_has_logged(note: str) -> None
         f"panic: failed to open database{note}",
         "goroutine 1 [running]:",
     )
-    assert summary(lines) == fatal_error(lines) == "failed to open database: open db: permission denied"
+    assert summarize_failure(lines) == fatal_error(lines) == "failed to open database: open db: permission denied"

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import changes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import diff_environments
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import startup_files
 
 ENVIRONMENT = {
@@ -40,12 +40,12 @@ def test_a_file_that_changed_since_the_start(
     started = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
     (tmp_path / name).write_text("a")
     os.utime(tmp_path / name, (1, 1))
-    assert startup_files.outdated(started, on_host) == ()
+    assert startup_files.find_changed_files(started, on_host) == ()
     (tmp_path / name).write_text("b")
-    assert startup_files.outdated(started, on_host) == ((f"/pki/{name}",) if noticed else ())
+    assert startup_files.find_changed_files(started, on_host) == ((f"/pki/{name}",) if noticed else ())
     now = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
-    assert len(changes(started, now)) == noticed
-    assert startup_files.outdated(now, on_host) == ()
+    assert len(diff_environments(started, now)) == noticed
+    assert startup_files.find_changed_files(now, on_host) == ()
 
 
 def test_a_secret_key_is_known_by_its_time_alone(tmp_path: Path, on_host: t.Callable[[str], str]) -> None:
@@ -58,10 +58,10 @@ def test_a_secret_key_is_known_by_its_time_alone(tmp_path: Path, on_host: t.Call
 def test_what_is_not_known_is_no_change(tmp_path: Path, on_host: t.Callable[[str], str]) -> None:
     """A file that is gone, or one that this host does not see; and a server that was started without digests."""
     started = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
-    assert startup_files.outdated(ENVIRONMENT, on_host) == ()
-    assert changes(ENVIRONMENT, started, ignore=()) == ()
+    assert startup_files.find_changed_files(ENVIRONMENT, on_host) == ()
+    assert diff_environments(ENVIRONMENT, started, ignore=()) == ()
     for name in FILES:
         (tmp_path / name).unlink()
     assert startup_files.digests(ENVIRONMENT, on_host) == {}
-    assert startup_files.outdated(started, on_host) == ()
-    assert changes(started, ENVIRONMENT, ignore=()) == ()
+    assert startup_files.find_changed_files(started, on_host) == ()
+    assert diff_environments(started, ENVIRONMENT, ignore=()) == ()

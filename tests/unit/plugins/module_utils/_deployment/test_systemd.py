@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     RunCommand,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import unit_drift
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.doubt_note import write_doubt
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.doubt_note import write_wait_reason
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
@@ -449,7 +449,7 @@ def test_a_queued_start_names_what_it_waits_for(
     ],
 )
 def test_a_doubt_of_fencing_only_applies_to_the_start_that_waits(root: Path, shown: str, fenced: str) -> None:
-    write_doubt("etcd", "first", "a doubt", str(root))
+    write_wait_reason("etcd", "first", "a doubt", str(root))
 
     def run(_args: list[str], **_options: t.Any) -> tuple[int, str, str]:
         return 0, shown, ""

@@ -42,7 +42,7 @@ def root(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Path]:
             Path(release, "etcd").write_text('#!/bin/sh\necho "etcd Version: $(id -un)"\n')
             Path(release, "etcd").chmod(0o755)
         files = Files(f"{directory}/etc")
-        files.link_release(f"{directory}/opt/3.6.16")
+        files.select_release(f"{directory}/opt/3.6.16")
         files.write_environment({"ETCD_NAME": "a"})
         yield directory
 
@@ -134,9 +134,9 @@ def test_a_unit_of_the_service_user_is_never_restored(root: Path, record: str, c
     files = Files(f"{root}/etc")
     files.save_previous(unit="[Service]", unmanaged=True)
     Path("etc/previous").rename(f"etc/{record}")
-    assert files.former() is not None
+    assert files.read_pre_adoption_files() is not None
     shutil.chown(f"etc/{record}/{changeable}", "nobody")
-    assert files.former() is None
+    assert files.read_pre_adoption_files() is None
     assert not files.observed().previous
     correct_unsafe_paths(paths_in(root), check_mode=False)
     assert [path.read_text() for path in root.glob(f"etc/untrusted-*/{record}/unit")] == ["[Service]"]
@@ -154,5 +154,5 @@ def test_generated_files_are_rewritten_and_not_rolled_back_to(root: Path) -> Non
     assert (previous.variables["ETCD_NAME"], previous.release) == ("a", None)
     assert "LD_PRELOAD" not in previous.variables
     assert files.write_environment(environment)
-    assert files.link_release(f"{root}/opt/3.6.16")
+    assert files.select_release(f"{root}/opt/3.6.16")
     assert corrections(paths_in(root)) == {}

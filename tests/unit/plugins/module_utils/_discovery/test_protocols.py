@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import (
-    environment,
+    bootstrap_environment,
     open_discovery_service,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken
@@ -94,4 +94,4 @@ V3 = {"ETCD_DISCOVERY_TOKEN": TOKEN}
 )
 def test_environments(protocol: str, endpoints: list[str], connection: Connection, expected: dict[str, str]) -> None:
     observed = ObservedToken(TOKEN, "http://a", "http://url", exists=True, size=3)
-    assert environment(observed, protocol, endpoints, connection) == {**FIRST, **expected}
+    assert bootstrap_environment(observed, protocol, endpoints, connection) == {**FIRST, **expected}

@@ -23,7 +23,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3DiscoveryService
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import Registration, make, observe, remove
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import (
+    Registration,
+    ensure_unused_token,
+    observe,
+    remove,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
     PublicDiscoveryService,
     V2DiscoveryService,
@@ -120,7 +125,7 @@ def test_answers_that_are_no_token(status: int, body: str, kind: type[ClientErro
     assert failed.value.endpoint.startswith(REGISTRY)
     assert failed.value.remedy
     with pytest.raises(kind):
-        make(v2_answering((200, DIRECTORY), (status, body)), TOKEN, 3)
+        ensure_unused_token(v2_answering((200, DIRECTORY), (status, body)), TOKEN, 3)
 
 
 def test_long_and_odd_directories() -> None:
@@ -181,7 +186,7 @@ def test_urls_that_cannot_be(url: str) -> None:
 def test_services_that_give_no_token(status: int, body: str) -> None:
     service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: (status, body))
     with pytest.raises(Unavailable, match=f"in the public discovery service {SERVICE}") as failed:
-        make(service, "", 3)
+        ensure_unused_token(service, "", 3)
     assert failed.value.remedy
 
 
@@ -193,7 +198,7 @@ def test_a_service_that_gives_a_used_token() -> None:
     ]
     service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
     with pytest.raises(Refused, match="although it was just created"):
-        make(service, "", 3)
+        ensure_unused_token(service, "", 3)
 
 
 def test_a_services_token_for_fewer_members() -> None:
@@ -203,7 +208,7 @@ def test_a_services_token_for_fewer_members() -> None:
     ]
     service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
     with pytest.raises(InvalidInput, match=f"{SERVICE}/t is unused and has the size 2. Only the discovery service can"):
-        make(service, f"{SERVICE}/t", 3)
+        ensure_unused_token(service, f"{SERVICE}/t", 3)
 
 
 # --- remedies -----------------------------------------------------------------------------------------------------
@@ -219,10 +224,10 @@ def test_remedies_of_the_v2_api() -> None:
 
     def refused(status: int) -> t.Any:
         http.refusal = (status, "no")
-        return make(registry, TOKEN, 3)
+        return ensure_unused_token(registry, TOKEN, 3)
 
     def again() -> t.Any:
-        return make(registry, TOKEN, 3)
+        return ensure_unused_token(registry, TOKEN, 3)
 
     tried("module_utils/_discovery/v2.py", "Correct user and password.", lambda: refused(401), again)
     tried("module_utils/_discovery/v2.py", "Grant the user read and write access.", lambda: refused(403), again)
@@ -264,25 +269,25 @@ def test_remedies_of_a_service() -> None:
 
     def unavailable() -> t.Any:
         http.refusal = (400, "Unable to generate token")
-        return make(service, "", 3)
+        return ensure_unused_token(service, "", 3)
 
     tried(
         "module_utils/_discovery/v2.py",
         "Check that this is a discovery service, try again later, or run your own discovery service.",
         unavailable,
-        lambda: make(service, "", 3),
-        lambda: make(V2DiscoveryService([REGISTRY], Stored(KEYS)), "", 3),
+        lambda: ensure_unused_token(service, "", 3),
+        lambda: ensure_unused_token(V2DiscoveryService([REGISTRY], Stored(KEYS)), "", 3),
     )
     tried(
         "module_utils/_discovery/v2.py",
         "Omit the token to create a new one.",
-        lambda: make(service, f"{SERVICE}/{1:032}", 5),
-        lambda: make(service, "", 5),
+        lambda: ensure_unused_token(service, f"{SERVICE}/{1:032}", 5),
+        lambda: ensure_unused_token(service, "", 5),
     )
     http.values[f"{SERVICE}/{3:032}/a1"] = "n1=http://a:1"
     tried(
         "module_utils/_discovery/tokens.py",
         "Run again to create another token.",
-        lambda: make(service, "", 3),
-        lambda: make(service, "", 3),
+        lambda: ensure_unused_token(service, "", 3),
+        lambda: ensure_unused_token(service, "", 3),
     )

@@ -20,10 +20,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols i
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import (
     Registration,
     TokenChange,
-    facts,
-    make,
+    ensure_unused_token,
     observe,
     remove,
+    token_result_fields,
 )
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
@@ -50,12 +50,12 @@ def put(cluster: FakeCluster, key: str, value: str) -> None:
 def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     missing = observe(v3, TOKEN)
     assert (missing.exists, missing.problem, missing.url) == (False, "the token does not exist", "")
-    made = make(v3, TOKEN, 3)
+    made = ensure_unused_token(v3, TOKEN, 3)
     assert made.changed
     assert cluster.keys[f"{ROOT}_config/size".encode()][0] == b"3"
     assert made.after is not None
     assert made.after.usable
-    assert not make(v3, TOKEN, 3).changed
+    assert not ensure_unused_token(v3, TOKEN, 3).changed
     put(cluster, "members/0a1", "n1=http://a:2380,n1=http://b:2380")
     put(cluster, "members/b1", "n0=http://c:2380")
     found = observe(v3, TOKEN)
@@ -65,14 +65,14 @@ def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     )
     assert not found.full
     with pytest.raises(Refused, match=r"is used by 2 of 3 members: n1 \(http://a:2380 http://b:2380\), n0") as refused:
-        make(v3, TOKEN, 3)
-    assert refused.value.details == facts(found)
+        ensure_unused_token(v3, TOKEN, 3)
+    assert refused.value.details == token_result_fields(found)
     tried(
         "module_utils/_discovery/tokens.py",
         "Use another token, or omit the token to create a new one.",
-        lambda: make(v3, TOKEN, 3),
-        lambda: make(v3, "another", 3),
-        lambda: make(v3, "", 3),
+        lambda: ensure_unused_token(v3, TOKEN, 3),
+        lambda: ensure_unused_token(v3, "another", 3),
+        lambda: ensure_unused_token(v3, "", 3),
     )
     cluster.keys = {key: value for key, value in cluster.keys.items() if f"/{TOKEN}/".encode() in key}
     cluster.client("n1").put(b"/_etcd/registry/token-of-others/_config/size", b"1")
@@ -109,28 +109,28 @@ def test_what_is_wrong_with_a_token(
     assert (found.problem, found.full, found.usable) == (problem, full, not problem and not members)
     if members:
         with pytest.raises(Refused):
-            make(v3, TOKEN, 3)
+            ensure_unused_token(v3, TOKEN, 3)
     else:
-        assert make(v3, TOKEN, 3).changed == (size != "3")
+        assert ensure_unused_token(v3, TOKEN, 3).changed == (size != "3")
         assert observe(v3, TOKEN).usable
 
 
 def test_check_mode_makes_and_removes_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
-    assert make(v3, "", 3, check_mode=True) == TokenChange(True, None, None)
-    made = make(v3, TOKEN, 3, check_mode=True)
+    assert ensure_unused_token(v3, "", 3, check_mode=True) == TokenChange(True, None, None)
+    made = ensure_unused_token(v3, TOKEN, 3, check_mode=True)
     assert made.changed
     assert made.after is not None
     assert (made.after.exists, made.after.size, made.after.problem) == (True, 3, "")
     assert cluster.keys == {}
     put(cluster, "_config/size", "3")
-    assert not make(v3, TOKEN, 3, check_mode=True).changed
-    assert make(v3, TOKEN, 4, check_mode=True).changed
+    assert not ensure_unused_token(v3, TOKEN, 3, check_mode=True).changed
+    assert ensure_unused_token(v3, TOKEN, 4, check_mode=True).changed
     assert remove(v3, TOKEN, check_mode=True).changed
     assert observe(v3, TOKEN).size == 3
 
 
 def test_fresh_tokens_differ(v3: V3DiscoveryService) -> None:
-    made = [make(v3, "", 3).after for _number in range(3)]
+    made = [ensure_unused_token(v3, "", 3).after for _number in range(3)]
     assert len({one.token for one in made if one is not None}) == 3
     # of the shape that discovery services know
     assert all(one is not None and len(one.token) == 32 and int(one.token, 16) >= 0 for one in made)
@@ -145,7 +145,7 @@ def test_tokens_that_cannot_be(v3: V3DiscoveryService, token: str) -> None:
 @pytest.mark.parametrize("size", [0, -1, 10_000])
 def test_sizes_that_cannot_be(v3: V3DiscoveryService, size: int) -> None:
     with pytest.raises(InvalidInput, match="cannot have"):
-        make(v3, TOKEN, size)
+        ensure_unused_token(v3, TOKEN, size)
 
 
 class Meddling(FakeTransport):
@@ -166,14 +166,14 @@ class Meddling(FakeTransport):
 def test_others_at_the_same_token(cluster: FakeCluster) -> None:
     """What they do is seen before anything is written over it."""
     resize = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 1)
-    made = make(V3DiscoveryService([Client(resize)]), TOKEN, 3)
+    made = ensure_unused_token(V3DiscoveryService([Client(resize)]), TOKEN, 3)
     assert (made.changed, observe(V3DiscoveryService([cluster.client("n1")]), TOKEN).size) == (True, 3)
     forever = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 99)
     tried(
         "module_utils/_discovery/tokens.py",
         "Use another token.",
-        lambda: make(V3DiscoveryService([Client(forever)]), TOKEN, 4),
-        lambda: make(V3DiscoveryService([Client(forever)]), "another", 4),
+        lambda: ensure_unused_token(V3DiscoveryService([Client(forever)]), TOKEN, 4),
+        lambda: ensure_unused_token(V3DiscoveryService([Client(forever)]), "another", 4),
     )
 
     def use() -> None:
@@ -181,12 +181,12 @@ def test_others_at_the_same_token(cluster: FakeCluster) -> None:
         put(cluster, "members/a1", "n1=http://a:2380")
 
     with pytest.raises(Refused, match="is used by 1 of 1 members"):
-        make(V3DiscoveryService([Client(Meddling(cluster, use, 1))]), TOKEN, 4)
+        ensure_unused_token(V3DiscoveryService([Client(Meddling(cluster, use, 1))]), TOKEN, 4)
 
 
 def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     cluster.members["n1"].up = False
-    assert make(v3, TOKEN, 3).changed
+    assert ensure_unused_token(v3, TOKEN, 3).changed
     cluster.members["n2"].up = cluster.members["n3"].up = False
     with pytest.raises(Unreachable) as down:
         observe(v3, TOKEN)
@@ -244,7 +244,7 @@ def test_a_new_token_whose_answer_was_lost(
         return written
 
     monkeypatch.setattr(Client, "write_if", loses)
-    made = make(v3, "", 3)
+    made = ensure_unused_token(v3, "", 3)
     assert made.after is not None
     assert made.after.usable
     assert len(cluster.keys) == 1

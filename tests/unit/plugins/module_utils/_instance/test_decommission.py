@@ -65,7 +65,7 @@ def files_fixture(tmp_path: Path) -> Files:
     files = Files(str(tmp_path / "etc"))
     files.write_environment({"ETCD_NAME": "a"})
     files.write_etcdctl({"ETCDCTL_API": "3"})
-    files.link_release("/opt/etcd/3.6.16")
+    files.select_release("/opt/etcd/3.6.16")
     return files
 
 

@@ -34,7 +34,7 @@ def test_a_container_has_an_image(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
         return (0, f"{images[0]}\ta/etcd\n", "") if images else (1, "", "no such image")
 
     def link() -> bool:
-        return build_files(instance, t.cast("t.Any", run), owner=Owner("root", "root")).link_release("a/etcd:1")
+        return build_files(instance, t.cast("t.Any", run), owner=Owner("root", "root")).select_release("a/etcd:1")
 
     def pull() -> bool:
         images.append("sha256:" + "75" * 32)

@@ -45,8 +45,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance import obser
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
     Instance,
+    build_connect_function,
     build_service,
-    connector,
     find_data_directories,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import BackupQuery, observe
@@ -143,7 +143,7 @@ def test_listeners_are_observed_while_the_server_is_down(instance: Instance, mon
 def test_server_is_down(instance: Instance, tmp_path: Path) -> None:
     files = Files(instance.config_dir)
     files.write_environment({"ETCD_NAME": "m1", "ETCD_DATA_DIR": "./elsewhere", "ETCD_DISCOVERY_PASSWORD": "hunter2"})
-    files.link_release("../releases/3.6.16")
+    files.select_release("../releases/3.6.16")
     for name in ("3.6.16", "3.5.35", "empty"):
         (tmp_path / "releases" / name).mkdir(parents=True)
     for name in ("3.6.16", "3.5.35"):
@@ -544,7 +544,7 @@ def test_connect_with_certificates_of_the_server(
     Files(instance.config_dir).write_environment(written)
     asked = []
     monkeypatch.setattr(_instance, "connect_to", lambda *given, **more: asked.append((*given, more)))
-    connect = connector(instance, given, no_command, transport="gateway")
+    connect = build_connect_function(instance, given, no_command, transport="gateway")
     connect("https://127.0.0.1:2379")
     connect("http://127.0.0.1:2379")
 
@@ -580,7 +580,7 @@ def test_connect_with_the_desired_authority(
         "ETCD_KEY_FILE": "/pki/c.key",
     }
     desired = DesiredServer(environment, f"podman run --volume={tmp_path}/tls:/pki:ro")
-    connector(instance, Connection(), no_command, desired=desired)("https://127.0.0.1:2379")
+    build_connect_function(instance, Connection(), no_command, desired=desired)("https://127.0.0.1:2379")
     (one,) = used
     assert one.ca_path == str(tmp_path / ("own.pem" if has_own else "tls/ca.pem"))
     assert (one.client_cert, one.client_key) == (str(tmp_path / "tls/c.pem"), str(tmp_path / "tls/c.key"))
@@ -602,10 +602,10 @@ def test_connect_with_desired_certificates_if_present_ones_are_unusable(
 
     monkeypatch.setattr(_instance, "connect_to", connect_to)
     desired = DesiredServer({"ETCD_CERT_FILE": "right.pem", "ETCD_KEY_FILE": "right.key"}, "")
-    used: t.Any = connector(instance, Connection(), no_command, desired=desired)("https://127.0.0.1:2379")
+    used: t.Any = build_connect_function(instance, Connection(), no_command, desired=desired)("https://127.0.0.1:2379")
     assert used == str(tmp_path / "right.pem")
     with pytest.raises(InvalidInput, match="mismatch"):
-        connector(instance, Connection(), no_command)("https://127.0.0.1:2379")
+        build_connect_function(instance, Connection(), no_command)("https://127.0.0.1:2379")
 
 
 def test_service_of(instance: Instance) -> None:
@@ -649,7 +649,7 @@ def contained(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Instance:
 def written(config_dir: str, name: str, image: str) -> None:
     files = Files(config_dir, container=lambda _name: f"{image} 999:997")
     files.write_environment({"ETCD_NAME": "a b"})
-    files.link_release(name)
+    files.select_release(name)
 
 
 @pytest.mark.parametrize(

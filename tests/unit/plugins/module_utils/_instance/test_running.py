@@ -42,8 +42,8 @@ def test_the_instance_of_the_only_server(servers: list[RunningServer], service: 
 def test_a_unit_runs_its_main_process_only(monkeypatch: pytest.MonkeyPatch) -> None:
     """Servers in containers may belong to the unit of their engine, which must never be taken for theirs."""
     units = {7: "etcd-main.service", 8: "start.service", 9: "containerd.service", 10: ""}
-    monkeypatch.setattr(_process, "servers", lambda: units)
-    monkeypatch.setattr(instance, "data_in_containers", lambda: {9: "/var/lib/etcd"})
+    monkeypatch.setattr(_process, "find_etcd_servers", lambda: units)
+    monkeypatch.setattr(instance, "containerized_data_dirs", lambda: {9: "/var/lib/etcd"})
     monkeypatch.setattr(instance, "find_owning_product", lambda _pid: None)
     pod = Supervisor("kubelet", "/x/etcd.yaml")
     monkeypatch.setattr(instance, "find_supervisor", lambda _pid, _service, _run: pod)
@@ -73,8 +73,8 @@ def test_a_unit_runs_its_main_process_only(monkeypatch: pytest.MonkeyPatch) -> N
 def test_servers_that_are_part_of_something_else_are_no_members_of_the_host(
     monkeypatch: pytest.MonkeyPatch, units: dict[int, str], embedded: Supervisor | None, found: list[RunningServer]
 ) -> None:
-    monkeypatch.setattr(_process, "servers", lambda: units)
-    monkeypatch.setattr(instance, "data_in_containers", dict)
+    monkeypatch.setattr(_process, "find_etcd_servers", lambda: units)
+    monkeypatch.setattr(instance, "containerized_data_dirs", dict)
     monkeypatch.setattr(instance, "find_owning_product", lambda pid: Supervisor("owner", "k0s") if pid == 7 else None)
     monkeypatch.setattr(instance, "find_embedding_process", lambda: embedded)
     monkeypatch.setattr(SystemdService, "observed", lambda service: ObservedService(service.name, True, main_pid=8))

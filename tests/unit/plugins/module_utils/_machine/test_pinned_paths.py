@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import read_text
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.pinned_paths import pinned_directory, read_pinned
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, make_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, ensure_private_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import _remove_abandoned_copies
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.removal import _check_directory_owners
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -67,7 +67,11 @@ def member_in(directory: Path) -> DataDirectories:
 @pytest.mark.parametrize("below", ["", "/snap"], ids=["the directory", "its parent"])
 @pytest.mark.parametrize(
     "operation",
-    [datadir.delete, lambda path: datadir.move_aside(path, now=0), lambda path: make_directory(path, SERVICE)],
+    [
+        datadir.delete,
+        lambda path: datadir.move_aside(path, now=0),
+        lambda path: ensure_private_directory(path, SERVICE),
+    ],
     ids=["delete", "move aside", "prepare"],
 )
 def test_a_link_in_place_of_the_data_is_refused(
@@ -81,7 +85,7 @@ def test_a_data_directory_that_root_has_linked_is_emptied(tmp_path: Path, privat
     member_in(tmp_path / "disk")
     service_link(tmp_path / "disk/member/link", private)
     (tmp_path / "data").symlink_to("disk")
-    make_directory(str(tmp_path / "data"), SERVICE)
+    ensure_private_directory(str(tmp_path / "data"), SERVICE)
     assert read_pinned(f"{tmp_path}/data/member/snap/db") == b"data"
     datadir.delete(str(tmp_path / "data"))
     assert list((tmp_path / "data").iterdir()) == []
@@ -89,7 +93,7 @@ def test_a_data_directory_that_root_has_linked_is_emptied(tmp_path: Path, privat
 
 def test_a_user_may_link_to_its_own_files_only(tmp_path: Path, private: Path) -> None:
     member_in(tmp_path / "disk")
-    make_directory(str(tmp_path / "disk"), SERVICE)
+    ensure_private_directory(str(tmp_path / "disk"), SERVICE)
     assert read_pinned(service_link(tmp_path / "own", tmp_path / "disk") + "/member/snap/db") == b"data"
     for path in (service_link(tmp_path / "a", private / "marker"), service_link(tmp_path / "b", private) + "/marker"):
         with pytest.raises(OSError, match="to files of another user"):

@@ -325,7 +325,7 @@ def test_the_servers_of_a_machine(proc: Proc) -> None:
         proc.add(pid, arguments=arguments)
         Path(proc.root, str(pid), "cgroup").write_text(f"{unit}\n")
     Path(proc.root, "10/root").symlink_to(proc.root)
-    assert _process.servers(root=proc.root) == {7: "etcd-main.service", 9: "", 10: ""}
+    assert _process.find_etcd_servers(root=proc.root) == {7: "etcd-main.service", 9: "", 10: ""}
 
 
 def test_the_configuration_file_of_a_container(proc: Proc, tmp_path: Path) -> None:

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress impo
 )
 def test_work_may_take_as_long_as_it_moves(done: t.Callable[[float], float | None], ends: int) -> None:
     watched = Progress(0.0, limit=10.0, idle=0.1)
-    stalled = [now for now in range(200) if watched.stalled(now, done(now))]
+    stalled = [now for now in range(200) if watched.check_stalled(now, done(now))]
     assert stalled[:1] == ([ends] if ends else [])
 
 
@@ -37,9 +37,9 @@ def test_work_may_take_as_long_as_it_moves(done: t.Callable[[float], float | Non
 def test_a_program_that_is_slow_but_moves_runs_to_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(progress, "_POLL_SECONDS", 0.1)
     copy = f"for part in 1 2 3 4 5 6 7 8 9; do head -c 9000 /dev/zero; sleep 0.2; done >{tmp_path}/copy; echo done"
-    assert progress.run(["sh", "-c", copy], patience=1.0).stdout == "done\n"
+    assert progress.run_until_stalled(["sh", "-c", copy], patience=1.0).stdout == "done\n"
     with pytest.raises(subprocess.TimeoutExpired):
-        progress.run(["sleep", "60"], patience=1.0)
+        progress.run_until_stalled(["sleep", "60"], patience=1.0)
 
 
 @pytest.mark.long

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Da
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import (
     Owner,
     directory_problem,
-    make_directory,
+    ensure_private_directory,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -38,7 +38,7 @@ def test_directory_becomes_private(tmp_path: Path, mode: int | None) -> None:
         path.chmod(mode)
     wrong = directory_problem(str(path), Unprivileged("u", "g"))
     assert bool(wrong) is (mode != 0o700)
-    make_directory(str(path), Unprivileged("u", "g"))
+    ensure_private_directory(str(path), Unprivileged("u", "g"))
     assert mode_of(path) == 0o700
     assert directory_problem(str(path), Unprivileged("u", "g")) == ""
 
@@ -65,7 +65,7 @@ def test_owner_of_the_directory_is_set_after_that_of_its_content(
     monkeypatch.setattr(os, "chown", lambda name, uid, gid, **at: calls.append((resolved(name, **at), uid, gid)))
     monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
     assert directory_problem(str(path), Owner("u", "g")).startswith(("mode", "owner"))
-    make_directory(str(path), Owner("u", "g"))
+    ensure_private_directory(str(path), Owner("u", "g"))
     assert calls == [(str(name), 4711, 4712) for name in (path / "member" / "db", path / "member", path)]
 
 
@@ -74,12 +74,12 @@ def test_created_parent_directories_get_the_same_owner(tmp_path: Path, monkeypat
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(os, "chown", lambda name, *_ids: calls.append(resolved(name)))
     monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
-    make_directory(f"{tmp_path}/srv/wal/etcd/", Owner("u", "g"))
+    ensure_private_directory(f"{tmp_path}/srv/wal/etcd/", Owner("u", "g"))
     assert calls[0] == str(tmp_path / "srv" / "wal")
     assert str(tmp_path / "srv") not in calls
     assert [mode_of(tmp_path / "srv" / name) for name in ("wal", "wal/etcd")] == [0o755, 0o700]
     calls.clear()
-    make_directory(str(tmp_path / "srv" / "wal" / "other"), Owner("u", "g"))
+    ensure_private_directory(str(tmp_path / "srv" / "wal" / "other"), Owner("u", "g"))
     assert calls == [str(tmp_path / "srv" / "wal" / "other")]
 
 
@@ -102,27 +102,27 @@ def test_only_links_of_root_are_followed(
     monkeypatch.setattr(os, "chown", lambda *_args: None)
     monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
     if allowed:
-        make_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
+        ensure_private_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
     else:
         with pytest.raises(DataError, match="is a link that root does not own"):
-            make_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
+            ensure_private_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
     assert mode_of(tmp_path / "there") == (0o700 if allowed else 0o755)
 
     def replace() -> None:
         (tmp_path / "link").unlink()
         (tmp_path / "link").mkdir()
-        make_directory(str(tmp_path / "link"), Owner("u", "g"))
+        ensure_private_directory(str(tmp_path / "link"), Owner("u", "g"))
 
     def own() -> None:
         nonlocal uid
         uid = 0
-        make_directory(str(tmp_path / "link"), Owner("u", "g"))
+        ensure_private_directory(str(tmp_path / "link"), Owner("u", "g"))
 
     if not allowed:
         tried(
             "module_utils/_machine/service_user.py",
             "Replace it with a directory or a link owned by root.",
-            lambda: make_directory(str(tmp_path / "link"), Owner("u", "g")),
+            lambda: ensure_private_directory(str(tmp_path / "link"), Owner("u", "g")),
             own,
             replace,
         )
@@ -145,7 +145,7 @@ def test_create_user_with_sysusers(
         calls.append(args)
         return 0, "", ""
 
-    monkeypatch.setattr(Owner, "missing", lambda _self: not calls)
+    monkeypatch.setattr(Owner, "is_missing", lambda _self: not calls)
     owner.create(run, home=home, sysusers_dir=str(tmp_path / "sysusers.d"))
     assert (tmp_path / "sysusers.d" / "etcd.conf").read_text() == text
     assert calls == [["systemd-sysusers", str(tmp_path / "sysusers.d" / "etcd.conf")]]
@@ -153,7 +153,7 @@ def test_create_user_with_sysusers(
 
 def test_an_existing_sysusers_file_stays(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "etcd.conf").write_text("g backup -\n")
-    monkeypatch.setattr(Owner, "missing", lambda _self: False)
+    monkeypatch.setattr(Owner, "is_missing", lambda _self: False)
 
     def run(args: list[str], **options: t.Any) -> tuple[int, str, str]:
         return 0, "", ""
@@ -170,7 +170,7 @@ def test_create_user_with_another_group_where_sysusers_cannot(tmp_path: Path, mo
         calls.append(args)
         return int(args[0] == "systemd-sysusers"), "", "Failed to parse UID: -:db"
 
-    monkeypatch.setattr(Owner, "missing", lambda _self: calls[-1][0] != "useradd")
+    monkeypatch.setattr(Owner, "is_missing", lambda _self: calls[-1][0] != "useradd")
     Owner("etcd", "db").create(run, home="/var/lib/etcd", sysusers_dir=str(tmp_path))
     assert [args[0] for args in calls] == ["systemd-sysusers", "groupadd", "useradd"]
     assert {"--system", "--home-dir=/var/lib/etcd", "--gid=db", "etcd"} <= set(calls[-1])
@@ -185,10 +185,10 @@ def test_create_user_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> N
         Owner("etcd", "etcd").create(run, home="/x", sysusers_dir=str(tmp_path))
 
     def create_manually() -> None:
-        monkeypatch.setattr(Owner, "missing", lambda _self: False)
+        monkeypatch.setattr(Owner, "is_missing", lambda _self: False)
         create()
 
-    monkeypatch.setattr(Owner, "missing", lambda _self: True)
+    monkeypatch.setattr(Owner, "is_missing", lambda _self: True)
     with pytest.raises(ServiceError, match="creation failed"):
         create()
     assert not list(tmp_path.iterdir())
@@ -221,7 +221,7 @@ def test_data_of_another_user_in_a_directory_of_the_right_one(tmp_path: Path, mo
     monkeypatch.setattr(os, "fstat", lambda descriptor: stat(f"/proc/self/fd/{descriptor}"))
     monkeypatch.setattr(os, "chown", chown)
     assert directory_problem(str(tmp_path), Owner("etcd", "etcd")).startswith("owner ")
-    make_directory(str(tmp_path), Owner("etcd", "etcd"))
+    ensure_private_directory(str(tmp_path), Owner("etcd", "etcd"))
     assert changed == [f"{tmp_path}/member/snap", f"{tmp_path}/member", str(tmp_path)]
     assert directory_problem(str(tmp_path), Owner("etcd", "etcd")) == ""
 
@@ -231,7 +231,7 @@ def test_files_that_root_has_left_are_corrected_but_no_link(tmp_path: Path, monk
     monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
     owner, data = Owner("etcd", "etcd"), tmp_path / "data"
     (data / "member/snap").mkdir(parents=True)
-    make_directory(str(data), owner)
+    ensure_private_directory(str(data), owner)
     (data / "member/wal").mkdir()
     (data / ".aside-restored").mkdir()
     corrected = [data / "member/snap/db", data / "member/wal/0.wal"]
@@ -242,7 +242,7 @@ def test_files_that_root_has_left_are_corrected_but_no_link(tmp_path: Path, monk
     os.link(kept[1], data / "member/snap/hard-link")
 
     assert directory_problem(str(data), owner)
-    make_directory(str(data), owner)
+    ensure_private_directory(str(data), owner)
 
     assert {path.stat().st_uid for path in (*corrected, data / "member/wal")} == {4711}
     assert {path.stat().st_uid for path in kept} == {0}

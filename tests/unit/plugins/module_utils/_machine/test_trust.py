@@ -124,4 +124,4 @@ def test_only_debians_own_group_staff_is_trusted(
     monkeypatch.setattr(trust, "_DEBIAN_VERSION_FILE", str(tmp_path if is_debian else tmp_path / "missing"))
     os.chown(tmp_path, 0, gid)
     tmp_path.chmod(0o775)
-    assert trust.is_changeable(str(tmp_path)) != is_trusted
+    assert trust.is_changeable_by_others(str(tmp_path)) != is_trusted

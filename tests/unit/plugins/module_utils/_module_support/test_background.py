@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, ReleaseError
-from ansible_collections.quorum.etcd.plugins.module_utils._module_support.background import in_background
+from ansible_collections.quorum.etcd.plugins.module_utils._module_support.background import run_in_background
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 AT_ONCE = {"return_after": 0.05, "job": None}
@@ -33,21 +33,21 @@ def waits_for(file: Path) -> t.Callable[[], dict[str, t.Any]]:
 
 def test_the_outcome_waits_for_who_asks_again(tmp_path: Path) -> None:
     done = tmp_path / "done"
-    first = in_background(waits_for(done), lambda: "half", AT_ONCE)
+    first = run_in_background(waits_for(done), lambda: "half", AT_ONCE)
     assert (first["waiting"], first["progress"]) == (True, "half")
     same = {**AT_ONCE, "job": first["job"]}
-    assert in_background(waits_for(done), lambda: "more", same) == {**first, "progress": "more"}
+    assert run_in_background(waits_for(done), lambda: "more", same) == {**first, "progress": "more"}
     whole = tmp_path / "whole"
     whole.write_text("x" * 300_000)
     whole.rename(done)
-    result = in_background(waits_for(done), lambda: "", {**LATER, "job": first["job"]})
+    result = run_in_background(waits_for(done), lambda: "", {**LATER, "job": first["job"]})
     assert result["text"] == "x" * 300_000
     assert result["pid"] != os.getpid()
 
 
 def test_short_work_has_its_result_at_once() -> None:
-    assert in_background(lambda: {"changed": True}, lambda: "", LATER) == {"changed": True}
-    own = in_background(lambda: {"pid": os.getpid()}, lambda: "", {"return_after": 0.0, "job": None})
+    assert run_in_background(lambda: {"changed": True}, lambda: "", LATER) == {"changed": True}
+    own = run_in_background(lambda: {"pid": os.getpid()}, lambda: "", {"return_after": 0.0, "job": None})
     assert own == {"pid": os.getpid()}, "without a limit, there is no other process"
 
 
@@ -56,10 +56,10 @@ def test_errors_are_those_of_the_work() -> None:
         raise ReleaseError("There is none.", remedy="Make one.", attempts=[1])
 
     with pytest.raises(QuorumError, match="There is none") as caught:
-        in_background(fails, lambda: "", LATER)
+        run_in_background(fails, lambda: "", LATER)
     assert (caught.value.remedy, caught.value.details) == ("Make one.", {"attempts": [1]})
     with pytest.raises(QuorumError, match="ZeroDivisionError") as unexpected:
-        in_background(lambda: {"a": 1 // 0}, lambda: "", LATER)
+        run_in_background(lambda: {"a": 1 // 0}, lambda: "", LATER)
     assert "Traceback" in unexpected.value.details["exception"]
 
 
@@ -72,24 +72,24 @@ def test_work_that_was_killed_is_begun_again_by_the_next_run(tmp_path: Path) -> 
 
     def run_again() -> None:
         done.touch()
-        assert in_background(work, lambda: "", LATER)["text"] == ""
+        assert run_in_background(work, lambda: "", LATER)["text"] == ""
 
-    first = in_background(work, lambda: "", {**AT_ONCE, "return_after": 0.5})
+    first = run_in_background(work, lambda: "", {**AT_ONCE, "return_after": 0.5})
     os.kill(int((tmp_path / "pid").read_text()), signal.SIGKILL)
     tried(
         "module_utils/_module_support/background.py",
         "Run again.",
-        lambda: in_background(work, lambda: "", {**LATER, "job": first["job"]}),
+        lambda: run_in_background(work, lambda: "", {**LATER, "job": first["job"]}),
         run_again,
     )
 
 
 def test_work_outlasts_more_questions_than_the_backlog_of_its_socket_holds(tmp_path: Path) -> None:
     done = tmp_path / "done"
-    job = in_background(waits_for(done), lambda: "", AT_ONCE)["job"]
+    job = run_in_background(waits_for(done), lambda: "", AT_ONCE)["job"]
     try:
         for _question in range(150):
-            assert in_background(waits_for(done), lambda: "", {"return_after": 0.001, "job": job})["waiting"]
+            assert run_in_background(waits_for(done), lambda: "", {"return_after": 0.001, "job": job})["waiting"]
     finally:
         done.touch()
-    assert in_background(waits_for(done), lambda: "", {**LATER, "job": job})["text"] == ""
+    assert run_in_background(waits_for(done), lambda: "", {**LATER, "job": job})["text"] == ""

@@ -493,7 +493,7 @@ class FakeLock:
         self.held = False
         self.log: list[str] = []
 
-    def take(self, clients: t.Sequence[t.Any]) -> str:
+    def try_acquire(self, clients: t.Sequence[t.Any]) -> str:
         self.log.append(f"take {len(clients)}")
         if self.error is not None:
             raise self.error

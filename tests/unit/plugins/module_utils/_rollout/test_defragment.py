@@ -123,7 +123,7 @@ def test_copies_of_interrupted_attempts_are_removed(
 
 def test_the_member_must_be_on_this_host(cluster: FakeCluster, tmp_path: Path) -> None:
     def defragment_at(path: Path) -> None:
-        _defragment._refuse_without_space(str(path / "db"), cluster.client("n1").status(), check_mode=False)
+        _defragment._ensure_space_for_copy(str(path / "db"), cluster.client("n1").status(), check_mode=False)
 
     (tmp_path / "db").touch()
     tried(

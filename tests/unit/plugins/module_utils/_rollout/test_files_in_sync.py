@@ -29,7 +29,7 @@ def test_desired_server_is_not_changed(formed: Host, action: str, phase: str) ->
 def test_sync_files_corrects_drift_without_restart(formed: Host) -> None:
     pid = running(formed).pid
     formed.files.write_environment({"OTHER": "1"})
-    formed.files.link_release("/elsewhere")
+    formed.files.select_release("/elsewhere")
     formed.clock.sleep(60)
     formed.edit()
     formed.enabled = False

@@ -57,7 +57,7 @@ def test_cluster_is_checked_again_with_the_lock(formed: Host) -> None:
         lock.held, formed.healthy_peers = True, {B}
         return ""
 
-    lock.take = take_it  # type: ignore[method-assign]
+    lock.try_acquire = take_it  # type: ignore[method-assign]
     with pytest.raises(Refused, match="not healthy: infra3"):
         update_with_lock(formed, lock, gate_timeout=1.0)
     assert formed.calls == []
@@ -163,9 +163,9 @@ def test_a_single_member_takes_the_lock_where_it_serves_before_the_restart(
     used: list[t.Any] = []
 
     class Lock(FakeLock):
-        def take(self, clients: t.Sequence[t.Any]) -> str:
+        def try_acquire(self, clients: t.Sequence[t.Any]) -> str:
             used.extend(clients)
-            return super().take(clients)
+            return super().try_acquire(clients)
 
     monkeypatch.setitem(URLS, "after", url)
     monkeypatch.setattr(Host, "members", lambda _self: (Member(ME, "infra1", (), (URLS[ME],)),))

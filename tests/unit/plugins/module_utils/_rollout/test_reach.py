@@ -10,7 +10,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import blocked, reachable
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import find_blocked_urls, find_reachable_urls
 
 
 def test_who_accepts_connections() -> None:
@@ -20,8 +20,8 @@ def test_who_accepts_connections() -> None:
         closing.close()
         unknown = "http://no-such-host.invalid:2380"
         odd = {"http://a..b:2380", "http://[::1:2380", "http://a:99999"}
-        assert reachable([there, gone, unknown, there, *odd], 5.0) == {there, unknown, *odd}
-    assert reachable([], 5.0) == frozenset()
+        assert find_reachable_urls([there, gone, unknown, there, *odd], 5.0) == {there, unknown, *odd}
+    assert find_reachable_urls([], 5.0) == frozenset()
 
 
 def test_a_refused_connection_is_not_blocked(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -36,5 +36,5 @@ def test_a_refused_connection_is_not_blocked(monkeypatch: pytest.MonkeyPatch) ->
         raise errors[address[0]]
 
     monkeypatch.setattr(socket, "create_connection", connect)
-    found = blocked([f"https://{name}:2380" for name in errors], 5.0)
+    found = find_blocked_urls([f"https://{name}:2380" for name in errors], 5.0)
     assert found == {"https://filtered:2380": "No route to host", "https://dropped:2380": "timed out"}

@@ -49,7 +49,7 @@ def relay() -> t.Iterator[Relay]:
 
 
 def test_requests_for_a_former_address_reach_the_present_one(member: str, relay: Relay) -> None:
-    relay.lead({"192.0.2.1:2380": member})
+    relay.set_redirects({"192.0.2.1:2380": member})
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({"http": relay.url}))
     for host in ("192.0.2.1:2380", member):
         with opener.open(f"http://{host}/raft?a=b", b"entry", timeout=5) as answer:
@@ -57,7 +57,7 @@ def test_requests_for_a_former_address_reach_the_present_one(member: str, relay:
 
 
 def test_tunnels_for_tls_reach_the_present_address(member: str, relay: Relay) -> None:
-    relay.lead({"etcd2.example:2380": member})
+    relay.set_redirects({"etcd2.example:2380": member})
     connection = http.client.HTTPConnection(host_and_port(relay.url), timeout=5)
     connection.set_tunnel("etcd2.example:2380")
     with contextlib.closing(connection):
@@ -70,12 +70,12 @@ def test_a_former_port_on_loopback_is_served(member: str, relay: Relay) -> None:
     """Go uses no proxy for loopback."""
     with http.server.HTTPServer(("127.0.0.1", 0), Echo) as free:
         former = f"127.0.0.1:{free.server_address[1]}"
-    relay.lead({former: member})
+    relay.set_redirects({former: member})
     connection = http.client.HTTPConnection(former, timeout=5)
     with contextlib.closing(connection):
         connection.request("POST", "/raft", b"entry")
         assert connection.getresponse().read() == b"/raft entry"
-        relay.lead({})
+        relay.set_redirects({})
         connection.close()
         with pytest.raises(ConnectionRefusedError):
             connection.request("POST", "/raft", b"entry")
@@ -85,7 +85,7 @@ def test_a_former_port_on_loopback_is_served(member: str, relay: Relay) -> None:
 @pytest.mark.parametrize("is_peer", [False, True])
 def test_only_the_addresses_of_members_are_reached(member: str, *, is_tunnel: bool, is_peer: bool) -> None:
     with contextlib.closing(Relay([member]) if is_peer else Relay()) as relay:
-        relay.lead({})
+        relay.set_redirects({})
         connection = http.client.HTTPConnection(host_and_port(relay.url), timeout=5)
         if is_tunnel:
             connection.set_tunnel(member)

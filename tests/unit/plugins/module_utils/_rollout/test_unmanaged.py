@@ -86,12 +86,12 @@ def test_what_ran_a_server_before_it_was_stopped_is_noted(formed: Host) -> None:
     """A container may start it again at any time, as when it fails and has a restart policy."""
     for unit, keeper in (("theirs", None), (None, Supervisor("docker", "etcd1", restarts="always"))):
         formed.files.clear()
-        formed.files.end_adoption({})
+        formed.files.remove_after_reverted_adoption({})
         formed.written = formed.loaded = unit
         formed.process, formed.idle_keeper = None, keeper
         update(formed, request_for(formed, action="start"))
         assert formed.calls == ["write_unit", "reload", *(["hand over"] if keeper else []), "start"]
-        former = formed.files.former()
+        former = formed.files.read_pre_adoption_files()
         assert former is not None
         assert (former.unit, former.keeper) == (unit, keeper)
 

@@ -58,7 +58,7 @@ def test_cancel_downgrade(formed: Host) -> None:
 def test_linked_but_not_started_release_is_still_an_upgrade(formed: Host) -> None:
     """A run was killed between the link and the restart, so that the previous release still runs."""
     formed.cluster_version = "3.5.0"
-    formed.files.link_release(formed.release("3.7.3"))
+    formed.files.select_release(formed.release("3.7.3"))
     with pytest.raises(Refused, match=r"needs cluster version 3\.6"):
         update(formed, request_for(formed, "3.7.3"))
     assert formed.calls == []

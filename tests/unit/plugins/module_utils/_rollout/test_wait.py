@@ -188,7 +188,7 @@ def test_count_exits_of_a_container(states: list[str], failed: str) -> None:
     reasons = []
     for number in range(len(states)):
         engine.step = number
-        watch.step()
+        watch.poll()
         reasons.append(watch.failed)
     assert reasons[-1] == failed
     assert not any(reasons[:-1])
@@ -205,7 +205,7 @@ def test_a_unit_that_fails_before_its_server_starts() -> None:
     watch = wait._Watch(t.cast("t.Any", types.SimpleNamespace(service=service, clock=time)), old=0)
     reasons = []
     for _number in range(4):
-        watch.step()
+        watch.poll()
         reasons.append(watch.failed)
     assert reasons == ["", "", "", "it failed to start 2 times"]
 

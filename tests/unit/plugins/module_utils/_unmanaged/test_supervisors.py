@@ -91,14 +91,14 @@ def test_a_static_pod_is_known_by_its_command(manifest: Path) -> None:
 
 
 def test_a_manifest_is_kept_and_comes_back(manifest: Path) -> None:
-    static_pods.remove_manifest(str(manifest))
-    static_pods.remove_manifest(str(manifest))
+    static_pods.move_manifest_aside(str(manifest))
+    static_pods.move_manifest_aside(str(manifest))
     kept = manifest.parents[1] / "etcd.yaml"
     assert (manifest.exists(), kept.read_text()) == (False, MANIFEST)
     assert static_pods.find_pod_by_arguments(ARGUMENTS) == Supervisor("kubelet", str(manifest)), (
         "a killed run has got this far"
     )
-    static_pods.restore(str(manifest))
+    static_pods.restore_manifest(str(manifest))
     assert (manifest.read_text(), kept.exists()) == (MANIFEST, False)
 
 
@@ -387,7 +387,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
     assert keeper is not None
     assert "container of kv.service that is not run by rootful Docker or Podman" in keeper.problem
     contained = {71}
-    monkeypatch.setattr(_process, "servers", lambda: [71])
+    monkeypatch.setattr(_process, "find_etcd_servers", lambda: [71])
     monkeypatch.setattr(_process, "in_container", contained.__contains__)
 
     def adopt() -> None:
@@ -506,7 +506,7 @@ def test_a_server_in_a_container_is_that_of_its_future_unit(
     monkeypatch.setattr(adoptable, "find_supervisor", lambda *_arguments: keeper)
     monkeypatch.setattr(server_process, "host_path", lambda _pid, path: f"/host{path}")
     monkeypatch.setattr(server_process, "host_data_dir", lambda _pid: "/var/lib/etcd")
-    monkeypatch.setattr(Engine, "described", lambda _engine, _name: [{"HostConfig": {"Memory": 1024}}])
+    monkeypatch.setattr(Engine, "inspect_containers", lambda _engine, _name: [{"HostConfig": {"Memory": 1024}}])
     service = adoptable_service(no_command, Files(str(tmp_path)))
     assert service.observed().main_pid == (0 if managed else 71)
     observed = service.observe(71)
@@ -599,7 +599,7 @@ def test_a_manifest_that_was_written_again(
     files.finish_update()
     observed = adoptable_service(no_command, files).observed()
     assert (observed.main_pid, observed.keeper) == ((71, None) if runs_it else (5, keeper))
-    static_pods.remove_manifest(str(manifest))
+    static_pods.move_manifest_aside(str(manifest))
     assert adoptable_service(no_command, files).observed().main_pid == 5
 
 
@@ -637,8 +637,13 @@ def test_containers_that_reach_a_server_by_its_name(monkeypatch: pytest.MonkeyPa
 
     monkeypatch.setattr(Engine, "call", call)
     networks: dict[str, t.Any] = {"NetworkSettings": {"Networks": {"shop_default": {}, "bridge": {}}}}
-    assert server_process._neighbours(Engine("docker", no_command), networks) == ["kv", "web"]
-    assert server_process._neighbours(Engine("docker", no_command), {"NetworkSettings": {"Networks": None}}) == []
+    assert server_process._containers_in_same_networks(Engine("docker", no_command), networks) == ["kv", "web"]
+    assert (
+        server_process._containers_in_same_networks(
+            Engine("docker", no_command), {"NetworkSettings": {"Networks": None}}
+        )
+        == []
+    )
     assert asked == ["--filter=network=shop_default"]
 
 
@@ -648,7 +653,7 @@ def test_a_container_that_has_its_data_back(tmp_path: Path, monkeypatch: pytest.
     files.save_previous(unit="the former one", unmanaged=True, keeper=Supervisor("podman", "kv"))
     record_original_directories(files, DataDirectories.of("/volumes/kv/_data"))
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True))
-    monkeypatch.setattr(supervisor_search, "data_in_containers", lambda: {71: "/volumes/kv/_data"})
+    monkeypatch.setattr(supervisor_search, "containerized_data_dirs", lambda: {71: "/volumes/kv/_data"})
     monkeypatch.setattr(adoptable, "find_supervisor", lambda *_arguments: Supervisor("podman", "kv"))
     observed = adoptable_service(no_command, files).observed()
     assert (observed.main_pid, observed.state) == (71, "active")

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_for_flag
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.surroundings import unit_directives
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.surroundings import custom_unit_directives
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 
 
@@ -80,7 +80,7 @@ def _server(
             tool.program,
             environment,
             0.0,
-            surroundings={name: tuple(values) for name, values in unit_directives(tool.unit or "").items()},
+            surroundings={name: tuple(values) for name, values in custom_unit_directives(tool.unit or "").items()},
             package="etcd-server" if tool.program == "/usr/bin/etcd" else "",
         ),
         local=ObservedEndpoint(f"https://{bracketed(address)}:2379", True, "", Versions(tool.version), status, members),

@@ -22,10 +22,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import hidden_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.adoption import (
-    changes_in_effect,
     find_adoption_obstacles,
+    list_adoption_changes,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_tools import specs_of, written
@@ -138,9 +138,9 @@ def test_what_is_written_is_valid_and_changes_only_what_is_named(name: str) -> N
     for line in case.variables:
         assert line in text, text
     (spec,) = specs_of(text, [server])
-    assert [str(error) for error in check([spec])] == []
+    assert [str(error) for error in check_cluster([spec])] == []
     desired = desired_member(spec)
-    assert tuple(map(str, changes_in_effect(desired, server.observed))) == case.changes
+    assert tuple(map(str, list_adoption_changes(desired, server.observed))) == case.changes
     assert list(find_adoption_obstacles(desired, server.member, server.observed, None)) == []
     assert not hidden_directory(desired.data_dir)
     assert not containing_volume(desired.data_dir)

@@ -14,10 +14,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.clusters import find_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import (
     ObservedServer,
-    describe,
+    build_cluster_groups,
     has_same_content,
-    inventory_text,
-    named_after_members,
+    rename_hosts_after_members,
+    render_inventory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
@@ -50,7 +50,7 @@ def clusters_of(servers: t.Sequence[ObservedServer]) -> t.Sequence[t.Sequence[Ob
 def content(
     servers: t.Sequence[ObservedServer], groups: t.Mapping[str, t.Sequence[str]] | None = None, user: str = ""
 ) -> dict[str, t.Any]:
-    text = inventory_text(describe(clusters_of(servers), groups or {}, user=user))
+    text = render_inventory(build_cluster_groups(clusters_of(servers), groups or {}, user=user))
     return t.cast("dict[str, t.Any]", yaml.safe_load(text)["etcd"])
 
 
@@ -107,13 +107,13 @@ def test_a_numbered_group_does_not_take_the_name_of_another_cluster(
 def test_hosts_that_only_have_addresses_get_the_names_of_their_members() -> None:
     addresses = ["10.0.0.1", "10.0.0.2"]
     servers = cluster(PLAIN, *addresses, names=["etcd1", "etcd2"], addresses=addresses)
-    (named,) = named_after_members([servers])
+    (named,) = rename_hosts_after_members([servers])
     assert content(named)["hosts"] == {"etcd1": {"ansible_host": "10.0.0.1"}, "etcd2": {"ansible_host": "10.0.0.2"}}
     for other in (
         cluster(PLAIN, *addresses, names=["default", "default"]),
         cluster(PLAIN, "db1", "db2", names=["etcd1", "etcd2"]),
     ):
-        assert named_after_members([other]) == [other]
+        assert rename_hosts_after_members([other]) == [other]
 
 
 def test_a_host_that_is_added_to_a_single_member_gets_urls_of_its_own() -> None:
@@ -164,7 +164,7 @@ def test_secrets_are_named() -> None:
         dataclasses.replace(server, connection={"ansible_user": "admin"}, secrets=("ansible_become_password",))
         for server in cluster(PLAIN, *HOSTS)
     ]
-    text = inventory_text(describe(clusters_of(servers), {}, user="operator"))
+    text = render_inventory(build_cluster_groups(clusters_of(servers), {}, user="operator"))
     assert "# Not copied: ansible_become_password, etcd_auth_password." in text
     assert yaml.safe_load(text)["etcd"]["vars"] == {"ansible_user": "admin", "etcd_auth_user": "operator"}
 
@@ -172,14 +172,14 @@ def test_secrets_are_named() -> None:
 @pytest.mark.parametrize("braces", ["{{6*7}}", "{% if 1 %}", "{#", "{"])
 def test_braces_beside_the_name_of_a_host_are_no_template(braces: str) -> None:
     odd = Tool(lambda name, address: {**plain(name, address), "log-outputs": f"/var/log/{braces}{name}.log"})
-    text = inventory_text(describe(clusters_of(cluster(odd, *HOSTS)), {}))
+    text = render_inventory(build_cluster_groups(clusters_of(cluster(odd, *HOSTS)), {}))
     assert text.count("log-outputs: ") == len(HOSTS), "each host has its own value"
     assert text.count("log-outputs: !unsafe ") == (0 if braces == "{" else len(HOSTS))
 
 
 def test_braces_of_a_server_are_no_template() -> None:
     odd = Tool(lambda name, address: {**plain(name, address), "log-outputs": "/var/log/{{ x }}.log"})
-    text = inventory_text(describe(clusters_of(cluster(odd, *HOSTS)), {}))
+    text = render_inventory(build_cluster_groups(clusters_of(cluster(odd, *HOSTS)), {}))
     assert 'log-outputs: !unsafe "/var/log/{{ x }}.log"' in text
     assert has_same_content(text, text.replace("# Made", "# Kept"))
     assert not has_same_content(text, text.replace("!unsafe", ""))

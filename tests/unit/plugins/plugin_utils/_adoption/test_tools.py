@@ -16,17 +16,17 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.clusters import find_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import (
     ObservedServer,
-    describe,
+    build_cluster_groups,
     has_same_content,
-    inventory_text,
+    render_inventory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.variables import role_defaults, server_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.adoption import (
-    changes_in_effect,
     find_adoption_obstacles,
+    list_adoption_changes,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
@@ -258,7 +258,7 @@ CLUSTERS = {
 
 def written(servers: t.Sequence[ObservedServer]) -> str:
     clusters = find_clusters(servers, {}, Refusals(headline="Nothing was written"))
-    return inventory_text(describe(clusters, {}))
+    return render_inventory(build_cluster_groups(clusters, {}))
 
 
 def specs_of(text: str, servers: t.Sequence[ObservedServer]) -> list[MemberSpec]:
@@ -299,11 +299,11 @@ def rendered(value: t.Any, variables: t.Mapping[str, t.Any]) -> t.Any:
 def test_a_run_changes_nothing_in_effect(tool: str) -> None:
     servers = CLUSTERS[tool]
     specs = specs_of(written(servers), servers)
-    assert [str(error) for error in check(specs)] == []
+    assert [str(error) for error in check_cluster(specs)] == []
     for server, spec in zip(servers, specs):
         desired = desired_member(spec)
         named = ["IOSchedulingClass", "Nice"] if tool == "autobase" else []
-        assert [change.key for change in changes_in_effect(desired, server.observed)] == named
+        assert [change.key for change in list_adoption_changes(desired, server.observed)] == named
         assert list(find_adoption_obstacles(desired, server.member, server.observed, None)) == []
 
 

@@ -36,7 +36,9 @@ def test_hosts_are_found_by_address_facts_and_name_although_a_lookup_hangs(monke
     monkeypatch.setattr(inventory_addresses, "_LOOKUP_TIMEOUT_SECONDS", 1.0)
     variables = {"groups": {"all": list(hosts)}, "hostvars": hosts}
     try:
-        names = inventory_addresses.name_addresses(variables, ["192.0.2.1", "2001:db8::2", "192.0.2.3", "192.0.2.4"])
+        names = inventory_addresses.find_hosts_by_address(
+            variables, ["192.0.2.1", "2001:db8::2", "192.0.2.3", "192.0.2.4"]
+        )
     finally:
         ended.set()
     assert names == {"192.0.2.1": "web", "2001:db8::2": "db", "192.0.2.3": "app.example.com"}

@@ -20,15 +20,15 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import (
     KnownHost,
+    find_ignored_variable_files,
     known_hosts,
     play_hosts,
     read_member_name,
-    unread_variables,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import (
     TaskVariables,
     evaluate_variable,
-    variables_in,
+    make_variables_getter,
 )
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -47,7 +47,7 @@ def unread(place: Path, *, inventory: str = "inventory/hosts", plays: str = "x")
         "groups": GROUPS,
         "ansible_inventory_sources": command_line["inventory"],
     }
-    found = unread_variables(HOSTS, variables, command_line["args"], DataLoader())
+    found = find_ignored_variable_files(HOSTS, variables, command_line["args"], DataLoader())
     return [str(Path(path).relative_to(place)) for path in found]
 
 
@@ -92,13 +92,13 @@ def test_a_playbook_of_a_collection_has_the_working_directory(tmp_path: Path, mo
     write(tmp_path, "group_vars/etcd.yml")
     monkeypatch.chdir(tmp_path)
     known = {"playbook_dir": "/collections/quorum/etcd/playbooks", "groups": GROUPS}
-    assert list(unread_variables(HOSTS, known, ("quorum.etcd.site",), DataLoader())) == [
+    assert list(find_ignored_variable_files(HOSTS, known, ("quorum.etcd.site",), DataLoader())) == [
         str(tmp_path / "group_vars" / "etcd.yml")
     ]
 
 
 def test_no_playbook_means_no_unread_variables() -> None:
-    assert list(unread_variables(HOSTS, {"playbook_dir": "/x", "groups": GROUPS}, None, DataLoader())) == []
+    assert list(find_ignored_variable_files(HOSTS, {"playbook_dir": "/x", "groups": GROUPS}, None, DataLoader())) == []
 
 
 def test_a_host_that_was_not_observed_has_the_variables_of_the_play() -> None:
@@ -112,7 +112,7 @@ def test_a_host_that_was_not_observed_has_the_variables_of_the_play() -> None:
     )
     hostvars = HostVars(inventory, manager, loader)
     (task,) = (task for block in play.get_tasks() for task in block if task.action.endswith("debug"))
-    found = known_hosts(["etcd2"], {"hostvars": hostvars}, variables_in(task, Templar(loader), hostvars))
+    found = known_hosts(["etcd2"], {"hostvars": hostvars}, make_variables_getter(task, Templar(loader), hostvars))
     assert found == (KnownHost("etcd2", "prod", "etcd2-a"),)
 
 
@@ -143,7 +143,7 @@ def test_a_host_that_has_not_run_the_role_is_no_member_if_the_inventory_makes_a_
     (task,) = (task for outer in play.get_tasks()[0] for task in getattr(outer, "block", [outer]))
     for running in (["etcd1"], ["etcd1", "web1"]):  # unreachable, or in another batch
         known = {"hostvars": hostvars, "ansible_play_hosts": running, "ansible_play_batch": ["etcd1"]}
-        found = known_hosts(["etcd1", "web1"], known, variables_in(task, Templar(loader), hostvars))
+        found = known_hosts(["etcd1", "web1"], known, make_variables_getter(task, Templar(loader), hostvars))
         assert ("web1" in [host.host for host in found]) != is_left_out
 
 
@@ -199,7 +199,7 @@ def test_variables_are_evaluated_again_after_a_change() -> None:
     raw = {"version": "1", "name": "a", **{name: trust_as_template(text) for name, text in templates.items()}}
     before = TaskVariables(Templar(DataLoader()), raw)
     assert [before[name] for name in templates] == ["1", "1", "1", "a"]
-    after = before.changed({"version": "2"})
+    after = before.with_overrides({"version": "2"})
     assert [after[name] for name in templates] == ["2", "2", "2", "a"]
     assert before["indirect"] == "1"
 

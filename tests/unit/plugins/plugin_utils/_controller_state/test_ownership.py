@@ -21,10 +21,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     OWNER_FILE,
     claim,
-    claim_copies,
+    claim_snapshot_directory,
     directory_of_copy,
     directory_of_play,
-    own_directory,
+    find_cluster_directory,
     read_recorded_ids,
     record_ids,
     snapshot_copy_directory,
@@ -50,7 +50,7 @@ class Controller:
         path = f"{self.top}/.etcd/pki/etcd"
         with contextlib.suppress(InvalidInput):
             return Path(
-                own_directory(
+                find_cluster_directory(
                     path,
                     cluster,
                     lambda path: Path(path).name in accepts,
@@ -148,7 +148,7 @@ def test_what_a_directory_is_found_by(controller: Controller, changes: dict[str,
     controller.run(formed(PRODUCTION, "c1"))
     controller.use("10.0.0.1", "10.0.0.2")
     cluster = dataclasses.replace(PRODUCTION, **changes)
-    path = own_directory(f"{controller.top}/.etcd/pki/{cluster.cluster}", cluster)[0]
+    path = find_cluster_directory(f"{controller.top}/.etcd/pki/{cluster.cluster}", cluster)[0]
     assert Path(path).name == name
 
 
@@ -156,7 +156,7 @@ def test_it_is_not_guessed(controller: Controller) -> None:
     controller.run(formed(PRODUCTION, "c1"))
     own = f"{controller.top}/.etcd/pki/etcd"
     with pytest.raises(InvalidInput) as caught:
-        own_directory(own, dataclasses.replace(PRODUCTION, inventories=("staging.yml",)))
+        find_cluster_directory(own, dataclasses.replace(PRODUCTION, inventories=("staging.yml",)))
     for part in ("prod.yml", "staging.yml", "etcd1, etcd2", "10.0.0.1:2380"):
         assert part in str(caught.value)
     assert [line.rpartition(" ")[2] for line in str(caught.value).splitlines()[1:]] == [
@@ -165,7 +165,7 @@ def test_it_is_not_guessed(controller: Controller) -> None:
     ], "a line for each way out"
     (controller.top / ".etcd/pki/etcd" / OWNER_FILE).write_text("<<<<<<< HEAD\n{")
     with pytest.raises(InvalidInput, match=r"cluster\.json cannot be read"):
-        own_directory(own, PRODUCTION)
+        find_cluster_directory(own, PRODUCTION)
 
 
 ELSEWHERE = dataclasses.replace(PRODUCTION, addresses=("10.9.0.1:2380", "10.9.0.2:2380"))
@@ -248,13 +248,15 @@ def test_the_second_cluster_that_had_the_directory_is_restored(controller: Contr
     assert controller.find(blank) == "etcd-2"
     path = f"{controller.top}/.etcd/pki/etcd"
     restored = Identity(("c2",), (), ("etcd1",))
-    assert own_directory(path, blank, restored=restored, is_used=lambda _path: True) == (f"{path}-2", path)
+    assert find_cluster_directory(path, blank, restored=restored, is_used=lambda _path: True) == (f"{path}-2", path)
     assert controller.find(blank, restored=Identity(("c2",), STAGING.addresses, ("etcd1",))) == "etcd-2"
     assert controller.find(blank, restored=SNAPSHOT) == "", "whose inventory is still there"
 
 
 def test_of_two_runs_at_once_one_gets_the_name(controller: Controller) -> None:
-    paths = [own_directory(f"{controller.top}/.etcd/pki/etcd", cluster)[0] for cluster in (PRODUCTION, STAGING)]
+    paths = [
+        find_cluster_directory(f"{controller.top}/.etcd/pki/etcd", cluster)[0] for cluster in (PRODUCTION, STAGING)
+    ]
     claim(paths[0], PRODUCTION)
     with pytest.raises(Refused, match="now belongs to another cluster: etcd1, etcd2"):
         claim(paths[1], STAGING)
@@ -277,7 +279,7 @@ def test_a_damaged_file(controller: Controller) -> None:
 
     def find() -> None:
         path = f"{controller.top}/.etcd/pki/etcd"
-        assert own_directory(path, cluster, lambda _path: True, is_used=lambda _path: True) == (path, "")
+        assert find_cluster_directory(path, cluster, lambda _path: True, is_used=lambda _path: True) == (path, "")
 
     def corrected() -> None:
         file.write_text(correct)
@@ -298,13 +300,16 @@ def test_a_directory_of_a_released_version_goes_to_those_who_use_it(controller: 
     assert controller.find(formed(STAGING, "c2"), accepts=["etcd"]) == "etcd"
     assert controller.run(formed(PRODUCTION, "c1"), accepts=["etcd"]) == "etcd"
     path = str(former)
-    assert own_directory(path, formed(STAGING, "c2"), lambda directory: directory == path) == (f"{path}-2", path)
+    assert find_cluster_directory(path, formed(STAGING, "c2"), lambda directory: directory == path) == (
+        f"{path}-2",
+        path,
+    )
 
 
 def test_a_chosen_directory_is_for_all(tmp_path: Path) -> None:
     path = str(tmp_path / "pki")
     for cluster in (PRODUCTION, STAGING):
-        assert own_directory(path, cluster) == (path, "")
+        assert find_cluster_directory(path, cluster) == (path, "")
         claim(path, cluster)
     assert not Path(path).exists()
 
@@ -386,7 +391,7 @@ def test_copies_of_snapshots_go_with_their_cluster(controller: Controller) -> No
     cluster, pki = formed(STAGING, "c2"), f"{controller.top}/.etcd/pki/etcd-2"
     assert snapshot_copy_directory(str(former), cluster, pki, reads=True) == str(former)
     path = snapshot_copy_directory(str(former), cluster, pki)
-    claim_copies(path, cluster)
+    claim_snapshot_directory(path, cluster)
     assert snapshot_copy_directory(str(former), cluster, pki, reads=True) == path
     assert sorted(file.name for file in Path(path).iterdir()) == ["b.db", "b.db.json", OWNER_FILE]
     assert sorted(file.name for file in former.iterdir()) == ["a.db", "a.db.json"]
@@ -403,7 +408,7 @@ def test_a_host_that_reports_another_clusters_id_gets_none_of_its_snapshots(cont
     default, pki = str(production.with_name(name)), f"{controller.top}/.etcd/pki/{name}"
     assert snapshot_copy_directory(default, staging, pki, reads=True) != str(production)
     path = snapshot_copy_directory(default, staging, pki)
-    claim_copies(path, staging)
+    claim_snapshot_directory(path, staging)
     assert [file.name for file in Path(path).iterdir()] == [OWNER_FILE]
     assert snapshot_copy_directory(default, staging, pki) == path, "the next backup uses the same directory"
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import (
     calendar_expression,
     check_backup,
-    check_timers,
+    check_foreign_units,
     digest,
     render_schedule_files,
 )
@@ -126,8 +126,8 @@ def test_a_timer_of_another_tool_is_not_overwritten() -> None:
     units = ("/etc/systemd/system/etcd-backup.timer",)
     observed: t.Any = {"etcd1": types.SimpleNamespace(backup=ObservedBackup(foreign_units=units))}
     own = spec(1)
-    assert list(check_timers([own], observed)) == []
-    (error,) = check_timers([dataclasses.replace(own, backup_every="1h")], observed)
+    assert list(check_foreign_units([own], observed)) == []
+    (error,) = check_foreign_units([dataclasses.replace(own, backup_every="1h")], observed)
     assert (error.subject, units[0] in error.problem) == ("etcd1: etcd_backup_every", True)
 
 

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters i
     with_standby_roles,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit, unit_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template, render_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, errors_of, spec
@@ -138,7 +138,7 @@ def test_only_members_in_a_data_center_have_a_fence(deployment: str) -> None:
 
 
 def test_the_sandbox_of_the_fencing_watcher_restarts_no_member() -> None:
-    fence = unit_text("fence.conf", config_dir="/etc/etcd", service="etcd")
+    fence = render_template("fence.conf", config_dir="/etc/etcd", service="etcd")
     released = "".join(line for line in fence.splitlines(keepends=True) if not line.startswith("  --property="))
     assert "ProtectSystem=strict" in fence
     assert digest(fence) == digest(released)

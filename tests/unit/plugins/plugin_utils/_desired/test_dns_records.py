@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedSystem,
     encode,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.dns_records import domains
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.dns_records import build_domain_records
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 DNS: dict[str, t.Any] = {"etcd_bootstrap": "dns", "etcd_dns_domain": "example.com"}
@@ -40,7 +40,7 @@ def test_domains_of_an_inventory() -> None:
         ("etcd3", {**DNS, "ansible_host": "192.0.2.3", "etcd_dns_addresses": ["2001:db8::3", "192.0.2.33"]}),
         ("etcd4", {**DNS, "ansible_host": "127.0.0.1"}),
     ]
-    assert domains(hosts) == [
+    assert build_domain_records(hosts) == [
         {
             "domain": "example.com",
             "service_name": "",
@@ -77,7 +77,7 @@ def test_domains_of_an_inventory() -> None:
     ],
 )
 def test_records_have_the_schemes_of_the_members(variables: dict[str, t.Any], tls: bool, client_tls: bool) -> None:
-    (found,) = domains([("etcd1", {**DNS, **variables}), ("etcd2", {**DNS, **variables})])
+    (found,) = build_domain_records([("etcd1", {**DNS, **variables}), ("etcd2", {**DNS, **variables})])
     assert (found["tls"], found["client_tls"]) == (tls, client_tls)
 
 
@@ -118,18 +118,20 @@ HTTPS = observed("https://etcd1:2380", "https://etcd1:2379")
 def test_records_follow_what_the_members_serve(
     etcd_tls: t.Any, members: list[dict[str, t.Any]], tls: bool, client_tls: bool
 ) -> None:
-    (domain,) = domains([(f"etcd{number}", {**member, "etcd_tls": etcd_tls}) for number, member in enumerate(members)])
+    (domain,) = build_domain_records(
+        [(f"etcd{number}", {**member, "etcd_tls": etcd_tls}) for number, member in enumerate(members)]
+    )
     assert (domain["tls"], domain["client_tls"]) == (tls, client_tls)
 
 
 def test_clusters_without_dns_have_no_records() -> None:
-    assert domains([("etcd1", {})]) == []
+    assert build_domain_records([("etcd1", {})]) == []
 
 
 def test_empty_variables_count_as_not_given() -> None:
     names = ("dns_service_name", "address", "name", "dns_addresses", "peer_port", "client_port")
     empty = {f"etcd_{name}": None for name in names}
-    assert domains([("etcd1", {**DNS, **empty})]) == domains([("etcd1", DNS)])
+    assert build_domain_records([("etcd1", {**DNS, **empty})]) == build_domain_records([("etcd1", DNS)])
 
 
 def test_all_errors_are_reported_at_once() -> None:
@@ -143,7 +145,7 @@ def test_all_errors_are_reported_at_once() -> None:
         ("etcd7", {**DNS, "etcd_dns_addresses": "[10.0.0.1"}),
     ]
     with pytest.raises(InvalidInput) as caught:
-        domains(hosts)
+        build_domain_records(hosts)
     assert re.findall(r"\* (\w+): (\w+):", str(caught.value)) == [
         ("etcd1", "etcd_dns_domain"),
         ("etcd2", "etcd_address"),
@@ -163,7 +165,7 @@ def test_all_errors_are_reported_at_once() -> None:
 def test_a_port_that_is_none() -> None:
     def errors(port: object) -> dict[str, t.Any]:
         try:
-            domains([("etcd1", {**DNS, "etcd_peer_port": port})])
+            build_domain_records([("etcd1", {**DNS, "etcd_peer_port": port})])
         except InvalidInput as error:
             return {"failed": True, "remedy": str(error).partition(" is not a valid port. ")[2]}
         return {}

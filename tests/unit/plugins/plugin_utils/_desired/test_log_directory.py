@@ -16,11 +16,11 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import _make_log_dir
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import _render_log_dir_command
 
 
 def create(path: Path) -> bool:
-    line = _make_log_dir(str(path), "nobody", Owner.named("nobody").group)
+    line = _render_log_dir_command(str(path), "nobody", Owner.named("nobody").group)
     return subprocess.run(shlex.split(line.partition("=+")[2]), capture_output=True, check=False).returncode == 0
 
 
@@ -39,4 +39,4 @@ def test_root_creates_no_directory_through_a_link_of_the_service_user() -> None:
 
 def test_a_server_with_the_released_command_is_not_restarted() -> None:
     released = "ExecStartPre=+/bin/sh -c 'test -e /a/b || exec install -d -m 0700 -o etcd -g db /a/b'\n"
-    assert digest(f"[Service]\n{_make_log_dir('/a/b', 'etcd', 'db')}") == digest(f"[Service]\n{released}")
+    assert digest(f"[Service]\n{_render_log_dir_command('/a/b', 'etcd', 'db')}") == digest(f"[Service]\n{released}")

@@ -31,7 +31,11 @@ from jinja2.nativetypes import NativeEnvironment
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedFiles, fill
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedBackup,
+    ObservedFiles,
+    dataclass_from_mapping,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import require_linear_strategy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
@@ -42,13 +46,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_timers
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_foreign_units
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
-    check,
-    check_clusters,
+    check_cluster,
+    check_conflicts_between_clusters,
     check_proxies,
-    check_steps,
+    check_upgrade_steps,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
@@ -91,17 +95,19 @@ class Case(t.NamedTuple):
 
 
 def host(**variables: t.Any) -> t.Iterable[object]:
-    return check([spec(**variables)])
+    return check_cluster([spec(**variables)])
 
 
 def hosts(**variables: Values) -> t.Iterable[object]:
     """Hosts on machines of their own."""
-    return check([spec(number, **changes) for number, changes in enumerate(variables.values(), start=1)])
+    return check_cluster([spec(number, **changes) for number, changes in enumerate(variables.values(), start=1)])
 
 
 def machine(**variables: Values) -> t.Iterable[object]:
     """Hosts on one machine."""
-    return check([simultaneous(number, **changes) for number, changes in enumerate(variables.values(), start=1)])
+    return check_cluster(
+        [simultaneous(number, **changes) for number, changes in enumerate(variables.values(), start=1)]
+    )
 
 
 def settings(**given: t.Any) -> t.Iterable[object]:
@@ -112,11 +118,11 @@ def settings(**given: t.Any) -> t.Iterable[object]:
 
 def role(**variables: t.Any) -> t.Iterable[object]:
     """A host for which the other variables have the defaults of the role."""
-    return check([member_spec(**variables)])
+    return check_cluster([member_spec(**variables)])
 
 
 def records(*names: str) -> t.Iterable[object]:
-    found = check_clusters(
+    found = check_conflicts_between_clusters(
         [spec(number, **BY_DNS, cluster=f"c{number}", dns_service_name=name) for number, name in enumerate(names)]
     )
     return {error for errors in found.values() for error in errors}
@@ -124,7 +130,9 @@ def records(*names: str) -> t.Iterable[object]:
 
 def steps(release: str) -> t.Iterable[object]:
     """An upgrade over two minor versions."""
-    return check_steps([[spec(version=version, release=release.format(version))] for version in ("3.5.35", "3.6.16")])
+    return check_upgrade_steps(
+        [[spec(version=version, release=release.format(version))] for version in ("3.5.35", "3.6.16")]
+    )
 
 
 def proxy(*, unmanaged: bool = False, runs: bool = True, **variables: t.Any) -> t.Iterable[object]:
@@ -135,11 +143,11 @@ def proxy(*, unmanaged: bool = False, runs: bool = True, **variables: t.Any) -> 
 
 def timers(*units: str, every: str = "1h") -> t.Iterable[object]:
     observed: t.Any = {"etcd1": types.SimpleNamespace(backup=ObservedBackup(foreign_units=units))}
-    return check_timers([spec(backup_every=every)], observed)
+    return check_foreign_units([spec(backup_every=every)], observed)
 
 
 def sides(*names: str, **variables: t.Any) -> t.Iterable[object]:
-    return check([spec(number, datacenter=name, **variables) for number, name in enumerate(names, start=1)])
+    return check_cluster([spec(number, datacenter=name, **variables) for number, name in enumerate(names, start=1)])
 
 
 def switchover(to: str, *names: str) -> t.Iterable[object]:
@@ -300,7 +308,7 @@ def rebooting(selected: str) -> list[object]:
     arguments = {"registries": [], "dns_hosts": [], "without_members": [], "selected": [selected], "with_tasks": False}
     return raised(
         lambda: reboot_hosts.plan_host_reboots(
-            known, fill(reboot_hosts.RebootRequest, arguments), machines.HostVars(a={}, b={})
+            known, dataclass_from_mapping(reboot_hosts.RebootRequest, arguments), machines.HostVars(a={}, b={})
         )
     )
 

@@ -19,8 +19,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import (
     default_member_address,
+    default_member_version,
     joining_address,
-    unset_version,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import LINES, NEWEST
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
@@ -85,13 +85,13 @@ def cluster(*versions: str, down: t.Container[int] = ()) -> list[ObservedHost]:
 )
 def test_members_keep_their_version_by_default(runs: t.Sequence[str], expected: t.Sequence[str]) -> None:
     hosts = cluster(*runs)
-    found = [unset_version(spec(number), host, hosts) for number, host in enumerate(hosts, start=1)]
+    found = [default_member_version(spec(number), host, hosts) for number, host in enumerate(hosts, start=1)]
     assert tuple(found) == tuple(expected)
 
 
 def test_a_member_that_is_down_keeps_its_version_and_gives_it_to_no_other() -> None:
     hosts = cluster("3.5.35", "3.6.16", BLANK, down=[1])
-    assert [unset_version(spec(number), host, hosts) for number, host in enumerate(hosts, start=1)] == [
+    assert [default_member_version(spec(number), host, hosts) for number, host in enumerate(hosts, start=1)] == [
         "3.5.35",
         "3.6.16",
         "3.6.16",
@@ -100,7 +100,7 @@ def test_a_member_that_is_down_keeps_its_version_and_gives_it_to_no_other() -> N
 
 def test_a_replaced_member_joins_with_the_version_of_the_cluster() -> None:
     hosts = cluster("3.5.35", "3.6.16", "3.6.16", down=[1])
-    assert unset_version(spec(1, replace=("etcd1",)), hosts[0], hosts) == "3.6.16"
+    assert default_member_version(spec(1, replace=("etcd1",)), hosts[0], hosts) == "3.6.16"
 
 
 @pytest.mark.parametrize(
@@ -118,13 +118,13 @@ def test_an_unmanaged_release_decides_the_version(changes: dict[str, t.Any], exp
     (host,) = cluster(BLANK)
     host = dataclasses.replace(host, **changes)
     packaged = spec(1, install="package", packages={"etcd": ["etcd-server"]}, release="/usr/bin")
-    assert unset_version(packaged, host, [host]) == expected
+    assert default_member_version(packaged, host, [host]) == expected
 
 
 def test_a_package_that_cannot_be_had_leaves_the_version_to_others() -> None:
     """So that it is refused, not the version."""
     (host,) = cluster(BLANK)
-    assert unset_version(spec(1, install="package", release="/usr/bin"), host, [host]) == NEWEST
+    assert default_member_version(spec(1, install="package", release="/usr/bin"), host, [host]) == NEWEST
 
 
 def test_the_newest_release_is_of_the_newest_line() -> None:
@@ -215,7 +215,7 @@ def test_the_unused_etcd_of_a_package_keeps_no_version() -> None:
     packaged = dataclasses.replace(
         observed, files=ObservedFiles(), data=dataclasses.replace(observed.data, unused=True), releases=()
     )
-    assert unset_version(spec(1), packaged, [packaged]) == NEWEST
-    assert unset_version(spec(1, address="localhost"), packaged, [packaged]) == "3.4.23", "it is adopted"
+    assert default_member_version(spec(1), packaged, [packaged]) == NEWEST
+    assert default_member_version(spec(1, address="localhost"), packaged, [packaged]) == "3.4.23", "it is adopted"
     used = dataclasses.replace(packaged, data=observed.data)
-    assert unset_version(spec(1), used, [used]) == "3.4.23"
+    assert default_member_version(spec(1), used, [used]) == "3.4.23"

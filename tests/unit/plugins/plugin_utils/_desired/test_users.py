@@ -8,9 +8,12 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import convert_field, read
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import convert_field, parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.users import list_users, without_secrets
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check, warnings
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
+    check_cluster,
+    warnings,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -51,7 +54,7 @@ def test_results_have_no_secrets(value: t.Any) -> None:
 )
 def test_invalid_release_sources_are_reported_without_their_passwords(value: t.Any) -> None:
     masked = convert_field("release_sources", without_secrets("release_sources", value))
-    _spec, errors = read("etcd1", "machine", {"release_sources": masked})
+    _spec, errors = parse_member_spec("etcd1", "machine", {"release_sources": masked})
     assert "secret" not in str((masked, errors))
     assert "etcd1: etcd_release_sources" in [error.subject for error in errors]
 
@@ -67,7 +70,7 @@ def test_users_as_the_module_takes_them() -> None:
 
 
 def faults(**changes: t.Any) -> list[str]:
-    return [str(error) for error in check([spec(1, **changes), spec(2, **changes), spec(3, **changes)])]
+    return [str(error) for error in check_cluster([spec(1, **changes), spec(2, **changes), spec(3, **changes)])]
 
 
 ROOT = {"auth_user": "root", "auth_password": "***"}
@@ -107,13 +110,13 @@ def test_what_is_wrong_is_told_once_with_its_remedy(changes: dict[str, t.Any], v
 
 def test_a_cluster_has_the_same_users_on_all_hosts() -> None:
     specs: list[MemberSpec] = [spec(1), spec(2, users={"app": APP}), spec(3)]
-    (found,) = map(str, check(specs))
+    (found,) = map(str, check_cluster(specs))
     assert found.startswith("etcd_users: must be the same on all members")
 
 
 def test_remedies() -> None:
     def errors(**variables: t.Any) -> t.Any:
-        return check([member_spec(**{f"etcd_{name}": value for name, value in variables.items()})])
+        return check_cluster([member_spec(**{f"etcd_{name}": value for name, value in variables.items()})])
 
     def user(**options: t.Any) -> t.Any:
         return errors(users={"app": options})
@@ -189,8 +192,8 @@ def test_remedies() -> None:
     tried(
         "plugin_utils/_desired/users.py",
         "Set it for the group, not for a host.",
-        lambda: check([spec(1), spec(2, **own), spec(3)]),
-        lambda: check([spec(1, **own), spec(2, **own), spec(3, **own)]),
+        lambda: check_cluster([spec(1), spec(2, **own), spec(3)]),
+        lambda: check_cluster([spec(1, **own), spec(2, **own), spec(3, **own)]),
     )
 
 

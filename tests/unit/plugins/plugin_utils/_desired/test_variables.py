@@ -13,14 +13,14 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse, render_quoted
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST, digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import peer_url, role_settings
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, VARIABLES, errors_of, spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 def test_variables_make_a_spec() -> None:
-    found, errors = read(
+    found, errors = parse_member_spec(
         "etcd1", "m1", {**VARIABLES, "client_port": "12379", "allow_downtime": "yes", "remove": "a, b"}
     )
     assert errors == ()
@@ -34,7 +34,7 @@ def test_variables_make_a_spec() -> None:
     [{"unknown": 1}, {"token": None}, {"settings": {}}, {"verify_ports": "", "client_port": "", "shutdown_wait": ""}],
 )
 def test_optional_variables(extra: dict[str, t.Any]) -> None:
-    assert read("etcd1", "m1", {**VARIABLES, **extra}) == (spec(1), ())
+    assert parse_member_spec("etcd1", "m1", {**VARIABLES, **extra}) == (spec(1), ())
 
 
 @pytest.mark.parametrize(
@@ -51,19 +51,19 @@ def test_optional_variables(extra: dict[str, t.Any]) -> None:
 )
 def test_words_for_booleans_and_whole_quotients(name: str, value: object, expected: object) -> None:
     """What Ansible takes for a boolean, and Jinja makes of ``600 / 2``."""
-    assert read("etcd1", "m1", {**VARIABLES, name: value}) == (spec(1, **{name: expected}), ())
+    assert parse_member_spec("etcd1", "m1", {**VARIABLES, name: value}) == (spec(1, **{name: expected}), ())
 
 
 @pytest.mark.parametrize("word", [False, "off", "no", "false"])
 @pytest.mark.parametrize("name", ["backup_every", "backup_keep", "backup_fetch_dir", "listen_address", "auth_user"])
 def test_text_can_be_turned_off(name: str, word: object) -> None:
     """YAML 1.1 makes these words a boolean; they are text from an INI inventory or with ``-e``."""
-    assert read("etcd1", "m1", {**VARIABLES, name: word}) == (spec(1, **{name: ""}), ())
+    assert parse_member_spec("etcd1", "m1", {**VARIABLES, name: word}) == (spec(1, **{name: ""}), ())
 
 
 @pytest.mark.parametrize(("name", "nothing"), [("shutdown_wait", 0), ("backup_restic", ()), ("users", {})])
 def test_everything_that_may_be_empty_can_be_turned_off(name: str, nothing: object) -> None:
-    assert read("etcd1", "m1", {**VARIABLES, name: False}) == (spec(1, **{name: nothing}), ())
+    assert parse_member_spec("etcd1", "m1", {**VARIABLES, name: False}) == (spec(1, **{name: nothing}), ())
 
 
 @pytest.mark.parametrize(
@@ -87,23 +87,23 @@ def test_everything_that_may_be_empty_can_be_turned_off(name: str, nothing: obje
     ],
 )
 def test_a_value_of_the_wrong_type_is_an_error(name: str, value: t.Any, variable: str) -> None:
-    found, errors = read("etcd1", "m1", {**VARIABLES, name: value})
+    found, errors = parse_member_spec("etcd1", "m1", {**VARIABLES, name: value})
     assert found is None
     assert [error.subject for error in errors] == [f"etcd1: {variable}"]
 
 
 def test_all_wrong_types_are_reported_at_once() -> None:
-    _found, errors = read("etcd1", "m1", {**VARIABLES, "address": "", "client_port": "x", "settings": 1})
+    _found, errors = parse_member_spec("etcd1", "m1", {**VARIABLES, "address": "", "client_port": "x", "settings": 1})
     assert len(errors) == 3
 
 
 def test_names_are_normalised_for_dns() -> None:
     """etcd draws IDs from the record's spelling."""
-    found, errors = read("etcd1", "m1", {**VARIABLES, **BY_DNS, "address": "Etcd1.Example.com."})
+    found, errors = parse_member_spec("etcd1", "m1", {**VARIABLES, **BY_DNS, "address": "Etcd1.Example.com."})
     assert (errors, found and found.address) == ((), "etcd1.example.com")
     assert found is not None
     assert desired_member(found).peer_urls == ("http://etcd1.example.com:2380",)
-    found, errors = read("etcd1", "m1", {**VARIABLES, "address": "Etcd1.Example.com"})
+    found, errors = parse_member_spec("etcd1", "m1", {**VARIABLES, "address": "Etcd1.Example.com"})
     assert (errors, found and found.address) == ((), "Etcd1.Example.com")
 
 
@@ -130,7 +130,7 @@ def test_addresses_behind_a_name(
     changes: dict[str, t.Any], own: tuple[str, ...], expected: tuple[str, ...], listen: str
 ) -> None:
     one = spec(**BY_DNS, **changes)
-    assert (one.own_addresses, one.expected_addresses) == (own, expected)
+    assert (one.dns_record_addresses, one.expected_addresses) == (own, expected)
     assert role_settings(one)["listen-peer-urls"] == [f"http://{listen}:2380"]
 
 
@@ -221,7 +221,7 @@ def test_the_peer_url_has_the_scheme_of_its_listener(settings: dict[str, t.Any],
 
 def test_variables_without_a_default() -> None:
     def errors(**changes: str) -> t.Any:
-        return read("etcd1", "m1", {**VARIABLES, **changes})[1]
+        return parse_member_spec("etcd1", "m1", {**VARIABLES, **changes})[1]
 
     tried(
         "plugin_utils/_desired/parse.py",

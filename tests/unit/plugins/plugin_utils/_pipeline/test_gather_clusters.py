@@ -26,7 +26,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clust
     gather_cluster,
     version_at_step,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, new_releases
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
+    Cluster,
+    list_releases_to_install,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
@@ -85,8 +88,10 @@ def known_to_the_plan(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> Cl
     known = role("etcd1", theirs, **given)
     loader = DataLoader()
     plugin = plan.ActionModule(Task(), mock.Mock(), mock.Mock(), loader, Templar(loader, known), mock.Mock())
-    with mock.patch.object(plan, "variables_in", return_value=variables_of):
-        made = plugin._run({"operation": "converge", "hosts": HOSTS, "other_hosts": (), "spec": "__etcd_spec"}, known)
+    with mock.patch.object(plan, "make_variables_getter", return_value=variables_of):
+        made = plugin._build_run(
+            {"operation": "converge", "hosts": HOSTS, "other_hosts": (), "spec": "__etcd_spec"}, known
+        )
     return gather_cluster("etcd", made.hosts, made.errors.get("etcd", ()), made.evaluate)
 
 
@@ -149,7 +154,9 @@ def test_each_release_is_installed_from_its_own_sources(variable: str, deploymen
     shown = {host: dataclasses.replace(one, releases=()) for host, one in observations(3, "3.5.35").items()}
     cluster = known_to_the_plan(shown, etcd_version="3.7.3", **given)
     turns = (Turn((Step("etcd1", "restart", "is upgraded"),), "the quorum holds without it"),)
-    releases = new_releases(desired_member(cluster.specs[0]), Plan("etcd", "converge", turns), cluster, replaces=False)
+    releases = list_releases_to_install(
+        desired_member(cluster.specs[0]), Plan("etcd", "converge", turns), cluster, replaces=False
+    )
     found = [(release["version"], release["sources"]) for release in releases]
     assert found == [(version, [f"mirror.example/{version}"]) for version in ("3.6.16", "3.7.3")]
 

@@ -16,7 +16,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, WantedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     ArchivedMoment,
@@ -113,7 +113,9 @@ def test_modules_accept_the_options_of_each_step(action: str, options: StepOptio
     plan = dataclasses.replace(
         PLAN, operation={"config_dir": "/etc/etcd", "service": "etcd"} if action == "restore-keys" else {}
     )
-    calls = take_turn(plan, Step("etcd1", action, "x", decommission=action == "destroy", options=options), Timing())
+    calls = generate_step_calls(
+        plan, Step("etcd1", action, "x", decommission=action == "destroy", options=options), Timing()
+    )
     call = next(calls)
     with contextlib.suppress(StopIteration):
         while True:

@@ -14,9 +14,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
+    build_host_plan,
     collect_members,
     etcdctl_environment,
-    host_plan,
     is_idle,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
@@ -38,7 +38,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_de
 def only_host_plan(cluster_plan: Plan, cluster: Cluster) -> HostPlan:
     """Return the plan for the host of a cluster with one member."""
     (desired,) = map(desired_member, cluster.specs)
-    return host_plan(desired, cluster_plan, cluster, collect_members(cluster, [desired]), at_once=True)
+    return build_host_plan(desired, cluster_plan, cluster, collect_members(cluster, [desired]), at_once=True)
 
 
 @pytest.mark.parametrize("version", ["3.6", "latest"])

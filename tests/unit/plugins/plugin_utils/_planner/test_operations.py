@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import make_host_step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     DEFRAGMENT,
@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     HostPlan,
     Plan,
     Source,
-    decommissioned,
+    as_decommissioned,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     DefragmentOptions,
@@ -145,11 +145,11 @@ def test_a_proxy_of_another_tool_outlives_the_cluster() -> None:
 def test_a_killed_run_is_run_again_for_the_hosts_that_are_left() -> None:
     scene = Scene()
     for host in ("etcd1", "etcd2"):
-        scene.observed[host] = decommissioned(scene.observed[host])
+        scene.observed[host] = as_decommissioned(scene.observed[host])
     made = scene.plan(operation=DESTROY, destroy=("etcd",), delete_data=True)
     assert (order(made), made.warnings) == ([(DESTROY, ["etcd3"])], ())
     assert made.turns[0].steps[0].options == DestroyOptions(delete_data=True)
-    scene.observed["etcd3"] = decommissioned(scene.observed["etcd3"])
+    scene.observed["etcd3"] = as_decommissioned(scene.observed["etcd3"])
     assert scene.plan(operation=DESTROY).kind == "nothing"
 
 
@@ -185,7 +185,7 @@ def test_a_rehearsal_leaves_the_snapshot_where_it_is(kind: str, made_there: list
     source = dataclasses.replace(SNAPSHOT, kind=kind, size=GIB)
     made = Scene().plan(operation=RESTORE, source=source, check_mode=True)
     assert order(made) == [*made_there, ("prepare", HOSTS), (RESTORE, HOSTS), ("verify", ["etcd1"])]
-    calls = [next(take_turn(HOST_PLAN, step, Timing())) for turn in made.turns[:-2] for step in turn.steps]
+    calls = [next(generate_step_calls(HOST_PLAN, step, Timing())) for turn in made.turns[:-2] for step in turn.steps]
     assert not [call for call in calls if call.upload or call.fetch]
     assert [call.options.get("size") for call in calls[-3:]] == [GIB, None, GIB]
 

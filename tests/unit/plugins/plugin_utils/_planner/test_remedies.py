@@ -52,7 +52,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     with_name,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, texts
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import plan_steps
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import plan_upgrade_steps
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.test_lost_members import (
     after_failover,
@@ -203,7 +203,7 @@ class Steps(Scene):
         steps = [[make_desired(number, version=version) for number in here] for version in ("3.5.35", "3.6.16")]
         observed = {host: shown for host, shown in self.observed.items() if host not in gone}
         options = dataclasses.replace(OPTIONS, **options)  # type: ignore[assignment]
-        return plan_steps(steps, observed, self.absent, t.cast("t.Any", options), with_name)
+        return plan_upgrade_steps(steps, observed, self.absent, t.cast("t.Any", options), with_name)
 
 
 class Machines(machines.Inventory):

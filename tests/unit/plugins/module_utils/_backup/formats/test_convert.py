@@ -97,7 +97,7 @@ def replay(monkeypatch: pytest.MonkeyPatch) -> None:
         Path(file).write_bytes(REPLAYED)
         return Salvaged(1, "database and WAL", "")
 
-    monkeypatch.setattr(conversion, "snapshot_of_data", snapshot_of_data)
+    monkeypatch.setattr(conversion, "salvage_snapshot", snapshot_of_data)
 
 
 PACKINGS: dict[str, t.Callable[[bytes], bytes]] = {
@@ -315,6 +315,6 @@ def test_a_snapshot_is_read_in_place_and_other_backups_leave_no_copy(
         path.write_bytes(content)
         assert needs_conversion(str(path)) == is_copied
         with open_backup(str(path)) as (opened, note):
-            assert opened.applied() == (5, 2)
+            assert opened.read_index_and_revision() == (5, 2)
             assert bool(os.listdir(temporary)) == bool(note) == is_copied
         assert not os.listdir(temporary)

@@ -25,8 +25,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.reques
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     Fields,
+    decode_fields,
     encode_message,
-    fields,
 )
 
 ADD, REMOVE, UPDATE, ADD_LEARNER = range(4)
@@ -92,7 +92,7 @@ def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
     ],
 )
 def test_the_log_knows_the_names_of_members_that_have_left(named: Fields) -> None:
-    assert decode_member_name(fields(encode_message(named))) == ("d3d9", "etcd2")
+    assert decode_member_name(decode_fields(encode_message(named))) == ("d3d9", "etcd2")
     assert decode_member_name(
         {4: encode_message({4: encode_message({1: b"/0/members/d3d9/attributes"}), 100: b"\x08\x01"})}
     ) == (

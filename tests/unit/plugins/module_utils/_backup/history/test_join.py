@@ -11,14 +11,17 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import match_writes, writes
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import group_into_writes, match_writes
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import (
     Request,
     decode_request,
     describe_request,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encode_message, fields
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
+    decode_fields,
+    encode_message,
+)
 from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
 
 PUT, DELETE, TXN, REVOKE = 4, 5, 6, 9
@@ -35,7 +38,9 @@ def asked(*requests: tuple[str, int, bytes]) -> list[Request]:
     made = []
     for index, (user, field, body) in enumerate(requests, 1):
         header = encode_message({1: 0xBEEF << 48 | index, 2: user.encode()})
-        request = decode_request(fields(encode_message({3: index, 4: encode_message({field: body, 100: header})})))
+        request = decode_request(
+            decode_fields(encode_message({3: index, 4: encode_message({field: body, 100: header})}))
+        )
         assert request is not None
         made.append(request)
     return made
@@ -43,7 +48,7 @@ def asked(*requests: tuple[str, int, bytes]) -> list[Request]:
 
 def users(database: StoredKeys, requests: t.Sequence[Request], *, accepted: bool = True) -> list[list[str]]:
     """Who can have made each revision."""
-    all_writes = writes(revisions(database), (b"",))
+    all_writes = group_into_writes(revisions(database), (b"",))
     return [
         [request.by for request in made]
         for _write, made in match_writes(requests, all_writes, {}, database.read, accepted=accepted)

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Piece,
     archive_directory,
     chain_name,
-    chains,
+    list_chains,
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import ClusterBackups
@@ -40,7 +40,7 @@ def kept(tmp_path: Path) -> ClusterBackups:
     for number, (until, last, values) in enumerate(pieces):
         content = Content(0, ("a.wal", 0, 0, 0), until=until, term=2, metadata="", **values)
         write_piece(str(chain), Piece("", number, until, last, None if number else 0), content, b"")
-    return ClusterBackups(chains(str(tmp_path), "etcd"), ())
+    return ClusterBackups(list_chains(str(tmp_path), "etcd"), ())
 
 
 @pytest.mark.parametrize(

@@ -78,7 +78,7 @@ def test_members_are_not_asked_through_a_proxy(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setenv("NO_PROXY", "localhost")
     (tmp_path / "etcdctl").write_text('#!/bin/sh\necho "\\"$NO_PROXY\\""\n')
     (tmp_path / "etcdctl").chmod(0o755)
-    assert Binaries(str(tmp_path)).ask("endpoint", "status") == "*"
+    assert Binaries(str(tmp_path)).run_etcdctl("endpoint", "status") == "*"
 
 
 def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
@@ -90,7 +90,7 @@ def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
     of_host = Binaries(str(tmp_path))
     of_host.save("snapshot.db")
     with pytest.raises(SnapshotError, match="deadline"):
-        of_host.ask("endpoint", "status")
+        of_host.run_etcdctl("endpoint", "status")
 
 
 @pytest.mark.parametrize(
@@ -133,10 +133,10 @@ def test_root_runs_no_etcdctl_that_another_user_can_change(tmp_path: Path) -> No
     etcdctl.chmod(0o755)
     os.chown(etcdctl, 65534, 0)
     with pytest.raises(SnapshotError, match="etcdctl belongs to the user"):
-        Binaries(str(tmp_path)).ask("member", "list")
+        Binaries(str(tmp_path)).run_etcdctl("member", "list")
     assert not (tmp_path / "ran").exists()
     os.chown(etcdctl, 0, 0)
-    assert Binaries(str(tmp_path)).ask("member", "list") == 1
+    assert Binaries(str(tmp_path)).run_etcdctl("member", "list") == 1
 
 
 def test_copied_binaries_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -27,7 +27,7 @@ NOBODY = pwd.getpwnam("nobody").pw_uid
 def test_a_lock_on_the_directory_stops_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Any user who can read a directory can lock it."""
     monkeypatch.setattr(directory, "LOCK_TIMEOUT_SECONDS", 0.0)
-    with file_lock(str(tmp_path)), directory.locked(str(tmp_path)):
+    with file_lock(str(tmp_path)), directory.lock_backup_directory(str(tmp_path)):
         assert (tmp_path / directory.LOCK).stat().st_mode & 0o777 == 0o600
 
 
@@ -35,11 +35,11 @@ def test_the_wait_for_the_lock_has_a_limit(tmp_path: Path, monkeypatch: pytest.M
     monkeypatch.setattr(directory, "LOCK_TIMEOUT_SECONDS", 0.0)
 
     def lock() -> None:
-        with directory.locked(str(tmp_path)):
+        with directory.lock_backup_directory(str(tmp_path)):
             pass
 
     with contextlib.ExitStack() as other:
-        other.enter_context(directory.locked(str(tmp_path)))
+        other.enter_context(directory.lock_backup_directory(str(tmp_path)))
 
         def wait() -> None:
             other.close()

@@ -12,13 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import LOCK, locked
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import LOCK, lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     SnapshotError,
-    keep_snapshot,
-    plain_name,
+    list_local_snapshots,
+    move_snapshot_into,
     prune,
-    snapshots,
+    safe_file_name,
     verify,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
@@ -30,7 +30,7 @@ def test_old_snapshots_are_removed_but_never_the_newest_nor_the_last_proven(tmp_
     kept.append(write(tmp_path, 0, cluster="other", cluster_id="c2"))
     old = [write(tmp_path, 2 * DAY), write(tmp_path, 1 * DAY, proven=False)]
     assert prune(str(tmp_path), kept[0], DAY, 20 * DAY) == [one.path for one in old]
-    assert [one.path for one in snapshots(str(tmp_path))] == [one.path for one in kept]
+    assert [one.path for one in list_local_snapshots(str(tmp_path))] == [one.path for one in kept]
 
 
 def test_a_clock_that_is_far_ahead_removes_no_more_than_usual(tmp_path: Path) -> None:
@@ -64,15 +64,15 @@ def test_snapshots_from_before_a_cluster_was_renamed(tmp_path: Path) -> None:
     kept.append(write(tmp_path, 0, cluster="copy"))
     assert prune(str(tmp_path), kept[0], 19 * DAY, 20 * DAY) == []
     assert prune(str(tmp_path), kept[0], DAY, 20 * DAY) == [snapshot.path for snapshot in (old, *former)]
-    assert [snapshot.path for snapshot in snapshots(str(tmp_path))] == [snapshot.path for snapshot in kept]
+    assert [snapshot.path for snapshot in list_local_snapshots(str(tmp_path))] == [snapshot.path for snapshot in kept]
 
 
 def test_a_file_without_its_description_does_not_count(tmp_path: Path) -> None:
     snapshot = write(tmp_path, 1)
     with open(snapshot.path, "ab") as stream:
         stream.write(b"x")
-    assert not snapshots(str(tmp_path)), "its size has changed"
-    assert not snapshots(str(tmp_path / "nowhere"))
+    assert not list_local_snapshots(str(tmp_path)), "its size has changed"
+    assert not list_local_snapshots(str(tmp_path / "nowhere"))
 
 
 def test_what_the_first_release_has_stored_is_read(tmp_path: Path) -> None:
@@ -91,7 +91,7 @@ def test_what_the_first_release_has_stored_is_read(tmp_path: Path) -> None:
     }
     (tmp_path / "etcd.db").write_bytes(b"data")
     (tmp_path / "etcd.db.json").write_text(json.dumps(description))
-    (snapshot,) = snapshots(str(tmp_path), "etcd")
+    (snapshot,) = list_local_snapshots(str(tmp_path), "etcd")
     stored = {name: value for name, value in dataclasses.asdict(snapshot).items() if name in description}
     assert stored == {**description, "path": str(tmp_path / "etcd.db")}
 
@@ -104,7 +104,7 @@ def test_clusters_of_the_same_name_in_one_directory_remove_only_their_own(tmp_pa
     write(tmp_path, 9 * DAY, cluster_id="c2", former_ids=("c1",), branches=(str(restored),))
     newest = write(tmp_path, 9.5 * DAY, cluster_id="c2")
     assert prune(str(tmp_path), newest, DAY, 10 * DAY) == [snapshot.path for snapshot in reversed(former)]
-    assert {snapshot.path for snapshot in events} <= {snapshot.path for snapshot in snapshots(str(tmp_path))}
+    assert {snapshot.path for snapshot in events} <= {snapshot.path for snapshot in list_local_snapshots(str(tmp_path))}
 
 
 @pytest.mark.parametrize("of_moment", [False, True])
@@ -114,8 +114,8 @@ def test_clusters_of_the_same_name_never_replace_each_others_snapshots(tmp_path:
     taken.mkdir()
     for cluster_id in ("c1", "c2", "c1"):
         ids = {"cluster_id": "", "former_ids": [cluster_id]} if of_moment else {"cluster_id": cluster_id}
-        assert keep_snapshot(write(taken, 5, **ids), str(tmp_path)) in snapshots(str(tmp_path))
-    assert sorted(each.ids for each in snapshots(str(tmp_path))) == [("c1",), ("c2",)]
+        assert move_snapshot_into(write(taken, 5, **ids), str(tmp_path)) in list_local_snapshots(str(tmp_path))
+    assert sorted(each.ids for each in list_local_snapshots(str(tmp_path))) == [("c1",), ("c2",)]
 
 
 @pytest.mark.parametrize("damage", [lambda data: data[:-1], lambda data: data + b"x", lambda data: b"X" + data[1:]])
@@ -138,17 +138,17 @@ def test_only_leftovers_of_killed_runs_are_removed(tmp_path: Path) -> None:
     kept = tmp_path / "etcd-20261201T000000Z-etcd2.db"
     kept.touch()
     (tmp_path / ".partial-x").mkdir()
-    with locked(str(tmp_path)):
+    with lock_backup_directory(str(tmp_path)):
         (tmp_path / LOCK).unlink()
     assert list(tmp_path.iterdir()) == [kept]
 
 
 def test_clusters_with_similar_names_have_files_of_their_own() -> None:
     names = ["B\u00fcro", "B\u00e4ro", "\u0410", "\u0411", "a/b", "a b", "a_b", "..", ".", "/"]
-    plain = [plain_name(name) for name in names]
+    plain = [safe_file_name(name) for name in names]
     assert len(set(plain)) == len(names)
     assert all(re.match(r"[A-Za-z0-9_][A-Za-z0-9._]*\Z", name) for name in plain)
-    assert [plain_name(name) for name in ("etcd", "my-cluster", "n1.example.com")] == [
+    assert [safe_file_name(name) for name in ("etcd", "my-cluster", "n1.example.com")] == [
         "etcd",
         "my_cluster",
         "n1.example.com",

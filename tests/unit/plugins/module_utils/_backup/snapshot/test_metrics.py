@@ -68,11 +68,11 @@ def test_clusters_of_one_name_on_one_host_have_metrics_of_their_own(tmp_path: Pa
 
 def test_a_restored_cluster_has_no_metrics_of_its_former_id(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """They would grow old, and an alert would fire until this member takes a snapshot."""
-    monkeypatch.setattr(Cluster, "is_next", lambda *_arguments: False)
+    monkeypatch.setattr(Cluster, "is_own_turn", lambda *_arguments: False)
     config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path), "every": 60, "offset": 0}
     for cluster_id, files in (("ff", 1), ("f0", 0)):  # that of FakePrograms is ff
         write_metrics(config, write(tmp_path, 5, cluster_id=cluster_id))
-        assert scheduled.take_turn(config, FakePrograms(1, {})) is None
+        assert scheduled.take_snapshot_if_own_turn(config, FakePrograms(1, {})) is None
         assert len(list(tmp_path.glob("*.prom"))) == files
 
 
@@ -86,7 +86,7 @@ def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, mo
     config = {"cluster": "a", "metrics": str(tmp_path), "offset": 0, "every": 3600}
     (tmp_path / "backup.json").write_text(json.dumps(config))
     monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
-    monkeypatch.setattr(Cluster, "is_next", lambda *_arguments: False)
+    monkeypatch.setattr(Cluster, "is_own_turn", lambda *_arguments: False)
     tls = tmp_path / "tls"
     tls.mkdir()
 

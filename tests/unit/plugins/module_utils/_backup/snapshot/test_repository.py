@@ -18,8 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import (
     check_new_variables,
-    storing,
-    verify,
+    ensure_own_repository,
+    verify_and_record_store,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
@@ -86,7 +86,7 @@ class Member:
         programs, repository = t.cast("Binaries", self.etcd), t.cast("Restic", place)
         metrics = {"cluster": "etcd", "metrics": str(self.directory)}
         try:
-            with storing(repository, programs, self.note, metrics=metrics, new=new):
+            with verify_and_record_store(repository, programs, self.note, metrics=metrics, new=new):
                 return True
         except SnapshotError:
             return False
@@ -254,4 +254,4 @@ def test_a_password_with_an_at_sign_is_masked_and_keeps_its_key(monkeypatch: pyt
     repository = Restic("etcd", {"RESTIC_REPOSITORY": "rest:https://u:p@ss@host/"})
     monkeypatch.setattr(repository, "identify", lambda: SECOND_ID)
     with pytest.raises(SnapshotError, match=r"^rest:https://host/ has another restic repository"):
-        verify(repository, t.cast("Binaries", etcd), begun=True)
+        ensure_own_repository(repository, t.cast("Binaries", etcd), begun=True)

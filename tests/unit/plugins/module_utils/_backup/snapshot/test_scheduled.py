@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     Snapshot,
     SnapshotError,
-    snapshots,
+    list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, FakePrograms, write
@@ -58,7 +58,7 @@ def test_snapshots_do_not_wait_for_a_repository(tmp_path: Path, monkeypatch: pyt
     monkeypatch.setenv("RESTIC_REPOSITORY_FILE", "/etc/place")
     monkeypatch.setattr("sys.argv", [str(storing)])
     monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
-    monkeypatch.setattr(scheduled, "take_turn", take_turn)
+    monkeypatch.setattr(scheduled, "take_snapshot_if_own_turn", take_turn)
     if stores:
         assert scheduled.main(str(tmp_path / "backup.json")).startswith(taken[0].path)
         stored = Path(f"{enough}.stored").read_text().splitlines()
@@ -90,7 +90,7 @@ def test_slow_uploads_do_not_keep_an_old_schedule_running(tmp_path: Path, monkey
     monkeypatch.setenv("RESTIC_REPOSITORY", "/srv/etcd")
     monkeypatch.setattr(scheduled, "host_tool_command", lambda *_words: ["sleep", "0.2"])
     monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
-    monkeypatch.setattr(scheduled, "take_turn", take_turn)
+    monkeypatch.setattr(scheduled, "take_snapshot_if_own_turn", take_turn)
     scheduled.main(str(tmp_path / "backup.json"))
     assert len(taken) == 2
 
@@ -101,14 +101,14 @@ def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: p
         write(tmp_path, now - days * DAY, cluster_id="ff")
 
     def take(*_arguments: object, **_options: t.Any) -> Snapshot:
-        if len(snapshots(str(tmp_path))) >= 5:
+        if len(list_local_snapshots(str(tmp_path))) >= 5:
             raise SnapshotError("The disk is full.", remedy=NO_SPACE_REMEDY)
         return write(tmp_path, now, cluster_id="ff")
 
-    monkeypatch.setattr(scheduled, "take", take)
+    monkeypatch.setattr(scheduled, "take_verified_snapshot", take)
     config = {"cluster": "etcd", "metrics": "", "directory": str(tmp_path), "every": DAY}
     with pytest.raises(SnapshotError, match="shorten etcd_backup_keep"):
         scheduled.back_up({**config, "keep": 7 * DAY}, FakePrograms(1, {}), 1)
-    assert len(snapshots(str(tmp_path))) == 5
+    assert len(list_local_snapshots(str(tmp_path))) == 5
     scheduled.back_up({**config, "keep": 2.5 * DAY}, FakePrograms(1, {}), 1)
-    assert [round((now - each.time) / DAY) for each in snapshots(str(tmp_path))] == [0, 1, 2]
+    assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == [0, 1, 2]

@@ -64,7 +64,7 @@ def test_a_server_of_the_current_user_reaches_a_create_private_directory(tmp_pat
     programs = Binaries(str(tmp_path))
     programs.owner = None
     failure = pytest.raises(SnapshotError, match=r": /proc/self/fd\.$")
-    with create_private_directory(str(tmp_path / "data")) as data, failure, server.serving(programs, data):
+    with create_private_directory(str(tmp_path / "data")) as data, failure, server.run_temporary_server(programs, data):
         pass
 
 
@@ -74,7 +74,9 @@ def test_the_kernel_ends_it_before_a_member(tmp_path: Path) -> None:
     program.chmod(0o755)
     data = tmp_path / "data"
     data.mkdir()
-    with pytest.raises(SnapshotError, match=r": 1000\.$"), server.serving(Binaries(str(tmp_path)), str(data)):
+    with pytest.raises(SnapshotError, match=r": 1000\.$"), server.run_temporary_server(
+        Binaries(str(tmp_path)), str(data)
+    ):
         pass
 
 
@@ -112,7 +114,7 @@ def test_all_keys_are_hashed_once_however_long_that_takes(
     programs = Binaries(str(tmp_path))
     programs.owner = None  # the fake server writes to the test's directory
     with contextlib.ExitStack() as stack:
-        started = stack.enter_context(server.serving(programs, str(tmp_path)))
+        started = stack.enter_context(server.run_temporary_server(programs, str(tmp_path)))
         if work != "pass":
             stack.enter_context(pytest.raises(SnapshotError, match="has done nothing"))
         assert started.hash()[:3] == (7, 1, 0)

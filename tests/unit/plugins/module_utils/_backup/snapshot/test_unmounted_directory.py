@@ -14,7 +14,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory, verification
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import archive_always
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import archive_with_retries
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import unmounted_parent
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -67,8 +67,8 @@ def test_neither_snapshots_nor_the_wal_are_written(tmp_path: Path, monkeypatch: 
     config = mock.Mock(values={"cluster": "etcd", "directory": str(backups)}, places=("/wal", "/data"))
 
     with pytest.raises(directory.NotMounted):
-        verification.take(mock.Mock(), str(backups), "etcd")
+        verification.take_verified_snapshot(mock.Mock(), str(backups), "etcd")
     with pytest.raises(directory.NotMounted):
-        archive_always(config, threading.Event())
+        archive_with_retries(config, threading.Event())
 
     assert not backups.parent.exists()

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import unprivileged
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.server import serving
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.server import run_temporary_server
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can switch users")
 
@@ -59,7 +59,7 @@ def test_etcdutl_runs_as_the_service_user_without_secrets(
 def test_a_temporary_server_runs_as_the_service_user(tmp_path: Path) -> None:
     programs = make_programs(tmp_path, "etcd", 'touch "$ETCD_DATA_DIR/db" && id -u; exit 1')
     (tmp_path / "copy").mkdir()
-    with pytest.raises(SnapshotError, match=rf": {USER}\.$"), serving(programs, str(tmp_path / "copy")):
+    with pytest.raises(SnapshotError, match=rf": {USER}\.$"), run_temporary_server(programs, str(tmp_path / "copy")):
         pass
 
 

@@ -15,9 +15,16 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    SnapshotError,
+    list_local_snapshots,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.server import Hash
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster, _compare, take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import (
+    Cluster,
+    _compare,
+    take_verified_snapshot,
+)
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import FakePrograms
 
 
@@ -51,7 +58,7 @@ def test_a_snapshot_that_most_members_contradict_is_refused() -> None:
 )
 def test_healthy_members_take_turns(health: dict[int, str], voters: list[int]) -> None:
     for period in range(6):
-        chosen = [own for own in voters if Cluster(FakePrograms(own, health)).is_next(period)]
+        chosen = [own for own in voters if Cluster(FakePrograms(own, health)).is_own_turn(period)]
         assert chosen == [voters[period % len(voters)]]
 
 
@@ -79,10 +86,10 @@ def test_members_are_compared_as_far_as_their_clients_can_wait(
     monkeypatch.setattr("time.time", lambda: clock[0])
     programs = FakePrograms(1, {})
     programs.compacted = compacted
-    found = take(programs, str(tmp_path), "etcd")
+    found = take_verified_snapshot(programs, str(tmp_path), "etcd")
     assert (found.revision, found.problem, found.proven) == (7, problem, not problem)
     assert programs.hashed == asked
-    assert [one.path for one in snapshots(str(tmp_path))] == [found.path]
+    assert [one.path for one in list_local_snapshots(str(tmp_path))] == [found.path]
 
 
 @pytest.mark.parametrize(
@@ -113,5 +120,5 @@ def test_a_large_snapshot_is_kept_whatever_prevents_a_second_one(
     monkeypatch.setattr(Binaries, "save", save)
     monkeypatch.setattr(verification, "hash_snapshot", hash_of)
     programs = FakePrograms(1, health)
-    found = take(programs, str(tmp_path), "etcd")
+    found = take_verified_snapshot(programs, str(tmp_path), "etcd")
     assert (found.problem, found.proven, programs.hashed) == (problem, not problem, 0)

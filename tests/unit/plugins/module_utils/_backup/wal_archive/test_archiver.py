@@ -31,17 +31,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ar
     Archive,
     Config,
     archive,
-    archive_always,
+    archive_with_retries,
     maintain_archive,
     next_period,
     remove,
-    report,
     rotate_turn,
+    write_archive_metrics,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Chain,
-    chains,
     last_index_at,
+    list_chains,
     read_content,
     read_piece,
     replaced_pieces,
@@ -91,7 +91,7 @@ class Member:
         own.write()
 
     def chains(self) -> tuple[Chain, ...]:
-        return chains(str(self.backups), "etcd")
+        return list_chains(str(self.backups), "etcd")
 
 
 @pytest.fixture
@@ -129,7 +129,7 @@ def test_a_chain_from_the_future_is_not_the_present_one(member: Member, tmp_path
     own = member.open()
     member.archive(own)
     assert len(member.chains()) == 2
-    assert report(config(member, tmp_path), own)[-1].pieces[-1].until == int(own.until)
+    assert write_archive_metrics(config(member, tmp_path), own)[-1].pieces[-1].until == int(own.until)
 
 
 def test_what_was_written_while_nothing_read_the_log_has_no_time(member: Member) -> None:
@@ -297,14 +297,14 @@ def test_a_cluster_without_writes_has_few_pieces(member: Member) -> None:
 def test_the_log_of_a_cluster_whose_name_looks_the_same_is_kept(member: Member, tmp_path: Path) -> None:
     """A hyphen and an underscore are the same in the names of files."""
     member.archive()
-    (chain,) = chains(str(member.backups), "etcd")
+    (chain,) = list_chains(str(member.backups), "etcd")
     os.rename(member.backups / "etcd.log", member.backups / "a_b.log")
     snapshot = Snapshot("", "a-b", chain.cluster_id, "n1", "3.6.16", 7, chain.pieces[0].until, 1)
     (member.backups / "a_b.db").write_bytes(b"x")
     (member.backups / "a_b.db.json").write_text(json.dumps(dataclasses.asdict(snapshot)))
     other = config(member, tmp_path)
     maintain_archive(other._replace(values={**other.values, "cluster": "a_b"}), "another member")
-    assert len(chains(str(member.backups), "a-b")) == 1
+    assert len(list_chains(str(member.backups), "a-b")) == 1
 
 
 def test_the_log_of_a_renamed_cluster_is_removed_with_its_snapshots(
@@ -316,7 +316,7 @@ def test_the_log_of_a_renamed_cluster_is_removed_with_its_snapshots(
     monkeypatch.setattr("time.time", member.clock)
     member.archive()
     maintain_archive(config(member, tmp_path), "another member")
-    assert not chains(str(member.backups), "former")
+    assert not list_chains(str(member.backups), "former")
     assert member.chains()
 
 
@@ -425,7 +425,7 @@ def test_old_pieces_are_removed_while_there_is_no_space(
 
     def without_old_snapshots() -> None:
         stopping.clear()
-        archive_always(configured, stopping)
+        archive_with_retries(configured, stopping)
         archive(configured, stopping)
 
     def free_space() -> None:
@@ -487,7 +487,7 @@ def test_periods_begin_at_the_same_time_on_every_host() -> None:
 def test_metrics(member: Member, tmp_path: Path) -> None:
     own = member.open()
     member.archive(own)
-    report(config(member, tmp_path), own)
+    write_archive_metrics(config(member, tmp_path), own)
     (path,) = tmp_path.glob("*.prom")
     lines = [line.rpartition(" ") for line in path.read_text().splitlines() if not line.startswith("#")]
     metrics = {name.partition("{")[0]: float(value) for name, _space, value in lines}
@@ -569,7 +569,7 @@ def test_a_log_that_cannot_be_read_is_not_tried_all_the_time(
         return stopping.is_set()
 
     monkeypatch.setattr(stopping, "wait", wait)
-    archive_always(configured, stopping)
+    archive_with_retries(configured, stopping)
     assert waits[-2:] == [5.0, 5.0]
     assert waits[0] < 0.1, "a restored member has its first log already"
 
@@ -585,7 +585,7 @@ def test_it_ends_whenever_the_signal_comes(tmp_path: Path, monkeypatch: pytest.M
     def hangs(*_received: object) -> t.NoReturn:
         raise TimeoutError
 
-    monkeypatch.setattr(archiver, "archive_always", interrupted)
+    monkeypatch.setattr(archiver, "archive_with_retries", interrupted)
     (tmp_path / "backup.json").write_text("{}")
     former = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGALRM)}
     signal.signal(signal.SIGALRM, hangs)

@@ -29,8 +29,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Piece,
     archive_directory,
     chain_name,
-    chains,
     format_timestamp,
+    list_chains,
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
@@ -81,7 +81,7 @@ def test_snapshots_from_the_future_are_not_the_newest(
         restic.as_released()
     assert fetched(tmp_path, **known).revision == 28
     assert restic.calls.count("dump") <= (10 if is_released else 1), "each call takes a second"
-    (cluster,) = own_backups(**known).like()
+    (cluster,) = own_backups(**known).list_similar_clusters()
     assert (cluster.revision, cluster.last < NOW) == (28, True)
 
 
@@ -113,14 +113,14 @@ def test_a_snapshot_without_a_revision_is_ordered_by_its_time(tmp_path: Path, re
 def test_a_cluster_with_a_clock_that_is_ahead_is_not_offered_first(tmp_path: Path) -> None:
     store(tmp_path, FUTURE, 2, cluster_id="test", members={"t1": ["http://10.0.9.1:2380"]})
     store(tmp_path, NOW - DAY, 900)
-    assert [each.identity.ids for each in own_backups(members=("n1",)).like()] == [("c1",), ("test",)]
+    assert [each.identity.ids for each in own_backups(members=("n1",)).list_similar_clusters()] == [("c1",), ("test",)]
 
 
 @pytest.mark.usefixtures("restic")
 def test_the_only_cluster_is_restored_on_machines_with_other_names_and_addresses(tmp_path: Path) -> None:
     new_machine = {"addresses": ("10.0.5.5:2380",), "members": ("replacement",)}
     store(tmp_path, NOW - 10, 60)
-    assert own_backups(**new_machine).others() == []
+    assert own_backups(**new_machine).list_other_clusters() == []
     assert fetched(tmp_path, **new_machine).revision == 60
     with pytest.raises(SnapshotError, match="has no snapshot of the cluster"):
         fetched(tmp_path, ids=("other",), **new_machine)
@@ -155,7 +155,7 @@ class Host:
 
     @property
     def chain(self) -> Chain:
-        (chain,) = (each for each in chains(str(self.backups), "etcd") if str(self._chain) in each.pieces[0].path)
+        (chain,) = (each for each in list_chains(str(self.backups), "etcd") if str(self._chain) in each.pieces[0].path)
         return chain
 
     def grow(self, until: float, last: int, *, term: int = 2, applied: int = 0) -> None:
@@ -177,7 +177,7 @@ class Host:
 def ends_of_logs(directory: Path, moment: float | None = None) -> list[int]:
     """Return the last index of each archive that a restore would try, in that order."""
     fetched_logs = own_backups().fetch_logs(tempfile.mkdtemp(dir=directory), "c1", moment)
-    return [chains(backups, "etcd")[-1].pieces[-1].last for backups in fetched_logs]
+    return [list_chains(backups, "etcd")[-1].pieces[-1].last for backups in fetched_logs]
 
 
 def reset_host(directory: Path, restic: PlainRestic) -> Host:

@@ -22,17 +22,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Piece,
     archive_directory,
     chain_name,
-    chains,
     format_timestamp,
     index_at,
     intact_chains,
     last_index_at,
+    list_chains,
     merge_spans,
     outdated_pieces,
     pieces_to_replay,
     read_content,
     read_piece,
-    restorable,
+    restorable_spans,
     restorable_text,
     revisions_at,
     write_piece,
@@ -73,16 +73,16 @@ def test_without_its_beginning_a_log_is_of_use_from_the_next_raft_snapshot() -> 
 
 
 def test_moments_are_restorable_from_the_first_snapshot_on() -> None:
-    assert restorable([chain(*LOG)], [snapshot(25.0), snapshot(12.0), snapshot(99.0)]) == ((12.0, 50.0),)
-    assert restorable([chain(*LOG)], [snapshot(12.0, "former")]) == ()
-    assert restorable([chain(*LOG[:3]), chain(*LOG[4:])], [snapshot(12.0), snapshot(55.0)]) == ((12.0, 20.0),)
+    assert restorable_spans([chain(*LOG)], [snapshot(25.0), snapshot(12.0), snapshot(99.0)]) == ((12.0, 50.0),)
+    assert restorable_spans([chain(*LOG)], [snapshot(12.0, "former")]) == ()
+    assert restorable_spans([chain(*LOG[:3]), chain(*LOG[4:])], [snapshot(12.0), snapshot(55.0)]) == ((12.0, 20.0),)
 
 
 def test_a_log_that_begins_with_the_cluster_needs_no_snapshot() -> None:
     """Its first moments are kept for a day. Then those after the first snapshot remain."""
-    assert restorable([chain(*LOG)], []) == ()
+    assert restorable_spans([chain(*LOG)], []) == ()
     whole = chain(piece(0, 90, 0), *LOG[1:])
-    assert restorable([whole], []) == restorable([whole], [snapshot(45.0)]) == ((0.0, 50.0),)
+    assert restorable_spans([whole], []) == restorable_spans([whole], [snapshot(45.0)]) == ((0.0, 50.0),)
     assert outdated_pieces(whole, [snapshot(45.0)], 80000.0) == ()
     assert outdated_pieces(whole, [snapshot(45.0)], 90000.0) == whole.pieces[:1]
 
@@ -97,7 +97,7 @@ def test_what_no_snapshot_needs_is_removed() -> None:
     removed = outdated_pieces(chain(*LOG), [snapshot(45.0)], 55.0)
     assert removed == LOG[:1]
     rest = LOG[len(removed) :]
-    assert restorable([chain(*rest)], [snapshot(45.0)]) == ((45.0, 50.0),)
+    assert restorable_spans([chain(*rest)], [snapshot(45.0)]) == ((45.0, 50.0),)
     assert outdated_pieces(chain(*LOG), [], 55.0) == (), "its first snapshot is about to be taken"
     assert outdated_pieces(chain(*LOG), [snapshot(99.0)], 90000.0) == LOG
 
@@ -111,7 +111,7 @@ def test_a_snapshot_from_a_clock_that_was_behind_is_not_the_oldest(monkeypatch: 
 def test_the_raft_snapshot_of_an_idle_cluster_is_kept() -> None:
     """A restored cluster begins with a raft snapshot, and may get its first write much later."""
     idle = chain(piece(0, 90, 90), piece(1, 90), piece(2, 120))
-    assert restorable([idle], [snapshot(5.0)]) == ((5.0, 20.0),)
+    assert restorable_spans([idle], [snapshot(5.0)]) == ((5.0, 20.0),)
     assert outdated_pieces(idle, [snapshot(5.0)], 25.0) == ()
 
 
@@ -125,15 +125,15 @@ def write(backups: Path, numbers: t.Iterable[int], begun: float = 0.0) -> str:
 
 def test_pieces_are_found_by_their_names(tmp_path: Path) -> None:
     directory = write(tmp_path, range(9))
-    (found,) = chains(str(tmp_path), CLUSTER)
+    (found,) = list_chains(str(tmp_path), CLUSTER)
     assert (found.member_id, found.cluster_id) == ("1f", "f1")
     assert [(one.number, one.until, one.last, one.raft) for one in found.pieces] == [
         (number, 3595.0 + number, 100 + number, None) for number in range(9)
     ]
     assert len(list(Path(directory).iterdir())) == 2, "one directory for each hour"
-    assert chains(str(tmp_path), "other") == ()
+    assert list_chains(str(tmp_path), "other") == ()
     Path(found.pieces[4].path).unlink()
-    assert [len(one.pieces) for one in chains(str(tmp_path), CLUSTER)] == [4, 4]
+    assert [len(one.pieces) for one in list_chains(str(tmp_path), CLUSTER)] == [4, 4]
 
 
 def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int]) -> None:
@@ -154,7 +154,7 @@ def test_many_pieces_are_listed_quickly(tmp_path: Path) -> None:
         hour.mkdir(parents=True, exist_ok=True)
         (hour / f"{number:08}-{stamp}-{number:x}.gz").touch()
     with mock.patch.object(time, "strptime", wraps=time.strptime) as parse:
-        (listed,) = chains(str(tmp_path), CLUSTER)
+        (listed,) = list_chains(str(tmp_path), CLUSTER)
     assert [piece.until for piece in listed.pieces] == moments
     assert parse.call_count == 2, "once for each hour"
 
@@ -162,14 +162,14 @@ def test_many_pieces_are_listed_quickly(tmp_path: Path) -> None:
 def test_entries_of_a_leader_without_a_quorum_do_not_count(tmp_path: Path) -> None:
     """Others have replaced them when it came back, long after the last one was written."""
     log_of(tmp_path, "c", (60.0, 1, 100), (120.0, 101, 110), (180.0, 111, 150), (240.0, 0, 150), (9000.0, 105, 170))
-    (chain,) = chains(str(tmp_path), CLUSTER)
+    (chain,) = list_chains(str(tmp_path), CLUSTER)
     assert [last_index_at(chain.pieces, moment) for moment in (60.0, 119.0, 179.0, 9000.0)] == [100, 104, 104, 170]
 
 
 def test_a_clock_that_was_ahead_for_a_while_hides_nothing(tmp_path: Path) -> None:
     """As after the start of a machine with a clock in local time."""
     log_of(tmp_path, "c", (60.0, 1, 10), (3720.0, 11, 20), (180.0, 21, 30), (240.0, 31, 40), (3780.0, 41, 50))
-    (chain,) = chains(str(tmp_path), CLUSTER)
+    (chain,) = list_chains(str(tmp_path), CLUSTER)
     assert [last_index_at(chain.pieces, moment) for moment in (60.0, 175.0, 239.0, 240.0, 3779.0)] == [
         10,
         30,
@@ -186,14 +186,14 @@ def test_the_revision_of_an_entry_is_between_those_that_were_seen(tmp_path: Path
     for number, applied in enumerate([(100, 50), (118, 66), (130, 78)]):
         content = dataclasses.replace(CONTENT, applied=applied)
         write_piece(directory, piece(number, 100 + 10 * number), content, b"x")
-    (found,) = chains(str(tmp_path), CLUSTER)
+    (found,) = list_chains(str(tmp_path), CLUSTER)
     assert [revisions_at(found.pieces, index) for index in (100, 110, 118, 119, 125, 200)] == [
         *((50, 50), (58, 60), (66, 66)),
         *((67, 67), (73, 73), (78, 148)),
     ]
     assert revisions_at(found.pieces, 20) == (1, 50), "that of an empty cluster"
     write_piece(directory, piece(1, 110), CONTENT, b"x")
-    assert revisions_at(chains(str(tmp_path), CLUSTER)[0].pieces[1:2], 110) == (0, 0), "it is unknown"
+    assert revisions_at(list_chains(str(tmp_path), CLUSTER)[0].pieces[1:2], 110) == (0, 0), "it is unknown"
 
 
 def test_a_moment_at_which_nothing_read_the_log_is_refused(tmp_path: Path) -> None:
@@ -203,7 +203,7 @@ def test_a_moment_at_which_nothing_read_the_log_is_refused(tmp_path: Path) -> No
         content = dataclasses.replace(CONTENT, first=10 * number + 1, moments=((until, 10 * number + 10),))
         content = dataclasses.replace(content, until=until, timed_from=timed_from)
         write_piece(directory, Piece("", number, until, 10 * number + 10), content, b"x")
-    (found,) = chains(str(tmp_path), CLUSTER)
+    (found,) = list_chains(str(tmp_path), CLUSTER)
     assert [last_index_at(found.pieces, moment) for moment in (60.7, 3600.0, 3665.0, 3720.0)] == [10, 10, 20, 30]
     with pytest.raises(SnapshotError, match=r"1970-01-01 00:01:00 UTC .* 01:00:00 UTC"):
         last_index_at(found.pieces, 1800.0)
@@ -216,7 +216,7 @@ def test_both_times_that_a_refusal_names_can_be_restored(tmp_path: Path) -> None
     after = dataclasses.replace(CONTENT, first=11, moments=((90.4, 20), (90.5, 21)), until=90.8, timed_from=90.5)
     write_piece(directory, Piece("", 0, before.until, 10), before, b"x")
     write_piece(directory, Piece("", 1, after.until, 21), after, b"x")
-    (found,) = chains(str(tmp_path), CLUSTER)
+    (found,) = list_chains(str(tmp_path), CLUSTER)
     with pytest.raises(SnapshotError, match=r"00:01:00 UTC .* 00:01:30 UTC"):
         last_index_at(found.pieces, 80.0)
     assert [last_index_at(found.pieces, moment) for moment in (60.0, 90.0)] == [10, 20]
@@ -228,18 +228,18 @@ def test_the_named_start_of_an_archive_is_not_before_its_snapshot() -> None:
 
 def test_a_host_with_a_damaged_piece_has_the_moments_around_it(tmp_path: Path) -> None:
     log_of(tmp_path, "c", *((60.0 * number, 10 * number, 10 * number + 9) for number in range(1, 6)))
-    found = chains(str(tmp_path), CLUSTER)
+    found = list_chains(str(tmp_path), CLUSTER)
     (whole,) = found
     with_start = [dataclasses.replace(whole, pieces=(dataclasses.replace(whole.pieces[0], raft=5), *whole.pieces[1:]))]
     Path(whole.pieces[2].path).write_bytes(b"damaged")
     taken = [snapshot(70.0), snapshot(250.0)]
-    assert restorable(intact_chains(with_start, taken, 100.0), taken) == ((70.0, 300.0),), "it is not needed"
-    assert restorable(intact_chains(with_start, taken, 200.0), taken) == ((70.0, 120.0),)
+    assert restorable_spans(intact_chains(with_start, taken, 100.0), taken) == ((70.0, 300.0),), "it is not needed"
+    assert restorable_spans(intact_chains(with_start, taken, 200.0), taken) == ((70.0, 120.0),)
 
 
 def test_damage_is_noticed(tmp_path: Path) -> None:
     write(tmp_path, [0])
-    path = Path(chains(str(tmp_path), CLUSTER)[0].pieces[0].path)
+    path = Path(list_chains(str(tmp_path), CLUSTER)[0].pieces[0].path)
     assert (read_content(str(path)), read_piece(str(path))) == (CONTENT, (CONTENT, b"x"))
     whole = path.read_bytes()
     for damaged in (whole[:-9], whole[:-5] + b"x" + whole[-4:], b"", gzip.compress(b"{}\n")):

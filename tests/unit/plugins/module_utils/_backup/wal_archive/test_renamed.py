@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Piece,
     archive_directory,
     chain_name,
-    restorable,
+    restorable_spans,
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import (
@@ -53,7 +53,7 @@ def test_a_renamed_cluster_has_its_earlier_moments(tmp_path: Path) -> None:
         ((all_chains, taken),) = list_cluster_backups(str(tmp_path), name)
         assert [piece.until / HOUR for chain in all_chains for piece in chain.pieces] == list(hours)
         assert [snapshot.time / HOUR for snapshot in taken] == list(reversed(hours))
-    spans = restorable(*list_cluster_backups(str(tmp_path), "new")[0])
+    spans = restorable_spans(*list_cluster_backups(str(tmp_path), "new")[0])
     assert spans == ((HOUR, 10 * HOUR), (10.1 * HOUR, 20 * HOUR))
 
 

@@ -11,11 +11,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Piece,
     archive_directory,
     chain_name,
-    chains,
+    list_chains,
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import State, state_at
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, encode_message, frame
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
+    ENTRY,
+    encode_frame,
+    encode_message,
+)
 
 
 def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int, int]) -> None:
@@ -24,14 +28,16 @@ def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int, int]) 
     Path(directory).mkdir(parents=True)
     for number, (until, first, last, term) in enumerate(parts):
         content = Content(7, ("a.wal", 8, 16, 9), first=first, moments=((until - 5, last),))
-        records = [frame(ENTRY, encode_message({1: 0, 2: term, 3: index}), 0) for index in range(first, last + 1)]
+        records = [
+            encode_frame(ENTRY, encode_message({1: 0, 2: term, 3: index}), 0) for index in range(first, last + 1)
+        ]
         write_piece(directory, Piece("", number, until, last), content, b"".join(records))
 
 
 def test_a_restored_cluster_counts_anew(tmp_path: Path) -> None:
     log_of(tmp_path, "a", (60.0, 1, 900, 4))
     log_of(tmp_path, "b", (120.0, 3, 7, 1), (180.0, 8, 9, 2))
-    both = chains(str(tmp_path), "etcd")
+    both = list_chains(str(tmp_path), "etcd")
     states = [state_at(both, moment) for moment in (5.0, 70.0, 119.0, 130.0, 1e11)]
     assert [(state.term, state.index) for state in states] == [(0, 0), (4, 900), (4, 900), (1, 7), (2, 9)]
     Path(both[1].pieces[1].path).write_bytes(b"damaged")
@@ -40,5 +46,5 @@ def test_a_restored_cluster_counts_anew(tmp_path: Path) -> None:
 
 def test_entries_that_a_new_leader_has_replaced_have_its_term(tmp_path: Path) -> None:
     log_of(tmp_path, "a", (60.0, 1, 9, 2), (120.0, 6, 8, 3))
-    state = state_at(chains(str(tmp_path), "etcd"), 118.0)
+    state = state_at(list_chains(str(tmp_path), "etcd"), 118.0)
     assert (state.term, state.index) == (3, 8)

@@ -11,9 +11,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.changes import (
     User,
     desired_permissions,
+    group_permissions_by_access,
     parse_permissions,
     role_calls,
-    show_permissions,
     user_calls,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
@@ -25,9 +25,9 @@ def names(calls: t.Iterable[t.Any]) -> list[str]:
 
 def test_permissions_add_up() -> None:
     found = parse_permissions({"read": ["/a/*", "/b"], "write": ["/b"], "readwrite": None, "other": ["x"]})
-    assert show_permissions(found) == {"read": ["/a/*"], "readwrite": ["/b"]}
+    assert group_permissions_by_access(found) == {"read": ["/a/*"], "readwrite": ["/b"]}
     kept = desired_permissions(found, parse_permissions({"write": ["/a/*"], "read": ["/b", "/c"]}), append=True)
-    assert show_permissions(kept) == {"read": ["/c"], "readwrite": ["/a/*", "/b"]}
+    assert group_permissions_by_access(kept) == {"read": ["/c"], "readwrite": ["/a/*", "/b"]}
 
 
 def test_a_role() -> None:

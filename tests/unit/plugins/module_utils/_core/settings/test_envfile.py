@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile
     render_quoted,
     render_raw,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import changes, redact
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import diff_environments, redact
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 KEYS = st.from_regex(r"[A-Za-z_][A-Za-z0-9_]{0,12}", fullmatch=True)
@@ -188,12 +188,12 @@ def test_changes_ignore_bootstrap_variables() -> None:
         "ETCD_PRE_VOTE": "true",
     }
     after = {"ETCD_LOG_LEVEL": "debug", "ETCD_PRE_VOTE": "true", "ETCD_INITIAL_ELECTION_TICK_ADVANCE": "false"}
-    assert changes(before, after) == (
+    assert diff_environments(before, after) == (
         Change("ETCD_INITIAL_ELECTION_TICK_ADVANCE", None, "false"),
         Change("ETCD_LOG_LEVEL", "info", "debug"),
         Change("ETCD_METRICS", "basic", None),
     )
-    assert len(changes(before, after, ignore=())) == 8
+    assert len(diff_environments(before, after, ignore=())) == 8
 
 
 def test_hidden_secrets_are_comparable() -> None:
@@ -203,8 +203,8 @@ def test_hidden_secrets_are_comparable() -> None:
     assert str(observed) == str(shown)
     assert redact(observed) == copy.deepcopy(observed) == observed
     assert redact({**observed, "ETCD_DISCOVERY_PASSWORD": "***"}) != observed
-    assert changes(observed, {"ETCD_DISCOVERY_PASSWORD": "s3cret", "ETCD_NAME": "a"}, ignore=()) == ()
-    (change,) = changes(observed, {"ETCD_DISCOVERY_PASSWORD": "other", "ETCD_NAME": "a"}, ignore=())
+    assert diff_environments(observed, {"ETCD_DISCOVERY_PASSWORD": "s3cret", "ETCD_NAME": "a"}, ignore=()) == ()
+    (change,) = diff_environments(observed, {"ETCD_DISCOVERY_PASSWORD": "other", "ETCD_NAME": "a"}, ignore=())
     assert str(change) == "ETCD_DISCOVERY_PASSWORD: *** → ***"
 
 

@@ -78,11 +78,11 @@ def test_other_programs_are_kept(tmp_path: Path) -> None:
     link = tmp_path / "bin" / "etcdctl"
     link.parent.mkdir()
     files = Files(str(tmp_path / "etc"), command=Command(str(link), ("/nowhere",)))
-    files.link_release(str(link.parent))
+    files.select_release(str(link.parent))
     files.write_etcdctl(SETTINGS)
     assert not os.path.lexists(link), "the release has its own etcdctl here, or none"
     link.write_text("another program")
-    files.link_release("/opt/etcd/3.6.16")
+    files.select_release("/opt/etcd/3.6.16")
     files.write_etcdctl(SETTINGS)
     files.clear()
     assert link.read_text() == "another program"

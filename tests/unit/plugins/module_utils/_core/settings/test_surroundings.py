@@ -10,10 +10,10 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.surroundings import (
     container_directives,
-    directives,
+    custom_unit_directives,
     lost_directives,
+    parse_directives,
     process_directives,
-    unit_directives,
 )
 
 BUSY = """\
@@ -64,7 +64,7 @@ Alias=etcd2.service
 
 
 def test_what_a_unit_does_besides_running_etcd() -> None:
-    assert unit_directives(BUSY) == {
+    assert custom_unit_directives(BUSY) == {
         "After": ["vault-agent.service"],
         "Before": ["flannel.service"],
         "OnFailure": ["page@%n.service"],
@@ -80,18 +80,18 @@ def test_what_a_unit_does_besides_running_etcd() -> None:
 
 def test_what_only_starts_etcd_is_nothing_special() -> None:
     command = "/sbin/runuser -u kv -- \\\n  /opt/kv/etcd-v3.5.9 \\\n   # where\n --data-dir=/srv/kv\n--name=kv \\\\\n"
-    assert unit_directives(f"ExecStart={command}") == {}
+    assert custom_unit_directives(f"ExecStart={command}") == {}
     assert (
-        unit_directives(
+        custom_unit_directives(
             "DynamicUser=no\nSyslogIdentifier=%N\nRequiresMountsFor=%t/containers\nExecStop=/etc/init.d/etcd stop"
         )
         == {}
     )
-    assert unit_directives("DynamicUser=yes\nExecStart=/opt/kv/etcd3") == {"DynamicUser": ["yes"]}
+    assert custom_unit_directives("DynamicUser=yes\nExecStart=/opt/kv/etcd3") == {"DynamicUser": ["yes"]}
 
 
 def test_what_every_unit_has_is_nothing_special() -> None:
-    assert lost_directives(unit_directives(PACKAGED), directives("LimitNOFILE=65536")) == {}
+    assert lost_directives(custom_unit_directives(PACKAGED), parse_directives("LimitNOFILE=65536")) == {}
 
 
 @pytest.mark.parametrize(
@@ -105,7 +105,10 @@ def test_what_every_unit_has_is_nothing_special() -> None:
 )
 def test_what_another_unit_lacks(after: str, lost: dict[str, tuple[str, ...]]) -> None:
     """Lines that a drop-in sets are there afterwards, too."""
-    assert lost_directives({"LimitNOFILE": ["400000"], "ExecStopPost": ["/bin/a", "/bin/b"]}, directives(after)) == lost
+    assert (
+        lost_directives({"LimitNOFILE": ["400000"], "ExecStopPost": ["/bin/a", "/bin/b"]}, parse_directives(after))
+        == lost
+    )
 
 
 def test_the_limits_of_a_container_are_those_of_a_unit() -> None:
@@ -136,4 +139,4 @@ def test_what_only_a_process_shows() -> None:
     ],
 )
 def test_hooks_that_only_handle_the_container_are_not_to_be_kept(command: str, kept: list[str]) -> None:
-    assert unit_directives(f"[Service]\nExecStartPre={command}\n").get("ExecStartPre", []) == kept
+    assert custom_unit_directives(f"[Service]\nExecStartPre={command}\n").get("ExecStartPre", []) == kept

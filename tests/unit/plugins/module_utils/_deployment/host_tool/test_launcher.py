@@ -67,11 +67,11 @@ def test_the_script_is_a_shell_script(tmp_path: Path) -> None:
 
 def test_it_is_written_again_with_another_tool(tmp_path: Path) -> None:
     command = make_command(tmp_path)
-    assert command.missing()
+    assert command.is_outdated()
     command.write()
-    assert not command.missing()
+    assert not command.is_outdated()
     assert [oct(os.stat(path).st_mode & 0o777) for path in command.files[1:]] == ["0o755", "0o600"]
-    assert make_command(tmp_path, main="pass").missing()
+    assert make_command(tmp_path, main="pass").is_outdated()
 
 
 @pytest.mark.parametrize("name", ["etcd", "etcd/away", "etcd/away.json", "releases", "releases/quorum-etcd.pyz"])
@@ -79,9 +79,9 @@ def test_what_others_can_write_is_corrected(tmp_path: Path, name: str) -> None:
     command = make_command(tmp_path)
     command.write()
     (tmp_path / name).chmod(0o777)
-    assert command.missing()
+    assert command.is_outdated()
     command.write()
-    assert not command.missing()
+    assert not command.is_outdated()
     assert not (tmp_path / name).stat().st_mode & 0o022
 
 
@@ -90,13 +90,13 @@ def test_it_is_written_again_with_other_options_or_for_another_python(
 ) -> None:
     """In a container, the member's settings have another syntax. Debian's next release removes python3.11."""
     make_command(tmp_path, deployment="systemd", peers="http://etcd2:2379").write()
-    assert not make_command(tmp_path, deployment="systemd").missing(), "an observation knows no peers"
+    assert not make_command(tmp_path, deployment="systemd").is_outdated(), "an observation knows no peers"
     moved = make_command(tmp_path, deployment="podman")
-    assert moved.missing()
+    assert moved.is_outdated()
     with monkeypatch.context() as context:
         context.setattr("sys.executable", str(tmp_path / "python3.11"))
         moved.write()
-    assert moved.missing()
+    assert moved.is_outdated()
 
 
 def test_it_has_the_name_of_python_that_an_upgrade_keeps(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -106,12 +106,12 @@ def test_it_has_the_name_of_python_that_an_upgrade_keeps(tmp_path: Path, monkeyp
     monkeypatch.setattr("sys.executable", version)
     command = make_command(tmp_path)
     command.write()  # as long as the default is another version
-    assert not command.missing()
+    assert not command.is_outdated()
     os.symlink(version, default)
     monkeypatch.setattr(installer, "DEFAULT_PYTHON", default)
-    assert command.missing(), "one of an earlier version is corrected"
+    assert command.is_outdated(), "one of an earlier version is corrected"
     command.write()
-    assert not command.missing()
+    assert not command.is_outdated()
     assert Path(command.path).read_text().count(f"\npython={default}\n") == 1
 
 
@@ -121,7 +121,7 @@ def test_a_program_of_that_name_is_left_alone(tmp_path: Path) -> None:
     link.write_text("of somebody else")
     command = make_command(tmp_path)
     command.write()
-    assert not command.missing()
+    assert not command.is_outdated()
     assert str(link) not in command.files
     assert link.read_text() == "of somebody else"
 
@@ -131,14 +131,14 @@ def test_it_comes_and_goes_with_its_instance(tmp_path: Path) -> None:
     commands = {service: make_command(tmp_path, service) for service in ("etcd", "second")}
     instances = {service: Files(str(tmp_path / service), away=command) for service, command in commands.items()}
     for files in instances.values():
-        files.link_release("/opt/etcd/3.6.16")
+        files.select_release("/opt/etcd/3.6.16")
         files.write_environment({"ETCD_NAME": "a"})
         assert not files.observed().away
-        assert files.write_away()
-        assert not files.write_away()
+        assert files.install_host_tool()
+        assert not files.install_host_tool()
         assert files.observed().away
     instances["second"].clear()
     assert [os.path.lexists(path) for path in (commands["second"].link, *commands["second"].files)] == [False] * 3
-    assert not commands["etcd"].missing()
-    assert Files(str(tmp_path / "second"), dry=True, away=commands["second"]).write_away()
+    assert not commands["etcd"].is_outdated()
+    assert Files(str(tmp_path / "second"), dry=True, away=commands["second"]).install_host_tool()
     assert not os.path.lexists(commands["second"].link)

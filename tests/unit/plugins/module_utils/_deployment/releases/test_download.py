@@ -84,9 +84,9 @@ def test_reads_and_saves(tmp_path: Path) -> None:
 
 def test_find_does_not_read_the_file() -> None:
     with server(sends(OK, b"Content-Length: 5\r\n\r\n", hangs=True)) as url:
-        UrlFetcher(60).find(url)
+        UrlFetcher(60).check_exists(url)
     with server(sends(b"HTTP/1.1 404 Not Found\r\n\r\n")) as url, pytest.raises(ReleaseError, match="HTTP 404"):
-        UrlFetcher(60).find(url)
+        UrlFetcher(60).check_exists(url)
 
 
 def test_compressed_file_is_not_decompressed() -> None:

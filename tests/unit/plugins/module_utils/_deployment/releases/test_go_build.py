@@ -39,7 +39,7 @@ class Network(UrlFetcher):
     def save(self, url: str, path: str, *, limit: int) -> None:
         Path(path).write_bytes(self.read(url, limit=limit))
 
-    def find(self, url: str, *, headers: dict[str, str] | None = None) -> None:
+    def check_exists(self, url: str, *, headers: dict[str, str] | None = None) -> None:
         raise AssertionError(f"a module proxy is asked for a go.mod, not for {url}")
 
 

@@ -66,13 +66,13 @@ class Fake(Engine):
     def image_id(self, name: str) -> str:
         return self.names.get(name.partition("@")[0] if "@" in name else name, "")
 
-    def fetched(self, name: t.Any) -> str:
+    def pulled_image_id(self, name: t.Any) -> str:
         return self.names.get(name.pullable, "")
 
     def digests(self, image: str) -> tuple[str, ...]:
         return (DIGEST,) if image == RIGHT and self.name == "podman" else ()
 
-    def version(self, image: str) -> tuple[str, str]:
+    def read_etcd_version(self, image: str) -> tuple[str, str]:
         return self.versions.get(image, ""), "Error: crun: setrlimit: not permitted"
 
 
@@ -85,7 +85,7 @@ class Registries(UrlFetcher):
     def read(self, url: str, *, limit: int) -> bytes:
         raise AssertionError(url)
 
-    def find(self, url: str, *, headers: dict[str, str] | None = None) -> None:
+    def check_exists(self, url: str, *, headers: dict[str, str] | None = None) -> None:
         name = url.partition("://")[2].replace("/v2/", "/").replace("/manifests/", ":")
         if name not in self.images:
             raise ReleaseError("no answer", missing=url.startswith("http:"))

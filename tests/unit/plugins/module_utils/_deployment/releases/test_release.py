@@ -63,7 +63,7 @@ class FakeFetcher(UrlFetcher):
         self.fetched.append(url)
         Path(path).write_bytes(self.read(url, limit=limit))
 
-    def find(self, url: str, *, headers: dict[str, str] | None = None) -> None:
+    def check_exists(self, url: str, *, headers: dict[str, str] | None = None) -> None:
         self.read(url, limit=1 << 30)
 
 

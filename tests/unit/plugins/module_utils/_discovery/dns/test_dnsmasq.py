@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq
     Dnsmasq,
     Result,
     conflicting_address,
-    refuse_lost_members,
+    refuse_removing_live_records,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -518,20 +518,22 @@ def records(*servers: tuple[str, str, int]) -> str:
 def test_a_silent_member_of_another_inventory_may_be_running(silent_port: int) -> None:
     other, own = records(("n1", "a.example.com", silent_port)), RECORDS
     with pytest.raises(Refused, match=r"may be running .*: n1\.a\.example\.com \(timed out\)"):
-        refuse_lost_members(other, own, "/etc/dnsmasq-etcd.conf")
+        refuse_removing_live_records(other, own, "/etc/dnsmasq-etcd.conf")
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
         "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
         "dnsmasq_records. "
         "If they are gone for good, remove the lines with their names from /etc/dnsmasq-etcd.conf.",
-        lambda: refuse_lost_members(other, own, "/etc/dnsmasq-etcd.conf"),
-        lambda: refuse_lost_members("", own, ""),
-        lambda: refuse_lost_members(other, own + other, ""),
-        lambda: refuse_lost_members("".join(line for line in other.splitlines(True) if "n1." not in line), own, ""),
+        lambda: refuse_removing_live_records(other, own, "/etc/dnsmasq-etcd.conf"),
+        lambda: refuse_removing_live_records("", own, ""),
+        lambda: refuse_removing_live_records(other, own + other, ""),
+        lambda: refuse_removing_live_records(
+            "".join(line for line in other.splitlines(True) if "n1." not in line), own, ""
+        ),
     )
     with socket.create_server(("127.0.0.1", 0)) as stopped:
         port = stopped.getsockname()[1]
-    refuse_lost_members(records(("n1", "a.example.com", port)), own, "")
+    refuse_removing_live_records(records(("n1", "a.example.com", port)), own, "")
 
 
 def test_the_records_of_a_running_member_of_another_inventory_stay() -> None:
@@ -540,24 +542,26 @@ def test_the_records_of_a_running_member_of_another_inventory_stay() -> None:
 
         def stop() -> None:
             member.close()
-            refuse_lost_members(other, RECORDS, "")
+            refuse_removing_live_records(other, RECORDS, "")
 
         tried(
             "module_utils/_discovery/dns/dnsmasq.py",
             "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
             "dnsmasq_records. "
             "Otherwise, stop these members first.",
-            lambda: refuse_lost_members(other, RECORDS, ""),
-            lambda: refuse_lost_members("", RECORDS, ""),
-            lambda: refuse_lost_members(other, RECORDS + other, ""),
+            lambda: refuse_removing_live_records(other, RECORDS, ""),
+            lambda: refuse_removing_live_records("", RECORDS, ""),
+            lambda: refuse_removing_live_records(other, RECORDS + other, ""),
             stop,
         )
 
 
 def test_a_silent_member_that_was_removed_from_its_cluster_can_go(silent_port: int) -> None:
     left, dead = ("n1", "a.example.com", 2380), ("n2", "a.example.com", silent_port)
-    refuse_lost_members(records(left, dead), records(left), "")
-    refuse_lost_members(records(dead), records(("n3", "a.example.com", 2380)).replace("127.0.0.1", "127.0.0.3"), "")
+    refuse_removing_live_records(records(left, dead), records(left), "")
+    refuse_removing_live_records(
+        records(dead), records(("n3", "a.example.com", 2380)).replace("127.0.0.1", "127.0.0.3"), ""
+    )
 
 
 @pytest.mark.parametrize("outcome", ["ActiveState=active\nMainPID=8", "ActiveState=failed\nMainPID=0"])

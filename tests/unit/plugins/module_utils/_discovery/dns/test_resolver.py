@@ -23,8 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolve
     SystemAnswer,
     nameservers,
     observe,
+    respawn_for_dnspython,
     system_addresses,
-    use_dnspython,
 )
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq, resolv_conf, srv_info
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -228,4 +228,4 @@ def test_modules_use_the_python_that_has_the_library(
     with pytest.raises(SystemExit, match="/usr/bin/python3"):
         module.act(types.SimpleNamespace(params=params))
     monkeypatch.setattr(_dns, "has_respawned", lambda: True)
-    use_dnspython()
+    respawn_for_dnspython()

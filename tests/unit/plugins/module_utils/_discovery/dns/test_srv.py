@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import (
     AdvertisedHost,
     DomainCheck,
-    first,
+    preferred_address,
     split_url,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -351,7 +351,7 @@ def test_service_name() -> None:
     [((), ""), (("2001:db8::1",), "2001:db8::1"), (("2001:db8::1", "192.0.2.2", "192.0.2.1"), "192.0.2.2")],
 )
 def test_the_address_that_etcd_takes(addresses: tuple[str, ...], taken: str) -> None:
-    assert first(addresses) == taken
+    assert preferred_address(addresses) == taken
 
 
 def test_urls() -> None:

@@ -55,7 +55,7 @@ def test_links_are_not_followed(tmp_path: Path) -> None:
     (tmp_path / "tls").mkdir()
     (tmp_path / "tls/client.crt").symlink_to(secret)
     directory = KeyDirectory(str(tmp_path / "tls"), Owner.current(), lambda *_args, **_more: (1, "", ""))
-    for read in (directory.correct_access, directory.read_certificates):
+    for read in (directory.correct_owner_and_mode, directory.read_certificates):
         with pytest.raises(Refused, match="symbolic link"):
             read(["client.crt"])
     assert secret.stat().st_mode & 0o777 == 0o600

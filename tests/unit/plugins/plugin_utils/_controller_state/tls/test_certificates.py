@@ -240,8 +240,8 @@ def test_an_authority_with_its_name_in_another_encoding_is_another_one(tmp_path:
         for strings in ("pkix", "utf8only", "pkix")
     )
     assert former.subject == renewed.subject
-    assert not certificates.has_same_key(former, renewed)
-    assert certificates.has_same_key(former, printable)
+    assert not certificates.has_same_subject_and_key(former, renewed)
+    assert certificates.has_same_subject_and_key(former, printable)
 
 
 def test_clients_that_only_trust_the_root_accept_members(tmp_path: Path) -> None:

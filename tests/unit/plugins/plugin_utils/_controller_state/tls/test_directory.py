@@ -252,7 +252,7 @@ def test_keys_of_runs_without_a_vault_password_are_encrypted_by_the_first_one_wi
     assert not directory.encrypt_keys()
 
 
-@pytest.mark.parametrize("rewrite", [Directory.encrypt_keys, lambda directory: directory.write_plainly("ca.crt")])
+@pytest.mark.parametrize("rewrite", [Directory.encrypt_keys, lambda directory: directory.rewrite_as_pem("ca.crt")])
 def test_rewriting_a_file_does_not_undo_a_concurrent_rotation(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, rewrite: t.Callable[[Directory], object]
 ) -> None:

@@ -35,10 +35,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     ca_file_digest,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import host_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import certificate_files_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import (
-    prepare_tls,
+    plan_with_tls,
     with_own_backup_directory,
     with_own_ca_directory,
 )
@@ -252,9 +252,9 @@ def test_the_plan_names_the_cas_that_are_taken_from_members(cluster: Reporting, 
     }
     stopped = HostsOfCluster("etcd", tuple(cluster.specs), hosts, (), ())
     for check_mode in (True, False):
-        secured = prepare_tls(stopped, lambda _path: Directory(str(tmp_path / "new")), NOW, (), check_mode=check_mode)[
-            0
-        ]
+        secured = plan_with_tls(
+            stopped, lambda _path: Directory(str(tmp_path / "new")), NOW, (), check_mode=check_mode
+        )[0]
         assert len([note for note in secured.notes if "keep trusting" in note and "CN=etcd etcd" in note]) == 2
 
 
@@ -273,7 +273,7 @@ def test_ownership_is_corrected_without_the_cas_key(cluster: Reporting) -> None:
     planned = cluster.plan().needed
     assert planned.leaves == {"etcd1": ()}
     assert planned.reasons == {"etcd1": "corrects the access: server.crt belongs to the user etcd"}
-    assert host_files(cluster.specs[0], cluster.observe()["etcd1"], {})["read_only"]
+    assert certificate_files_options(cluster.specs[0], cluster.observe()["etcd1"], {})["read_only"]
 
 
 def test_a_running_server_keeps_its_keys_while_its_group_changes(cluster: Reporting) -> None:
@@ -283,7 +283,9 @@ def test_a_running_server_keeps_its_keys_while_its_group_changes(cluster: Report
     planned = cluster.plan()
     assert planned.needed.leaves == {"etcd1": ()}
     assert planned.needed.unfinished, "root takes the keys back after the restart"
-    options = host_files(planned.specs[0], cluster.observe()["etcd1"], desired_member(planned.specs[0]).environment)
+    options = certificate_files_options(
+        planned.specs[0], cluster.observe()["etcd1"], desired_member(planned.specs[0]).environment
+    )
     assert (options["owner"], options["group"], options["group_reads"]) == ("etcd", "new", True)
     assert "read_only" not in options
 

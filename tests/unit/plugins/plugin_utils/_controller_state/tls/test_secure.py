@@ -41,14 +41,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.names import certificate_names
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import (
     Secured,
-    host_files,
+    certificate_files_options,
     make_signer,
-    secure,
+    plan_cluster_tls,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import check_tls, next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import prepare_tls
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
@@ -131,7 +131,7 @@ class Cluster:
         change = next_change(specs, observed, complete=not absent)
 
         def secured() -> Secured:
-            return secure(
+            return plan_cluster_tls(
                 specs,
                 observed,
                 change,
@@ -176,7 +176,9 @@ class Cluster:
         names = sorted(planned.needed.names[host].signed)
         sign = make_signer(self.directory, self.now, names, leaves, digests, Refusals("etcd"))
         files = sign(self.keys[host])
-        for name in host_files(spec, self.observe()[host], desired_member(spec).environment).get("absent", []):
+        for name in certificate_files_options(spec, self.observe()[host], desired_member(spec).environment).get(
+            "absent", []
+        ):
             del self.files[host][name]
         self.files[host].update(files)
 
@@ -345,7 +347,7 @@ def test_what_can_wait_is_not_renewed_without_the_key(cluster: Cluster, years: i
         for host, found in cluster.observe().items()
     }
     stopped = HostsOfCluster("etcd", tuple(cluster.specs), hosts, (), ())
-    secured, _desired, made, _directory = prepare_tls(
+    secured, _desired, made, _directory = plan_with_tls(
         stopped, lambda _path: cluster.directory, cluster.now, (), check_mode=True
     )
     assert made.kind == "cold-start"
@@ -432,7 +434,7 @@ def test_a_proxy_keeps_the_files_with_which_it_would_start_again(cluster: Cluste
     former = [name for name in cluster.files["etcd3"] if "ca-" in name]
     spec = cluster.plan(new_authority=True).specs[2]
     observed = dataclasses.replace(cluster.observe()["etcd3"], process=None, files=ObservedFiles(proxy=proxy))
-    removed = host_files(spec, observed, desired_member(spec).environment).get("absent", [])
+    removed = certificate_files_options(spec, observed, desired_member(spec).environment).get("absent", [])
     assert removed == ([] if proxy else former)
 
 

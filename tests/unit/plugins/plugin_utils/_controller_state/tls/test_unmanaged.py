@@ -130,7 +130,7 @@ class FormerCluster(Cluster):
                 (self.texts[host]["server.crt"], trusted),
             ):
                 leaf = certificates.read_certificates(text)[0]
-                assert any(certificates.is_issuer(authority, leaf) for authority in accepted)
+                assert any(certificates.is_named_as_issuer(authority, leaf) for authority in accepted)
 
 
 @pytest.mark.long
@@ -156,9 +156,9 @@ def test_authorities_with_any_key_and_any_identifier_can_sign_and_be_renewed(tmp
     authority = authority_with(ed25519.Ed25519PrivateKey.generate())
     for successor in (certificates.renew_ca(authority, NOW), authority):
         leaf = certificates.read_certificates(certificates.sign(successor, certificates.make_key()[1], ["a"], NOW))[0]
-        assert certificates.is_issuer(authority.certificate, leaf)
+        assert certificates.is_named_as_issuer(authority.certificate, leaf)
     crossed = certificates.cross_sign(authority, certificates.generate_ca("new", NOW), NOW)
-    assert certificates.is_issuer(authority.certificate, crossed)
+    assert certificates.is_named_as_issuer(authority.certificate, crossed)
 
 
 def test_the_names_of_the_former_certificates_are_kept(tmp_path: Path) -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import gates, names
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import gates, setting_names
 from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -71,11 +71,11 @@ class TestNames:
         ],
     )
     def test_a_name_that_the_release_has(self, name: str, version: Version) -> None:
-        assert name in names(version)
+        assert name in setting_names(version)
 
     @pytest.mark.parametrize("name", ["experimental-enable-lease-checkpoint-persist", "listen-client-http-urls"])
     def test_settings_added_by_a_patch_release(self, name: str) -> None:
-        assert name not in names(Version(3, 5, 1))
+        assert name not in setting_names(Version(3, 5, 1))
 
     @pytest.mark.parametrize(
         "name",

@@ -20,9 +20,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.sett
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import (
     effective_value,
     environment,
+    find_setting,
     merge,
-    names,
-    setting,
+    setting_names,
 )
 from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
 
@@ -55,7 +55,11 @@ class TestEnvironment:
         }
 
     @pytest.mark.long
-    @given(st.dictionaries(st.sampled_from(names(V36)), st.one_of(st.none(), st.booleans(), st.integers(), st.text())))
+    @given(
+        st.dictionaries(
+            st.sampled_from(setting_names(V36)), st.one_of(st.none(), st.booleans(), st.integers(), st.text())
+        )
+    )
     def test_valid_settings_can_be_written(self, settings: dict[str, object]) -> None:
         bad = {error.subject for error in validate(settings, V36)}
         written = environment({name: value for name, value in settings.items() if name not in bad})
@@ -74,31 +78,31 @@ class TestTable:
 
     def test_every_successor_exists_when_the_old_one_goes(self) -> None:
         for old, new in _settings_table.REPLACED_BY.items():
-            successor, old_setting = setting(new.partition("=")[0]), setting(old)
+            successor, old_setting = find_setting(new.partition("=")[0]), find_setting(old)
             assert successor is not None
             assert old_setting is not None
             line = _settings_table.LINES.index(old_setting.until) + 1
-            assert successor.known(Version(3, int(_settings_table.LINES[line][2:]), 99)), old
+            assert successor.exists_in(Version(3, int(_settings_table.LINES[line][2:]), 99)), old
             gate = new.partition("=")[2]
             assert not gate or gate in _settings_table.GATES, old
 
     @pytest.mark.parametrize("version", [V34, V35, V36, V37])
     def test_etcds_own_defaults_are_valid(self, version: Version) -> None:
         settings: dict[str, object] = {}
-        for name in names(version):
-            known = setting(name)
+        for name in setting_names(version):
+            known = find_setting(name)
             assert known is not None
             default = known.default_in(version)
             owned = name in RESERVED_SETTINGS or name.startswith("discovery")
             if default and not owned and name != "data-dir" and "localhost" not in default:
-                doubled = known.replaced_by and known.replaced_by.partition("=")[0] in names(version)
+                doubled = known.replaced_by and known.replaced_by.partition("=")[0] in setting_names(version)
                 if not doubled or version < (3, 6, 0):
                     settings[name] = default
         assert len(settings) > 30
         assert setting_errors_of(settings, version) == []
 
     def test_defaults_follow_the_version(self) -> None:
-        pre_vote, count = setting("pre-vote"), setting("snapshot-count")
+        pre_vote, count = find_setting("pre-vote"), find_setting("snapshot-count")
         assert pre_vote is not None
         assert count is not None
         assert [pre_vote.default_in(version) for version in (V34, V35, V37)] == ["false", "true", "true"]

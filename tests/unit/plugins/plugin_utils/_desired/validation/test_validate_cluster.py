@@ -12,8 +12,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
-    check,
-    check_clusters,
+    check_cluster,
+    check_conflicts_between_clusters,
     check_proxies,
     warnings,
 )
@@ -25,10 +25,13 @@ from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 
 def test_two_clusters_cannot_share_records() -> None:
     other = spec(2, **{**BY_DNS, "address": "etcd2.example.com"}, cluster="other")
-    found = check_clusters([spec(1, **BY_DNS), other])
+    found = check_conflicts_between_clusters([spec(1, **BY_DNS), other])
     assert list(found) == ["etcd", "other"]
     assert "the clusters etcd and other use the same SRV records" in str(found["etcd"][0])
-    assert check_clusters([spec(1, **BY_DNS), dataclasses.replace(other, dns_service_name="other")]) == {}
+    assert (
+        check_conflicts_between_clusters([spec(1, **BY_DNS), dataclasses.replace(other, dns_service_name="other")])
+        == {}
+    )
 
 
 def test_all_errors_are_reported_at_once() -> None:
@@ -85,8 +88,8 @@ def test_members_must_agree(field: str, value: t.Any, variable: str) -> None:
     tried(
         "plugin_utils/_desired/validation/validate_cluster.py",
         "Set one value for all of them, in the variables of their group.",
-        lambda: check([spec(1), spec(2, **{field: value})]),
-        lambda: check([spec(1, **{field: value}), spec(2, **{field: value})]),
+        lambda: check_cluster([spec(1), spec(2, **{field: value})]),
+        lambda: check_cluster([spec(1, **{field: value}), spec(2, **{field: value})]),
     )
 
 
@@ -126,22 +129,22 @@ def test_what_to_do_about_the_same_machine() -> None:
         "plugin_utils/_desired/validation/validate_cluster.py",
         "Correct the address. To run several members on one machine, set etcd_service, etcd_client_port and "
         "etcd_peer_port for each.",
-        lambda: check(on_one_machine()),
-        lambda: check([on_one_machine()[0], spec(2)]),
-        lambda: check(
+        lambda: check_cluster(on_one_machine()),
+        lambda: check_cluster([on_one_machine()[0], spec(2)]),
+        lambda: check_cluster(
             on_one_machine(etcd_service=("kv1", "kv2"), etcd_client_port=(2379, 3379), etcd_peer_port=(2380, 3380))
         ),
     )
     tried(
         "plugin_utils/_desired/validation/validate_cluster.py",
         "Run without -c local (--connection=local) and ansible_connection: local, or correct the addresses.",
-        lambda: check([spec(number, **LOCAL, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
-        lambda: check([spec(number, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
+        lambda: check_cluster([spec(number, **LOCAL, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
+        lambda: check_cluster([spec(number, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
     )
 
 
 def test_the_same_address_in_two_clusters() -> None:
-    found = check_clusters([spec(1), spec(2, **SAME), spec(3, **SAME, cluster="other")])
+    found = check_conflicts_between_clusters([spec(1), spec(2, **SAME), spec(3, **SAME, cluster="other")])
     assert {cluster: [error.subject for error in errors] for cluster, errors in found.items()} == {
         "etcd": ["ansible_host"],
         "other": ["ansible_host"],
@@ -216,14 +219,16 @@ def test_many_members_on_one_machine(deployment: str) -> None:
 )
 def test_members_on_one_machine_must_not_collide(changes: dict[str, t.Any], variables: list[str]) -> None:
     second = simultaneous(2, **changes)
-    assert [error.subject for error in check([simultaneous(1), second])] == variables
+    assert [error.subject for error in check_cluster([simultaneous(1), second])] == variables
     # nor with a member of another cluster in the same play
     other = dataclasses.replace(second, cluster="other")
-    assert [error.subject for error in check_clusters([simultaneous(1), other])["other"]] == variables[-1:]
+    assert [
+        error.subject for error in check_conflicts_between_clusters([simultaneous(1), other])["other"]
+    ] == variables[-1:]
     # on another machine it may
     elsewhere = simultaneous(2, **{**changes, "machine": "m2", "address": "10.0.0.2"})
     assert errors_of(simultaneous(1), elsewhere) == []
-    assert check_clusters([simultaneous(1), dataclasses.replace(elsewhere, cluster="other")]) == {}
+    assert check_conflicts_between_clusters([simultaneous(1), dataclasses.replace(elsewhere, cluster="other")]) == {}
 
 
 @pytest.mark.parametrize(

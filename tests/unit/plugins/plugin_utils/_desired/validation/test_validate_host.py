@@ -9,7 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import RELEASES
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, errors_of, spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -112,7 +112,7 @@ CONTAINED = {"deployment": "podman", "release": "quay.io/coreos/etcd:v3.6.16"}
     ],
 )
 def test_invalid_variables_of_one_host(changes: dict[str, t.Any], variables: list[str]) -> None:
-    errors = check([spec(**changes)])
+    errors = check_cluster([spec(**changes)])
     assert [error.subject for error in errors] == [f"etcd1: {variable}" for variable in variables]
     assert all(error.problem and error.remedy for error in errors)
 
@@ -142,7 +142,7 @@ def test_advertised_client_urls_must_be_usable(host: str) -> None:
 
 def test_remedies() -> None:
     def errors(**changes: t.Any) -> t.Any:
-        return check([spec(**changes)])
+        return check_cluster([spec(**changes)])
 
     def settings(**changes: t.Any) -> t.Any:
         return errors(settings={name.replace("_", "-"): value for name, value in changes.items()})

@@ -13,7 +13,11 @@ from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec
 from ansible_collections.quorum.etcd.plugins.modules.reconnect import argument_spec as reconnect_spec
 from ansible_collections.quorum.etcd.plugins.modules.restore import argument_spec as restore_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Call, Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import (
+    Call,
+    Timing,
+    generate_step_calls,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE_KEYS, HostPlan, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     ProvideOptions,
@@ -34,7 +38,7 @@ PLAN = HostPlan(
 
 def calls_of(step: Step, phase: str = "turn", plan: HostPlan = PLAN, **how: t.Any) -> list[Call]:
     """All calls, where adding a member gives ``ADDED``."""
-    running = take_turn(plan, step, Timing(phase=phase), **how)
+    running = generate_step_calls(plan, step, Timing(phase=phase), **how)
     found = [next(running)]
     while True:
         last = found[-1]
@@ -144,7 +148,9 @@ def test_in_two_phases_the_promotion_comes_last() -> None:
 
 
 def test_a_member_that_waits_for_others_is_not_promoted_yet() -> None:
-    running = take_turn(PLAN, Step("etcd1", "start", "x", promote=True), Timing(return_after=5.0, failed_peers=("b",)))
+    running = generate_step_calls(
+        PLAN, Step("etcd1", "start", "x", promote=True), Timing(return_after=5.0, failed_peers=("b",))
+    )
     options = next(running).options
     assert (options["return_after"], options["failed_peers"]) == (5.0, ["b"])
     with pytest.raises(StopIteration):
@@ -153,7 +159,7 @@ def test_a_member_that_waits_for_others_is_not_promoted_yet() -> None:
 
 def test_a_server_with_much_data_is_waited_for_while_it_moves() -> None:
     """The run shows the progress every 20 seconds. If nothing moves, the module's own limit applies."""
-    running = take_turn(PLAN, Step("etcd1", "join", "x", promote=True), Timing())
+    running = generate_step_calls(PLAN, Step("etcd1", "join", "x", promote=True), Timing())
     first = next(running).options
     calls = [running.send({"waiting": True, "progress": progress}) for progress in ("1 of 9", "")]
     assert [call.options for call in calls] == [{**first, "phase": "wait", "return_after": wait} for wait in (20.0, 0)]
@@ -162,7 +168,7 @@ def test_a_server_with_much_data_is_waited_for_while_it_moves() -> None:
 
 @pytest.mark.parametrize("timing", [Timing(), Timing(phase="start", return_after=5.0)])
 def test_a_copy_of_the_data_is_waited_for(timing: Timing) -> None:
-    running = take_turn(PLAN, Step("etcd1", "restart", "x"), timing)
+    running = generate_step_calls(PLAN, Step("etcd1", "restart", "x"), timing)
     first = next(running).options
     again = {**first, "return_after": 20.0, "job": "a"}
     assert [running.send({"waiting": True, "job": "a"}).options for _time in range(2)] == [again, again]

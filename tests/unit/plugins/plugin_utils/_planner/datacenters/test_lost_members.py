@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.datacenters.l
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     actions,
@@ -39,7 +39,7 @@ def after_failover(record: FenceRecord = RECORD) -> Scene:
 
 
 def status_of(scene: Scene) -> str:
-    return table(cluster_status("etcd", scene.observed, {}, {host: host for host in scene.observed}))
+    return format_status(cluster_status("etcd", scene.observed, {}, {host: host for host in scene.observed}))
 
 
 def test_lost_members_are_named_until_they_are_removed() -> None:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import condition
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import classify_host
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 
 
@@ -32,9 +32,9 @@ def test_condition_of_a_host(
     environment: dict[str, str] | None, bootstrap: dict[str, str] | None, state: str, expected: str
 ) -> None:
     scene = Scene(1).change(1, "files", environment=environment, bootstrap=bootstrap).change(1, "data", state=state)
-    assert condition(scene.observed["etcd1"]) == expected
+    assert classify_host(scene.observed["etcd1"]) == expected
 
 
 def test_an_interrupted_adoption_counts_as_managed() -> None:
     scene = Scene(1).change(1, "files", environment=None, previous=True)
-    assert condition(scene.observed["etcd1"]) == "formed"
+    assert classify_host(scene.observed["etcd1"]) == "formed"

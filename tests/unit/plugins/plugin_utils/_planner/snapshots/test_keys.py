@@ -13,7 +13,11 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import restore, restore_keys, usage_info
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Call, Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import (
+    Call,
+    Timing,
+    generate_step_calls,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.outcome import describe_outcome
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     RESTORE,
@@ -48,7 +52,7 @@ def order(made: Plan) -> list[tuple[str, str]]:
 
 
 def call_of(made: Plan) -> Call:
-    return next(take_turn(HOST_PLAN, made.turns[-1].steps[0], Timing()))
+    return next(generate_step_calls(HOST_PLAN, made.turns[-1].steps[0], Timing()))
 
 
 def test_a_member_with_the_snapshot_writes_the_keys() -> None:
@@ -92,7 +96,7 @@ def test_the_host_that_makes_a_snapshot_writes_its_keys(source: Source) -> None:
     """The snapshot never leaves it."""
     made = Scene().plan(**KEYS, source=source)
     assert [action for action, _host in order(made)] == [RESTORE_KEYS]
-    calls = take_turn(HOST_PLAN, made.turns[0].steps[0], Timing())
+    calls = generate_step_calls(HOST_PLAN, made.turns[0].steps[0], Timing())
     call = next(calls)
     assert (call.module, call.options["state"], call.options["keep"]) == ("restore", "provided", True)
     assert (call.upload, call.fetch, call.options["source"]) == ({}, {}, source.kind)
@@ -106,7 +110,7 @@ def test_the_host_that_makes_a_snapshot_writes_its_keys(source: Source) -> None:
 def test_a_rehearsal_ends_without_the_programs_for_a_snapshot() -> None:
     made = Scene().plan(**KEYS, source=dataclasses.replace(FILE, kind="restic", host=""))
     step = made.turns[0].steps[0]
-    calls = take_turn(HOST_PLAN, step, Timing(), check_mode=True)
+    calls = generate_step_calls(HOST_PLAN, step, Timing(), check_mode=True)
     next(calls)
     with pytest.raises(StopIteration):
         calls.send({"actions": []})

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupDestination, BackupOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import (
     list_intermediate_versions,
-    plan_steps,
+    plan_upgrade_steps,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OPTIONS, Scene, actions
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, refusals_by_code, run
@@ -64,7 +64,7 @@ def planned(scene: Scene, *versions: str, settings: t.Any = None, **options: t.A
     ]
     observed = {host: shown for host, shown in scene.observed.items() if host not in gone}
     allowed = dataclasses.replace(OPTIONS, backup_dir="/srv/backups", **options)
-    return plan_steps(steps, observed, scene.absent, allowed, with_name)
+    return plan_upgrade_steps(steps, observed, scene.absent, allowed, with_name)
 
 
 def refused(scene: Scene, *versions: str, **options: t.Any) -> dict[str, list[str]]:

@@ -85,7 +85,11 @@ def test_a_package_with_the_names_of_the_server(tmp_path: Path) -> None:
 
     def observe() -> None:
         member = server()
-        check(member._replace(host=dataclasses.replace(member.host, files=ObservedFiles(package=guard.threat()))))
+        check(
+            member._replace(
+                host=dataclasses.replace(member.host, files=ObservedFiles(package=guard.find_harmful_package()))
+            )
+        )
 
     def run_site(program: str = "/opt/etcd/3.6.16") -> None:
         release.unlink(missing_ok=True)

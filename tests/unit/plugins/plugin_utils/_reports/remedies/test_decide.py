@@ -17,10 +17,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.deci
     MAX_RUNS_PER_DAY,
     Attempt,
     Remedy,
-    failure,
+    choose_remedies,
+    describe_failure,
+    find_objection,
     has_run_since,
-    objection,
-    remedies,
 )
 
 ROOT = Path(__file__).resolve().parents[6]
@@ -45,26 +45,26 @@ def alert(name: str, cluster: str = "main", status: str = "firing", **labels: st
     ],
 )
 def test_each_alert_has_its_playbook(alerts: list[dict[str, t.Any]], playbooks: list[str] | None) -> None:
-    due = remedies(alerts)
+    due = choose_remedies(alerts)
     assert all(remedy.automatic and remedy.cluster == "main" for remedy in due)
     assert [remedy.playbook for remedy in due] == ([SITE, DEFRAGMENT, BACKUP] if playbooks is None else playbooks)
 
 
 @pytest.mark.parametrize("stake", [alert("etcdInsufficientMembers"), alert("etcdAlarm", alarm_type="CORRUPT")])
 def test_a_cluster_whose_data_or_quorum_is_at_stake_is_left_to_a_person(stake: dict[str, t.Any]) -> None:
-    (manual, other) = remedies([alert("etcdMemberDown"), stake, alert("etcdMemberDown", "other")])
+    (manual, other) = choose_remedies([alert("etcdMemberDown"), stake, alert("etcdMemberDown", "other")])
     assert (manual.cluster, manual.automatic) == ("main", False)
-    assert "nothing was done" in objection(manual, [], 0.0)
+    assert "nothing was done" in find_objection(manual, [], 0.0)
     assert (other.cluster, other.automatic) == ("other", True)
 
 
 def test_a_playbook_that_does_not_help_is_not_run_forever() -> None:
     attempts = [Attempt("main", SITE, 100.0 * number, "unchanged") for number in range(1, MAX_RUNS_PER_DAY + 1)]
-    assert "3 times" in objection(DOWN, attempts, 1000.0)
-    assert not objection(DOWN, attempts[1:], 1000.0)
-    assert not objection(DOWN, attempts, 101.0 + DAY_SECONDS)
-    assert not objection(Remedy("other", DOWN.alerts, SITE), attempts, 1000.0)
-    assert not objection(Remedy("main", (), BACKUP), attempts, 1000.0)
+    assert "3 times" in find_objection(DOWN, attempts, 1000.0)
+    assert not find_objection(DOWN, attempts[1:], 1000.0)
+    assert not find_objection(DOWN, attempts, 101.0 + DAY_SECONDS)
+    assert not find_objection(Remedy("other", DOWN.alerts, SITE), attempts, 1000.0)
+    assert not find_objection(Remedy("main", (), BACKUP), attempts, 1000.0)
 
 
 def test_a_notification_that_has_waited_for_a_run_is_answered_by_it() -> None:
@@ -78,7 +78,7 @@ def test_a_notification_that_has_waited_for_a_run_is_answered_by_it() -> None:
 def test_runs_that_a_clock_has_dated_later_do_not_keep_others_back() -> None:
     attempts = [Attempt("main", SITE, 9000.0, "changed")] * MAX_RUNS_PER_DAY
     assert not has_run_since(DOWN, attempts, 100.0, 110.0)
-    assert not objection(DOWN, attempts, 110.0)
+    assert not find_objection(DOWN, attempts, 110.0)
 
 
 def test_a_failure_has_its_reasons() -> None:
@@ -88,11 +88,11 @@ def test_a_failure_has_its_reasons() -> None:
         "reason": "etcd2 has lost its data",
         "remedy": "Mount it.",
     }
-    refused = failure({"outcome": "refused", "refusals": [refusal], "errors": {}, "unreachable": ["etcd3"]})
+    refused = describe_failure({"outcome": "refused", "refusals": [refusal], "errors": {}, "unreachable": ["etcd3"]})
     assert "etcd2 has lost its data [member-data-lost]. Mount it.\n  etcd3 is unreachable" in refused
-    assert "etcd1: no space" in failure({"outcome": "failed", "errors": {"etcd1": "no space"}})
-    assert "killed" in failure({})
-    assert not failure({"outcome": "changed"})
+    assert "etcd1: no space" in describe_failure({"outcome": "failed", "errors": {"etcd1": "no space"}})
+    assert "killed" in describe_failure({})
+    assert not describe_failure({"outcome": "changed"})
 
 
 def test_all_alerts_exist() -> None:

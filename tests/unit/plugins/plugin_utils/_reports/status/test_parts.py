@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedHost, Versions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
     MEMBERS,
     host,
@@ -33,10 +33,10 @@ def of(cluster: str, number: int, *members: int, listed: bool = True) -> Observe
 
 def test_hosts_that_were_started_in_slices() -> None:
     status = status_of({f"etcd{number}": of(f"c{number}", number, number) for number in (1, 2, 3)})
-    assert table(status).splitlines()[0] == (
+    assert format_status(status).splitlines()[0] == (
         "cluster etcd: THESE ARE 3 CLUSTERS, WITH DIFFERENT KEYS: c1 (etcd1), c2 (etcd2), c3 (etcd3)"
     )
-    assert "3 of 3" not in table(status)
+    assert "3 of 3" not in format_status(status)
     assert [(part.id, part.quorum, [row.role for row in part.rows]) for part in status.parts] == [
         ("c1", True, ["leader"]),
         ("c2", True, ["leader"]),
@@ -49,36 +49,38 @@ def test_hosts_that_were_started_in_slices() -> None:
 def test_members_that_were_away_during_a_restore_and_still_run() -> None:
     observed = {"etcd1": of("new", 1, 1), "etcd2": of("old", 2, 2, 1, 3), "etcd3": of("old", 3, 2, 1, 3)}
     status = status_of(observed)
-    assert ": new (etcd1), old (etcd2, etcd3)\n" in table(status)
+    assert ": new (etcd1), old (etcd2, etcd3)\n" in format_status(status)
     old = status.parts[1]
     assert [(row.name, row.role, row.problem) for row in old.rows] == [
         ("etcd2", "leader", ""),
         ("etcd3", "follower", ""),
         ("etcd1", "unobserved", "its host is in another cluster"),
     ]
-    assert "cluster etcd (old): 2 of 3 healthy\n" in table(status)
+    assert "cluster etcd (old): 2 of 3 healthy\n" in format_status(status)
 
 
 def test_two_inventories_with_clusters_of_one_name() -> None:
     observed = {f"{side}{number}": of(side, number, 1, 2, 3) for side in ("a", "b") for number in (1, 2, 3)}
     status = cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed})
-    assert ": a (a1, a2, a3), b (b1, b2, b3)\n" in table(status)
+    assert ": a (a1, a2, a3), b (b1, b2, b3)\n" in format_status(status)
     assert [len(part.rows) for part in status.parts] == [3, 3]
 
 
 def test_servers_that_were_started_without_settings_are_not_one_cluster() -> None:
     """All of them compute the same ID."""
     observed = {f"etcd{number}": of("cdf818194e3a8c32", number, 1) for number in (1, 2)}
-    assert "THESE ARE 2 CLUSTERS" in table(status_of(observed))
+    assert "THESE ARE 2 CLUSTERS" in format_status(status_of(observed))
 
 
 def test_hosts_of_which_it_is_not_known_in_which_cluster_they_are() -> None:
     """One that a single cluster lists is there, and one that was never a member is in none."""
     observed = {"etcd1": of("c1", 1, 1, 3), "etcd2": of("c2", 2, 2), "new": stopped(0, data="absent")}
     status = status_of(observed, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
-    assert table(status).splitlines()[0].endswith(": c1 (etcd1, etcd3), c2 (etcd2); cluster unknown: etcd4")
+    assert format_status(status).splitlines()[0].endswith(": c1 (etcd1, etcd3), c2 (etcd2); cluster unknown: etcd4")
     assert [row.name for row in status.parts[2].rows] == ["new", "etcd4"]
-    assert "\ncluster etcd: hosts that are in none of these clusters, or whose cluster is unknown\n" in table(status)
+    assert "\ncluster etcd: hosts that are in none of these clusters, or whose cluster is unknown\n" in format_status(
+        status
+    )
 
 
 def test_data_of_another_cluster_on_a_stopped_host() -> None:
@@ -90,9 +92,9 @@ def test_data_of_another_cluster_on_a_stopped_host() -> None:
     told = "its server is not running, and its data belongs to another cluster (old): run quorum.etcd.site"
     assert status.rows[1].problem == told
     alone = status_of({"etcd1": of("c1", 1, 1), "etcd2": left})
-    assert table(alone).splitlines()[0] == "cluster etcd (c1): 1 of 1 healthy", "as after a failover"
+    assert format_status(alone).splitlines()[0] == "cluster etcd (c1): 1 of 1 healthy", "as after a failover"
     other = dataclasses.replace(left, data=dataclasses.replace(left.data, cluster_id="older"))
-    assert "old (etcd1), older (etcd2)" in table(status_of({"etcd1": left, "etcd2": other}))
+    assert "old (etcd1), older (etcd2)" in format_status(status_of({"etcd1": left, "etcd2": other}))
 
 
 @pytest.mark.parametrize(
@@ -112,6 +114,6 @@ def test_an_unknown_cluster_is_not_agreement(first: ObservedHost | None, text: s
     data = dataclasses.replace(running.data, cluster_id="", member_id="", problem="cannot be read")
     hidden = dataclasses.replace(running, local=local, data=data)
     status = status_of({"etcd1": first or hidden, "etcd2": hidden})
-    assert text in table(status)
+    assert text in format_status(status)
     assert "etcd2" in status.unidentified
     assert not status_of({"etcd2": hidden}).unidentified

@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.rows import Row
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 
 SYSTEM = ObservedSystem("h", "192.0.2.1", ("192.0.2.1",), "amd64", "Debian", "debian", "12", "systemd")
 MEMBERS = tuple(
@@ -78,7 +78,7 @@ def test_v2_keys_are_reported_as_not_backed_up() -> None:
     assert not status_of({"etcd1": member}).not_backed_up
     status = status_of({"etcd1": dataclasses.replace(member, data=dataclasses.replace(member.data, v2_keys=True))})
     (warning,) = status.not_backed_up
-    assert warning in table(status)
+    assert warning in format_status(status)
 
 
 def test_the_latest_term_decides_who_leads() -> None:
@@ -126,9 +126,9 @@ def test_members_of_another_data_center_stand_by(learners: tuple[ObservedHost, .
     )
     voters = {f"etcd{number}": host(number, members=listed) for number in (1, 2)}
     found = status_of({**voters, **dict(zip(("etcd3", "etcd4"), learners))})
-    assert table(found).splitlines()[0] == f"cluster etcd (c1): 2 of 2 healthy; standby ams: {readiness}"
+    assert format_status(found).splitlines()[0] == f"cluster etcd (c1): 2 of 2 healthy; standby ams: {readiness}"
     found = status_of(voters, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
-    assert table(found).splitlines()[0] == (
+    assert format_status(found).splitlines()[0] == (
         "cluster etcd (c1): 2 of 2 healthy; not observed: etcd3, etcd4, without a vote"
     )
 
@@ -141,7 +141,7 @@ def test_learners_in_clusters_with_users_tell_by_their_metrics() -> None:
     hosts = {"etcd1": host(1, index=100), "etcd3": learner}
     measured = {"etcd3": ObservedPerformance(metrics, metrics)}
     found = cluster_status("etcd", hosts, {}, {name: name for name in hosts}, measured)
-    assert "1 of 1 members, 7 entries behind" in table(found).splitlines()[0]
+    assert "1 of 1 members, 7 entries behind" in format_status(found).splitlines()[0]
 
 
 def test_the_last_changes() -> None:
@@ -162,11 +162,11 @@ def test_the_last_changes() -> None:
         (80_000, ("etcd3",), start),
         (70_000, ("etcd2",), upgrade),
     ]
-    assert table(status).splitlines()[-4:-2] == [
+    assert format_status(status).splitlines()[-4:-2] == [
         "  LAST CHANGES          HOSTS                WHAT",
         f"  1970-01-02 01:00:30Z  etcd1, etcd3, etcd2  {upgrade}",
     ]
-    assert "LAST CHANGES" not in table(status_of({"etcd1": host(1)}))
+    assert "LAST CHANGES" not in format_status(status_of({"etcd1": host(1)}))
 
 
 def test_a_member_is_identified_by_its_data() -> None:
@@ -193,7 +193,7 @@ def test_rejected_writes_are_reported_first(kind: str) -> None:
     alarm = Alarm("gone", kind)
     found = status_of({f"etcd{number}": host(number, alarms=(alarm,)) for number in (1, 2, 3)})
     assert found.alarms == (kind,)
-    first, remedy = table(found).splitlines()[:2]
+    first, remedy = format_status(found).splitlines()[:2]
     assert first == f"cluster etcd (c1): WRITES ARE REJECTED ({kind}): 3 of 3 healthy"
     assert remedy.startswith(f"  {kind}: ")
 
@@ -219,14 +219,14 @@ def test_a_host_with_a_proxy_is_not_counted() -> None:
     proxy = dataclasses.replace(stopped(0, data="absent"), files=ObservedFiles(proxy=True))
     found = status_of({"etcd1": host(1), "new": proxy})
     assert (found.rows[1].role, found.rows[1].problem) == ("proxy", "")
-    assert ": 1 of 3 healthy" in table(found)
+    assert ": 1 of 3 healthy" in format_status(found)
 
 
 def test_a_status_without_quorum() -> None:
     found = status_of({"etcd1": stopped(1), "etcd2": stopped(2)}, {"etcd3": "is unreachable"})
     assert not found.quorum
     assert [row.role for row in found.rows] == ["down", "down", "unobserved"]
-    assert "0 of 3 healthy, no quorum" in table(found)
+    assert "0 of 3 healthy, no quorum" in format_status(found)
 
 
 NO_USER = "u rejected the credentials (Maintenance/Status): etcdserver: user name is empty."
@@ -261,7 +261,7 @@ def test_a_cluster_with_authentication() -> None:
     found = status_of({**{f"etcd{n}": answering(n, **denied) for n in (1, 2, 3)}, "etcd4": stopped(4)})
     assert found.quorum is None
     assert [(row.role, row.healthy) for row in found.rows] == [("unknown", True)] * 3 + [("down", False)]
-    assert table(found).startswith(
+    assert format_status(found).startswith(
         "cluster etcd: 3 of 4 healthy, quorum unknown: the cluster requires authentication\n"
     )
 
@@ -273,7 +273,7 @@ def test_a_status_without_a_list_does_not_mean_lost_quorum() -> None:
     denied = dataclasses.replace(observed.local, problem=problem, denied=True)
     found = status_of({"etcd1": dataclasses.replace(observed, local=denied)})
     assert (found.rows[0].role, found.quorum) == ("leader", None)
-    assert "1 of 1 healthy, quorum unknown: the cluster requires authentication" in table(found)
+    assert "1 of 1 healthy, quorum unknown: the cluster requires authentication" in format_status(found)
 
 
 @pytest.mark.parametrize("process", [None, ObservedProcess(7, "", {}, 1.0)])
@@ -281,7 +281,7 @@ def test_a_status_without_become(process: ObservedProcess | None) -> None:
     found = status_of({f"etcd{n}": hidden(n, process=process) for n in (1, 2)})
     assert found.quorum is None
     assert [(row.role, row.problem) for row in found.rows] == [("unknown", HIDDEN)] * 2
-    assert f"0 of 2 known to be healthy, quorum unknown: etcd1, etcd2 {HIDDEN}\n" in table(found)
+    assert f"0 of 2 known to be healthy, quorum unknown: etcd1, etcd2 {HIDDEN}\n" in format_status(found)
 
 
 @pytest.mark.parametrize(
@@ -323,19 +323,22 @@ def test_quorum_without_a_list(observed: list[ObservedHost], absent: int, quorum
     left_out = {f"away{n}": "was excluded from this run" for n in range(absent)}
     found = status_of({f"etcd{n}": one for n, one in enumerate(observed)}, left_out)
     assert found.quorum is quorum
-    assert ("quorum unknown: " in table(found), ", no quorum" in table(found)) == (quorum is None, quorum is False)
+    assert ("quorum unknown: " in format_status(found), ", no quorum" in format_status(found)) == (
+        quorum is None,
+        quorum is False,
+    )
 
 
 def test_servers_that_time_out_may_have_a_quorum() -> None:
     """On an overloaded machine, a server answers its clients later than the health check waits."""
     status = status_of({f"etcd{n}": answering(n, problem=TIMEOUT) for n in (1, 2, 3)})
-    assert ": 0 of 3 known to be healthy, quorum unknown: no answer from etcd1, etcd2, etcd3\n" in table(status)
+    assert ": 0 of 3 known to be healthy, quorum unknown: no answer from etcd1, etcd2, etcd3\n" in format_status(status)
 
 
 def test_members_without_a_host_count_without_a_quorum_too() -> None:
     """The machines of the others are gone, and the last one only knows the list as it was."""
     status = status_of({"etcd1": answering(1, problem=NO_LEADER, versions=VERSIONS, last_known=MEMBERS)})
-    assert ": 0 of 3 known to be healthy, no quorum" in table(status)
+    assert ": 0 of 3 known to be healthy, no quorum" in format_status(status)
     assert [row.problem for row in status.rows[1:]] == ["not in the inventory"] * 2
 
 
@@ -345,7 +348,7 @@ def test_a_server_whose_data_is_missing_is_not_healthy(held: bool, problem: str)
     running = host(2)
     data = dataclasses.replace(running.data, state="absent", held=held, member_id="")
     status = status_of({"etcd1": host(1), "etcd2": dataclasses.replace(running, data=data), "etcd3": host(3)})
-    assert ": 2 of 3 healthy" in table(status)
+    assert ": 2 of 3 healthy" in format_status(status)
     assert problem in status.rows[1].problem
 
 
@@ -382,8 +385,8 @@ def test_an_unmounted_disk_is_named_where_the_server_is_down() -> None:
 
 
 def test_reasons_for_an_unknown_quorum() -> None:
-    assert "quorum unknown: not all hosts were observed" in table(status_of({}, {"etcd1": "is unreachable"}))
-    assert "quorum unknown: no member returns the member list" in table(
+    assert "quorum unknown: not all hosts were observed" in format_status(status_of({}, {"etcd1": "is unreachable"}))
+    assert "quorum unknown: no member returns the member list" in format_status(
         status_of({"etcd1": answering(1, healthy=True)})
     )
 
@@ -419,7 +422,7 @@ def test_the_table_is_aligned_and_lists_problems() -> None:
         Row("a", "a", "leader", True, "1a", "3.6.16", 3 * 1024**3, 1536, 12, 0, (), 0.0),
         Row("long-name", "b", "down", False, "2a", problem="its server is not running"),
     )
-    lines = table(ClusterStatus("etcd", "c1", True, rows)).splitlines()
+    lines = format_status(ClusterStatus("etcd", "c1", True, rows)).splitlines()
     assert lines[0] == "cluster etcd (c1): 1 of 2 healthy"
     assert [line.index(word) for line, word in ((lines[1], "ROLE"), (lines[2], "leader"), (lines[3], "down"))] == [
         17
@@ -434,7 +437,7 @@ def test_a_failed_backup_names_the_unit_that_has_the_reason() -> None:
     failed = dataclasses.replace(
         host(2), backup=ObservedBackup(scheduled=True, failed=True), service=ObservedService("events", True)
     )
-    text = table(status_of({"etcd1": host(1), "etcd2": failed}), 0)
+    text = format_status(status_of({"etcd1": host(1), "etcd2": failed}), 0)
     assert "THE LAST BACKUP FAILED on etcd2: see journalctl --unit=events-backup there" in text
 
 
@@ -446,7 +449,7 @@ def test_moments_are_those_that_any_host_can_restore() -> None:
         )
         for number, moments in spans.items()
     }
-    assert re.findall("point-in-time recovery.*", table(status_of(observed), 4030.0)) == [
+    assert re.findall("point-in-time recovery.*", format_status(status_of(observed), 4030.0)) == [
         "point-in-time recovery is possible from 1970-01-01 00:50:00 UTC until 30 s ago",
         "point-in-time recovery is possible from 1970-01-01 00:16:40 UTC until 26 min ago",
     ]
@@ -456,7 +459,7 @@ def test_the_last_copy_outside_the_hosts() -> None:
     def text_of(**of_second: t.Any) -> str:
         backups = [ObservedBackup("/b/1.db", time=900.0, identity=OWN, **more) for more in ({"stored": 0.0}, of_second)]
         hosts = {f"etcd{n}": dataclasses.replace(host(n), backup=backup) for n, backup in enumerate(backups, 1)}
-        return table(status_of(hosts), 1000.0)
+        return format_status(status_of(hosts), 1000.0)
 
     assert "stored in a repository outside the hosts: never (see etcd_backup_restic)" in text_of()
     assert text_of(not_stored="no share").endswith("outside the hosts: never")
@@ -468,9 +471,9 @@ def test_the_last_copy_outside_the_hosts() -> None:
 def test_backups_of_hosts_that_were_not_observed_are_not_known() -> None:
     """Members take turns, so the newest snapshot may be on any of them."""
     seen = {"etcd1": host(1), "etcd2": host(2)}
-    assert "backup: none; not known on etcd3" in table(status_of(seen, {"etcd3": "is unreachable"}))
+    assert "backup: none; not known on etcd3" in format_status(status_of(seen, {"etcd3": "is unreachable"}))
     seen["etcd2"] = dataclasses.replace(host(2), backup=ObservedBackup("/b/1.db", time=900.0, count=1, identity=OWN))
-    text = table(status_of(seen, {"etcd3": "is unreachable"}))
+    text = format_status(status_of(seen, {"etcd3": "is unreachable"}))
     assert "1 kept; not known on etcd3" in text
     assert "stored in a repository outside the hosts: not known" in text
 
@@ -481,28 +484,30 @@ def test_a_cluster_made_anew_does_not_show_the_backups_of_the_former_one() -> No
     own = dataclasses.replace(former, time=800.0, count=2, identity=OWN)
     found = status_of({"etcd1": dataclasses.replace(host(1), backup=former)})
     assert found.backup is None
-    assert "backup: none (set etcd_backup_every, or run quorum.etcd.backup); 3 of other clusters" in table(found)
+    assert "backup: none (set etcd_backup_every, or run quorum.etcd.backup); 3 of other clusters" in format_status(
+        found
+    )
     found = status_of({"etcd1": dataclasses.replace(host(1), backup=own, other_backups=(former,))})
     assert found.backup is not None
     assert found.backup.time == 800.0
-    assert "; 2 kept; 3 of other clusters with this name" in table(found)
+    assert "; 2 kept; 3 of other clusters with this name" in format_status(found)
 
 
 def test_machines_that_need_a_reboot() -> None:
     updated = dataclasses.replace(SYSTEM, reboot=("a newer kernel is installed", "updates need it: libc6"))
     observed = {"etcd1": host(1), "etcd2": dataclasses.replace(host(2), system=updated), "etcd3": stopped(3)}
     observed["etcd3"] = dataclasses.replace(observed["etcd3"], service=ObservedService("etcd", True, away=1.0))
-    shown = table(status_of(observed))
+    shown = format_status(status_of(observed))
     assert "  etcd3: stopped for a reboot of its machine\n" in shown
     line = "  to reboot with quorum.etcd.reboot: etcd2 (a newer kernel is installed; updates need it: libc6)\n"
     assert line in shown
-    assert "reboot" not in table(status_of({"etcd1": host(1)}))
+    assert "reboot" not in format_status(status_of({"etcd1": host(1)}))
 
 
 def text_with(third: ObservedHost) -> str:
     """Return the table of a cluster with two healthy members and this third host."""
     observed = {"h1": host(1), "h2": host(2), "h3": third}
-    return table(cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed}))
+    return format_status(cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed}))
 
 
 @pytest.mark.parametrize(

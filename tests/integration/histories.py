@@ -142,7 +142,7 @@ class KillableService(ProcfileService):
 
 
 _WRITES = {
-    "write_environment", "write_bootstrap", "write_etcdctl", "link_release", "drop_bootstrap", "save_previous",
+    "write_environment", "write_bootstrap", "write_etcdctl", "select_release", "drop_bootstrap", "save_previous",
     "roll_back", "drop_previous",
 }  # fmt: skip
 

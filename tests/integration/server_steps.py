@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.wait import W
 
 STEPS: tuple[tuple[t.Any, tuple[str, ...]], ...] = (
     (_files, ("write_atomically",)),
-    (_owner, ("write_atomically", "make_directory")),
+    (_owner, ("write_atomically", "ensure_private_directory")),
     (os, ("symlink", "replace", "rename", "unlink")),
     (ProcfileService, ("write_unit", "start", "restart", "stop")),
     (_client.Client, ("move_leader",)),

@@ -463,7 +463,7 @@ class Keys:
     def __init__(self, keys: dict[str, str] | None) -> None:
         self.keys = keys
 
-    def ask(self, command: str, *words: str) -> t.Any:
+    def run_etcdctl(self, command: str, *words: str) -> t.Any:
         if self.keys is None:
             raise SnapshotError("no answer")
         if command == "put":

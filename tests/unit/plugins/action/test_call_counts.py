@@ -103,7 +103,7 @@ class Play:
 
     def run_once(self, action: types.ModuleType) -> tuple[dict[str, t.Any], Calls]:
         """Run an action that reads the registered observations of all hosts."""
-        with mock.patch.object(action, "variables_in", return_value=self._hostvars.__getitem__):
+        with mock.patch.object(action, "make_variables_getter", return_value=self._hostvars.__getitem__):
             return self._act(action, self.hosts[0], {"hosts": self.hosts})
 
     def _act(self, action: types.ModuleType, host: str, options: dict[str, t.Any]) -> tuple[dict[str, t.Any], Calls]:
@@ -140,7 +140,7 @@ def test_an_earlier_observation_is_decoded_once() -> None:
 def test_a_plan_computes_each_value_once_for_a_host(settings: dict[str, int]) -> None:
     result, calls = Play(etcd_settings=settings).observe_all().run_once(plan)
     assert [part["length"] for part in result["hosts"].values()] == ([SIZE] * SIZE if settings else [])
-    assert calls.others == {"desired_member": SIZE, "read": SIZE, "raw_variables": SIZE}
+    assert calls.others == {"desired_member": SIZE, "parse_member_spec": SIZE, "raw_variables": SIZE}
     assert [calls.decoded[kind] for kind in ("ObservedHost", "ObservedSystem", "ObservedEndpoint")] == [SIZE] * 3
     assert not calls.evaluated
     for part in result["hosts"].values():

@@ -40,7 +40,7 @@ def calls(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     program.write_text(ENGINE)
     program.chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    monkeypatch.setattr(image, "UrlFetcher", lambda _timeout: Mock(find=lambda *_args, **_options: None))
+    monkeypatch.setattr(image, "UrlFetcher", lambda _timeout: Mock(check_exists=lambda *_args, **_options: None))
     return tmp_path / "calls"
 
 

@@ -37,7 +37,7 @@ def test_words() -> None:
 
 
 URLS = ["http://n4.example:2380"]
-READS = {"alarms", "get", "get_prefix", "get_range", "hash_kv", "leases", "members", "read_auth"}
+READS = {"alarms", "get", "get_prefix", "get_range", "hash_kv", "count_leases", "members", "read_auth"}
 CALLS: dict[str, t.Callable[[Client], t.Any]] = {
     "alarms": lambda client: client.alarms(),
     "change_auth": lambda client: client.change_auth("UserAdd", {"name": "app"}),
@@ -53,7 +53,7 @@ CALLS: dict[str, t.Callable[[Client], t.Any]] = {
     "hash_kv": lambda client: client.hash_kv(),
     "lease_grant": lambda client: client.lease_grant(5),
     "lease_revoke": lambda client: client.lease_revoke(1),
-    "leases": lambda client: client.count_leases(),
+    "count_leases": lambda client: client.count_leases(),
     "member_add": lambda client: client.member_add(URLS, learner=True),
     "member_promote": lambda client: client.member_promote("a2"),
     "member_remove": lambda client: client.member_remove("a2"),

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
 def every_kill(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     """Count writes to files as steps, too."""
     for name in (
-        "write_environment", "write_bootstrap", "write_etcdctl", "link_release", "save_previous", "roll_back",
+        "write_environment", "write_bootstrap", "write_etcdctl", "select_release", "save_previous", "roll_back",
         "drop_previous", "drop_bootstrap",
     ):  # fmt: skip
         original = getattr(Files, name)

@@ -58,7 +58,7 @@ def test_a_member_may_read_its_data_for_longer_than_it_takes_to_find_the_others(
         clock.now += 3600
         yield types.SimpleNamespace(healthy=lambda: next(healthy), verify_running=lambda: None)
 
-    monkeypatch.setattr(f"{reconnect.__module__}.serving", serving)
+    monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
     monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
     assert reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0) == []
 
@@ -74,7 +74,7 @@ def test_a_server_that_exits_is_not_waited_for(tmp_path: Path, monkeypatch: pyte
     def serving(*_arguments: object, **_settings: object) -> t.Iterator[object]:
         yield types.SimpleNamespace(healthy=lambda: False, verify_running=verify_running)
 
-    monkeypatch.setattr(f"{reconnect.__module__}.serving", serving)
+    monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
     monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
     with pytest.raises(SnapshotError, match="the disk is full"):
         reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0)
@@ -100,7 +100,7 @@ def test_members_that_are_not_found(tmp_path: Path, monkeypatch: pytest.MonkeyPa
         healthy = accepts = True
         run()
 
-    monkeypatch.setattr(f"{reconnect.__module__}.serving", serving)
+    monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
     monkeypatch.setattr(f"{reconnect.__module__}.time", Clock())
     monkeypatch.setattr(datadir, "observe", lambda *_arguments, **_options: types.SimpleNamespace(peer_urls=listed))
     tried(

@@ -36,7 +36,7 @@ PLAYBOOK = """
       tags: outer
 """
 EXPECTED = {
-    "as_data": "{{ 6 * 7 }}",
+    "mark_unsafe": "{{ 6 * 7 }}",
     "is_vaulted": [True, False],
     "copy_templar": "copied copied",
     "evaluate_condition": [True, False],
@@ -53,11 +53,11 @@ EXPECTED = {
     "ansible_setting": 7,
     "setting_with_origin": [7, "env: ANSIBLE_FORKS"],
     "command_line_option": [True, None],
-    "prints_for_people": True,
+    "is_output_human_readable": True,
     "read_pipelining": [None, False],
     "is_ignored_in_inventory": [True, True, False],
     "load_inventory": [["one", "two"], "42"],
-    "run_vault": "text",
+    "get_vault": "text",
     "is_vault_data": [True, False],
     "RemoteFiles": ["content", False],
     "hide_connection_output": [True, False],

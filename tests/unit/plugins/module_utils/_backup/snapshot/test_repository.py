@@ -38,7 +38,7 @@ class Etcd:
         self.keys: dict[str, str] = {}
         self.answers = True
 
-    def ask(self, command: str, key: str, value: str, *_options: str) -> t.Any:
+    def run_etcdctl(self, command: str, key: str, value: str, *_options: str) -> t.Any:
         if not self.answers:
             raise SnapshotError("etcdctl failed")
         if command == "put":

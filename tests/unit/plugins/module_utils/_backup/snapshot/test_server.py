@@ -24,9 +24,9 @@ PACKAGE = "ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot
 def test_programs_end_with_a_module_that_is_killed(tmp_path: Path) -> None:
     """Both the temporary server and etcdctl."""
     code = (
-        f"import sys; from {PACKAGE}.binaries import Binaries; from {PACKAGE}.server import serving; "
+        f"import sys; from {PACKAGE}.binaries import Binaries; from {PACKAGE}.server import run_temporary_server; "
         "programs = Binaries(sys.argv[1]); programs.owner = None; "
-        "serving(programs, sys.argv[1]).__enter__() if sys.argv[2] == 'etcd' else programs.save('x')"
+        "run_temporary_server(programs, sys.argv[1]).__enter__() if sys.argv[2] == 'etcd' else programs.save('x')"
     )
     for name in ("etcd", "etcdctl"):
         program, started = tmp_path / name, tmp_path / f"{name}.pid"

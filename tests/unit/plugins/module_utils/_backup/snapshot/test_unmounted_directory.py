@@ -64,7 +64,9 @@ def test_neither_snapshots_nor_the_wal_are_written(tmp_path: Path, monkeypatch: 
     backups = tmp_path / "share/etcd"
     monkeypatch.setattr(directory, "unmounted_parent", lambda _path: str(backups.parent))
     monkeypatch.setattr(verification, "Cluster", mock.Mock())
-    config = mock.Mock(values={"cluster": "etcd", "directory": str(backups)}, places=("/wal", "/data"))
+    config = mock.Mock(
+        values={"cluster": "etcd", "directory": str(backups)}, wal_and_snap_directories=("/wal", "/data")
+    )
 
     with pytest.raises(directory.NotMounted):
         verification.take_verified_snapshot(mock.Mock(), str(backups), "etcd")

@@ -336,7 +336,8 @@ def test_a_repository_gets_a_snapshot_of_a_restored_cluster(
     configured.values.update(config_dir=str(tmp_path), keep=3600)
     monkeypatch.setenv("RESTIC_REPOSITORY", repository)
     replaced_names = {
-        name: mock.MagicMock() for name in ("Cluster", "Restic", "storing", "scheduled_binaries", "back_up")
+        name: mock.MagicMock()
+        for name in ("Cluster", "Restic", "verify_and_record_store", "scheduled_binaries", "back_up")
     }
     for name, replacement in replaced_names.items():
         monkeypatch.setattr(f"{maintain_archive.__module__}.{name}", replacement)

@@ -103,7 +103,7 @@ def test_what_no_snapshot_needs_is_removed() -> None:
 
 
 def test_a_snapshot_from_a_clock_that_was_behind_is_not_the_oldest(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(f"{outdated_pieces.__module__}.raft_index", lambda _path: 190)
+    monkeypatch.setattr(f"{outdated_pieces.__module__}.read_applied_index", lambda _path: 190)
     behind = dataclasses.replace(snapshot(-1e6), revision=99)
     assert outdated_pieces(chain(*LOG), [behind, snapshot(12.0)], 55.0) == ()
 

@@ -208,7 +208,7 @@ def test_library_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("module", "params"),
     [
-        (srv_info, {"wait_timeout": 1.0, "timeout": 1.0, "resolvers": ["127.0.0.1"]}),
+        (srv_info, {"domain": "example.com", "expected": [], "resolver_port": 53, "timeout": 1.0, "wait_timeout": 1.0}),
         (resolv_conf, {"state": "present"}),
         (dnsmasq, {"resolv_conf": {}}),
     ],

@@ -58,7 +58,7 @@ Backups and restores:
       members' disks.
 
       If you have destroyed a cluster and created it again, backups of
-      [several clusters with the same name](ownership.md#which-backups-a-restore-uses) can exist. If the restore
+      [several clusters with the same name](files.md#which-backups-a-restore-uses) can exist. If the restore
       cannot tell which cluster you mean, it is refused, and the message lists the cluster IDs. Add the ID that you want
       to `etcd_restore`, as in `etcd_restore=latest@2ae5f1c40c3ad4e5`.
     none:
@@ -352,7 +352,7 @@ Hosts:
         has the etcd role `root`.
       * If you use separate CAs for servers and clients, or the members' certificates are not valid for client
         authentication,
-        [give the playbook its own certificate files](certificates.md#separate-cas-for-servers-and-clients).
+        [give the playbook its own certificate files](tls.md#separate-cas-for-servers-and-clients).
 
       If you know that the cluster serves no clients although its etcd processes are running, a restart does no harm.
       Stop the processes with `quorum.etcd.stop`, and then run `quorum.etcd.site` to start them again.
@@ -479,7 +479,7 @@ Data:
     page: |
       A user other than root can modify etcd's configuration directory, its binaries, or a directory above them. That
       user could gain root privileges, because root reads and executes files there. The playbook
-      [corrects some of these paths itself](production.md#file-ownership), but not the path in the message. Check that
+      [corrects some of these paths itself](files.md#file-ownership), but not the path in the message. Check that
       nobody has tampered with the files at that path, and then make the path owned by root and writable only by root.
 
       If etcd or another user must write to the directory that holds etcd's configuration or binaries, move these files
@@ -973,7 +973,7 @@ Members that join, move or leave:
       connect to members that have not. There are two possible causes:
 
       * You changed the peer URLs from `http` to `https` before all members run with peer certificates.
-        [Enable TLS in two runs](certificates.md#move-a-running-cluster-to-tls) instead.
+        [Enable TLS in two runs](tls.md#move-a-running-cluster-to-tls) instead.
       * You removed the peer certificates from `etcd_settings` while members still use `https` for their peer URLs. Add
         the certificate settings again.
     moving:
@@ -993,7 +993,7 @@ Members that join, move or leave:
     page: |
       You replaced a CA file that the members use. During the rolling restart, members with the new CA and members with
       the old CA would reject each other's certificates. Restore the previous CA file and certificates, and then
-      [rotate the CA in three steps](certificates.md#rotate-your-own-ca).
+      [rotate the CA in three steps](tls.md#rotate-your-own-ca).
     restart:
       reason: >-
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}

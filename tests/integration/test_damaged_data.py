@@ -143,7 +143,7 @@ class LocalCluster:
             self._service(name).stop()
 
     def play(self, command: Command) -> str:
-        """Run a playbook, and return the message of its first failure, or an empty string if it succeeds."""
+        """Run a playbook, and return the message of its failure, or an empty string if it succeeds."""
         results = self._directory / "results"
         results.unlink(missing_ok=True)
         done = subprocess.run(
@@ -174,7 +174,9 @@ class LocalCluster:
         if not done.returncode:
             return ""
         failures = [each for each in map(json.loads, results.read_text().splitlines()) if each["outcome"] == "failed"]
-        return str(next(each["result"]["msg"] for each in failures if not each["result"].get("left")))
+        messages = [str(each["result"]["msg"]) for each in failures if not each["result"].get("left")]
+        # Only one host prints a refusal in full. The other hosts refer to that host, and may finish first.
+        return next((message for message in messages if "→" in message), messages[0])
 
     def follow_messages(self) -> tuple[list[Command], str]:
         """Run ``site`` and the commands that are printed. Return these commands, and the last message, if any."""

@@ -31,3 +31,5 @@ bugfixes:
   - all playbooks - refuse an ``etcd_hosts`` that leaves out a host of the group. The variable was ignored.
   - server - keep an existing file ``/etc/sysusers.d/USER.conf``.
   - server_info - hide the value of ``discovery-proxy``, which can contain a password.
+  - etcd role - do not refuse the loopback addresses of members on one machine if that machine gains or loses an
+    address while the members are observed.

@@ -105,6 +105,18 @@ def specs(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> dict[str, Memb
     return {spec.host: spec for spec in known_to_the_plan(shown, **given).specs}
 
 
+@pytest.mark.parametrize(("boot_ids", "machines"), [("aaa", 1), ("abc", 3)])
+def test_a_machine_may_gain_an_address_while_its_hosts_are_observed(boot_ids: str, machines: int) -> None:
+    hosts = observations(0)
+    for number, (host, observed) in enumerate(hosts.items()):
+        addresses = ("10.0.0.1", f"172.17.{number}.1")
+        system = dataclasses.replace(
+            observed.system, hostname="one", default_address="10.0.0.1", addresses=addresses, boot_id=boot_ids[number]
+        )
+        hosts[host] = dataclasses.replace(observed, system=system)
+    assert len({spec.machine for spec in specs(hosts).values()}) == machines
+
+
 def test_a_new_cluster_gets_the_newest_release() -> None:
     found = specs(observations(0))
     assert {(spec.version, spec.release) for spec in found.values()} == {(NEWEST, f"/opt/etcd/{NEWEST}")}

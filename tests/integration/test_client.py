@@ -310,7 +310,8 @@ def test_a_server_that_hangs(clusters: Clusters, version: str, to: Connect) -> N
     assert client.status().member_id
     server.pause()
     for ask in (lambda: client.status(timeout=0.3), lambda: client.put(b"k", b"v", timeout=0.3)):
-        with pytest.raises(Unreachable, match=r"0\.3 s"):
+        # gRPC may give up a new connection before the timeout has passed.
+        with pytest.raises(Unreachable, match=r"0\.3 s|connection attempt timed out"):
             ask()
     observed = check_endpoint(client, timeout=0.3)
     assert (observed.healthy, observed.status) == (False, None)

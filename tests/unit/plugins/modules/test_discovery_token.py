@@ -41,6 +41,7 @@ def call(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> Call:
             module.main()
         answer: Result = json.loads(capfd.readouterr().out)
         answer.pop("invocation", None)
+        answer.pop("_ansible_new_secrets", None)  # since ansible-core 2.22, the controller masks these
         return answer
 
     return run

@@ -449,7 +449,8 @@ argument_specs:
         description:
           - The data directory. It must be unique on a machine. If you change it, the next run moves the data when it
             restarts the member. A new member is refused if the directory contains other files. Files that you add later
-            are never deleted or moved aside with the data, but only etcd's user can reach them.
+            stay when the data is deleted or moved aside, but only etcd's user can reach them. Hidden files, and files
+            with names like etcd's own, such as C(*.tmp), count as part of the data.
           - By default, a directory named after O(etcd_service) in C(/var/lib), or below O(etcd_procfile_dir) for a
             Procfile.
         type: str

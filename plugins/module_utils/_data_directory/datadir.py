@@ -25,7 +25,7 @@ from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import refuse_non_root_link
 from .bolt import Database
 from .fence_record import read_record
-from .other_files import ASIDE, is_shared_data_directory, list_other_files
+from .other_files import ASIDE, list_files_that_stay
 from .restore_note import RESTORE_NOTE_FILE, read_restore_note
 from .wal import entries, last_entry, loadable_snapshots, read_member_and_cluster_id, segments, segments_after
 from .wal_record import V2_REQUEST, Fields, as_integer, bytes_field, decode_fields, is_whole_raft_snapshot
@@ -279,8 +279,8 @@ def move_aside(path: str, *, now: float) -> str | None:
 
     The timestamp is ``now``, in seconds since the epoch, and a number is appended if the name is taken. If ``path`` is
     a mount point or a symbolic link, its content moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, so that the data
-    stays on the same disk. The same happens if other files are next to a member's data, and these files stay. The move
-    is synced to disk.
+    stays on the same disk. If the directory also has files that do not belong to etcd, only etcd's files move into
+    that subdirectory. The move is synced to disk.
 
     :raises DataError: the directory cannot be moved, or root was given a link that another user owns. Nothing is ever
         deleted.
@@ -317,12 +317,12 @@ def move_aside(path: str, *, now: float) -> str | None:
 
 def _must_stay(path: str) -> bool:
     """Return whether only the content of a directory may be moved or deleted, and not the directory itself."""
-    return os.path.islink(path) or os.path.ismount(path) or is_shared_data_directory(path)
+    return os.path.islink(path) or os.path.ismount(path) or bool(list_files_that_stay(path))
 
 
 def _list_own_content(path: str) -> list[str]:
     """List what is moved aside or deleted with a member's data."""
-    other_files = list_other_files(path) if is_shared_data_directory(path) else []
+    other_files = list_files_that_stay(path)
     return [name for name in _list_content(path) if name not in other_files]
 
 

@@ -27,18 +27,18 @@ def list_other_files(directory: str) -> list[str]:
     return [name for name in list_directory(directory) if not _is_own(directory, name)]
 
 
-def is_shared_data_directory(path: str) -> bool:
-    """Return whether a directory has other files, and is neither a WAL directory nor ``member/snap``.
+def list_files_that_stay(path: str) -> list[str]:
+    """Return the names of the other files that stay in a directory when the member's data is moved aside or deleted.
 
-    Other files cannot stay in a WAL directory, because etcd deletes its content when it creates a new WAL.
+    No file stays in ``member/snap`` or in a WAL directory, which etcd empties when it creates a new WAL.
     """
     is_wal_directory = any(name.endswith(".wal") for name in list_directory(path))
     is_snap_directory = os.path.realpath(path).endswith("/member/snap")
-    return not is_wal_directory and not is_snap_directory and bool(list_other_files(path))
+    return [] if is_wal_directory or is_snap_directory else list_other_files(path)
 
 
 def find_occupying_files(*directories: str) -> list[str]:
-    """Return the paths of the other files in those directories that have never held a member's data."""
+    """Return the paths of the other files in each directory that shows no sign of a member's data."""
     return [
         os.path.join(directory, name)
         for directory in filter(None, directories)

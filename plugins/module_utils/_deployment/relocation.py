@@ -27,6 +27,7 @@ from .._core.errors import DataError
 from .._core.model import DataMove, decode, encode, format_size
 from .._data_directory.datadir import move_aside
 from .._data_directory.fence_record import FILE_NAME as FENCE_RECORD
+from .._data_directory.other_files import ASIDE
 from .._data_directory.restore_note import RESTORE_NOTE_FILE
 from .._data_directory.wal import last_entry, read_member_and_cluster_id
 from .._machine.files import (
@@ -130,7 +131,7 @@ def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> st
 
 def _entry_names(directory: str) -> list[str]:
     """Return the names in a directory, except for ``lost+found`` and data that was moved aside."""
-    return [name for name in list_directory_strict(directory) if name != "lost+found" and ".aside-" not in name]
+    return [name for name in list_directory_strict(directory) if name != "lost+found" and ASIDE not in name]
 
 
 def _regular_files(directory: str) -> dict[str, os.stat_result]:

@@ -6,10 +6,11 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
+
+from .._desired.parse import to_list
 
 
 def selection_error(variables: t.Mapping[str, t.Any]) -> str:
@@ -49,7 +50,12 @@ def selection_error(variables: t.Mapping[str, t.Any]) -> str:
 
 
 def _is_left_out(host: str, etcd_hosts: object, groups: t.Mapping[str, t.Sequence[str]]) -> bool:
-    """Return whether ``etcd_hosts`` names other inventory hosts only. Other roles keep endpoints in that variable."""
-    listed = etcd_hosts if isinstance(etcd_hosts, (list, tuple)) else re.findall(r"[^\s,'\"\[\]]+", str(etcd_hosts))
-    names = set(map(str, listed))
+    """Return whether ``etcd_hosts`` is a list of inventory hosts that lacks ``host``.
+
+    Other values are ignored, because other roles use a variable with this name for etcd's endpoints.
+    """
+    try:
+        names = {name for item in to_list(etcd_hosts) for name in str(item).split()}
+    except ValueError:
+        return False
     return bool(names) and host not in names and names.issubset(groups.get("all", ()))

@@ -105,6 +105,7 @@ class FakeCluster:
         self.keys: dict[bytes, tuple[bytes, int, int, int]] = {}
         self.revision = 1
         self.leases = 0
+        self.unrevoked_leases: set[int] = set()
         self.leased: dict[bytes, int] = {}
         self.term = 2
         self.users: dict[str, str] = {}
@@ -401,9 +402,11 @@ class FakeTransport:
 
     def _lease_grant(self, member: FakeMember, request: Request) -> Answer:
         self._cluster.leases += 1
+        self._cluster.unrevoked_leases.add(self._cluster.leases)
         return {"ID": str(self._cluster.leases), "TTL": request["TTL"]}
 
     def _lease_revoke(self, member: FakeMember, request: Request) -> Answer:
+        self._cluster.unrevoked_leases.discard(int(request["ID"]))
         for key in [key for key, lease in self._cluster.leased.items() if lease == int(request["ID"])]:
             del self._cluster.leased[key], self._cluster.keys[key]
         return {}

@@ -177,7 +177,9 @@ def test_unused_lease_is_revoked(scene: Scene) -> None:
     with pytest.raises(Unreachable):
         lock.try_acquire(scene.clients())
     assert not lock.held
+    assert scene.cluster.unrevoked_leases
     lock.release()
+    assert not scene.cluster.unrevoked_leases
 
 
 def test_take_without_permission(scene: Scene) -> None:

@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import (
     address_redirects,
     interim_peer_urls,
@@ -24,6 +25,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect imp
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import Clock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
+    """Replace the clock of both the deadline and the polling loop."""
+    clock = Clock()
+    monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
+    monkeypatch.setattr(waiting, "time", clock)
+    return clock
 
 
 def test_the_relay_leads_to_the_members_that_have_moved() -> None:
@@ -49,9 +59,9 @@ def test_exchanged_addresses_are_listed_with_another_text_at_first(first: str, s
 
 
 def test_a_member_may_read_its_data_for_longer_than_it_takes_to_find_the_others(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clock: Clock
 ) -> None:
-    clock, healthy = Clock(), iter([False, True])
+    healthy = iter([False, True])
 
     @contextlib.contextmanager
     def serving(*_arguments: object, **_settings: object) -> t.Iterator[object]:
@@ -59,13 +69,12 @@ def test_a_member_may_read_its_data_for_longer_than_it_takes_to_find_the_others(
         yield types.SimpleNamespace(healthy=lambda: next(healthy), verify_running=lambda: None)
 
     monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
-    monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
     assert reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0) == []
 
 
+@pytest.mark.usefixtures("clock")
 def test_a_server_that_exits_is_not_waited_for(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Its log tells why, and no quorum can do without it."""
-    clock = Clock()
 
     def verify_running() -> None:
         raise SnapshotError("etcd does not start with this data: the disk is full.")
@@ -75,11 +84,11 @@ def test_a_server_that_exits_is_not_waited_for(tmp_path: Path, monkeypatch: pyte
         yield types.SimpleNamespace(healthy=lambda: False, verify_running=verify_running)
 
     monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
-    monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
     with pytest.raises(SnapshotError, match="the disk is full"):
         reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0)
 
 
+@pytest.mark.usefixtures("clock")
 def test_members_that_are_not_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     listed = {"a": ("http://192.0.2.1:2380",)}
     present = {"a": ("http://192.0.2.9:2380",)}
@@ -101,7 +110,6 @@ def test_members_that_are_not_found(tmp_path: Path, monkeypatch: pytest.MonkeyPa
         run()
 
     monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
-    monkeypatch.setattr(f"{reconnect.__module__}.time", Clock())
     monkeypatch.setattr(datadir, "observe", lambda *_arguments, **_options: types.SimpleNamespace(peer_urls=listed))
     tried(
         "module_utils/_rollout/reconnect.py",

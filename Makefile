@@ -9,7 +9,7 @@ SOAK_PARTS = $(PYTHON) -m tests.tools.soak
 DEMO = $(PYTHON) -m tests.tools.demo
 
 .DEFAULT_GOAL := help
-.PHONY: help setup quick lint docsite unit units sanity integration system machines molecule bench test soak demo demo-stop clean
+.PHONY: help setup quick lint docsite unit units sanity integration system machines molecule bench test soak mutation demo demo-stop clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -58,6 +58,9 @@ test: ## all tests that this machine can run, except the soak test
 
 soak: ## the tests before a release, which take hours; resumes after an interruption
 	@$(SOAK_PARTS) $(PART)
+
+mutation: setup ## put a random sample of faults into the code, and list those that no unit test notices
+	@.venv/bin/python -m tests.tools.mutation $(OPTIONS)
 
 demo: ## a three-member cluster on this machine
 	@$(DEMO) start

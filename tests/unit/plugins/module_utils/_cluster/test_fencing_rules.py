@@ -56,7 +56,7 @@ def outcome(member: LocalMember, *answers: Answer) -> str:
         (Answer(FORMER, rejection="TLS"), RUNS, True),
     ],
 )
-def test_each_answer(answer: Answer, expected: str, is_problem: bool) -> None:
+def test_answer_of_a_peer_decides_whether_the_member_may_run(answer: Answer, expected: str, is_problem: bool) -> None:
     assert outcome(MEMBER, answer) == expected
     assert bool(list(find_problems(MEMBER, [answer]))) == is_problem
 
@@ -97,7 +97,9 @@ LONG_SECONDS = STRANGER_MEMORY_SECONDS + 1
         pytest.param(REPLACED, [SILENT, serving(FORMER, OWN)], 1, False, id="this cluster serves"),
     ],
 )
-def test_what_ends_a_doubt(first: Answer, later: list[Answer], seconds: float, keeps_waiting: bool) -> None:
+def test_later_answers_end_or_keep_a_doubt(
+    first: Answer, later: list[Answer], seconds: float, keeps_waiting: bool
+) -> None:
     doubts = update_doubts(MEMBER, (), [first], 100.0)
     assert doubts == (Doubt(first, 100.0),)
     doubts = update_doubts(MEMBER, doubts, later, 100.0 + seconds)

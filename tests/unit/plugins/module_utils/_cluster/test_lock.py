@@ -39,7 +39,7 @@ def scene_fixture() -> Scene:
     return Scene()
 
 
-def test_take_returns_the_other_holder(scene: Scene) -> None:
+def test_second_run_is_told_who_holds_the_lock(scene: Scene) -> None:
     first, second = scene.lock("etcd1 on a"), scene.lock("etcd2 on b")
     assert first.try_acquire(scene.clients()) == ""
     assert (first.held, second.try_acquire(scene.clients()), second.held) == (True, "etcd1 on a", False)
@@ -48,7 +48,7 @@ def test_take_returns_the_other_holder(scene: Scene) -> None:
     assert not first.held
 
 
-def test_lock_expires(scene: Scene) -> None:
+def test_lock_is_free_once_its_lease_has_expired(scene: Scene) -> None:
     scene.lock("killed").try_acquire(scene.clients())
     scene.clients()[0].lease_revoke(scene.cluster.leased[KEY])
     assert scene.lock("next").try_acquire(scene.clients()) == ""
@@ -78,14 +78,14 @@ def test_a_renewed_lock_does_not_expire(scene: Scene) -> None:
     assert running.held
 
 
-def test_take_after_a_lost_answer(scene: Scene) -> None:
+def test_lock_is_acquired_although_the_response_was_lost(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     scene.cluster.loses.append("KV/Txn")
     assert lock.try_acquire(scene.clients()) == ""
     assert lock.held
 
 
-def test_renew(scene: Scene) -> None:
+def test_renewal_moves_the_key_to_a_new_lease(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.try_acquire(scene.clients())
     before = scene.cluster.leased[KEY]
@@ -94,8 +94,7 @@ def test_renew(scene: Scene) -> None:
     scene.time += RENEW_INTERVAL_SECONDS + 1
     lock.renew()
     assert scene.cluster.leased[KEY] != before
-    scene.clients()[0].lease_revoke(before)
-    assert KEY in scene.cluster.keys
+    assert scene.cluster.unrevoked_leases == {scene.cluster.leased[KEY]}
     lock.release()
     assert KEY not in scene.cluster.keys
 
@@ -108,6 +107,8 @@ def test_renew_retries_after_a_failure(scene: Scene) -> None:
     lock.renew()
     scene.time += RENEW_INTERVAL_SECONDS + 1
     lock.renew()
+    scene.time += RENEW_INTERVAL_SECONDS
+    assert lock.held
     lock.release()
     assert KEY not in scene.cluster.keys
 
@@ -157,7 +158,7 @@ def test_renew_after_a_lost_answer(scene: Scene) -> None:
     assert lock.held
 
 
-def test_take_after_all_answers_were_lost(scene: Scene) -> None:
+def test_renewal_recovers_after_all_responses_were_lost(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.try_acquire(scene.clients())
     scene.time += RENEW_INTERVAL_SECONDS
@@ -182,17 +183,18 @@ def test_unused_lease_is_revoked(scene: Scene) -> None:
     assert not scene.cluster.unrevoked_leases
 
 
-def test_take_without_permission(scene: Scene) -> None:
+def test_failed_login_is_raised(scene: Scene) -> None:
     scene.cluster.users = {"root": "secret"}
     with pytest.raises(Unauthenticated):
         scene.lock("etcd1").try_acquire(scene.clients())
 
 
-def test_no_server_answers(scene: Scene) -> None:
+def test_lock_is_not_held_if_no_server_answers(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     scene.cluster.hangs += ["Lease/LeaseGrant"] * 3
     with pytest.raises(Unreachable):
         lock.try_acquire(scene.clients())
+    assert not lock.held
     lock.release()
 
 

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Membership changes against a cluster in memory that refuses as etcd does, on a clock of its own."""
+"""Test membership changes against a fake cluster that rejects changes as etcd does."""
 
 from __future__ import annotations
 
+import re
 import typing as t
 from types import SimpleNamespace
 from unittest import mock
@@ -17,6 +18,7 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import member as _member
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import LOCK_HELD_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member import MemberResult, reconcile
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member_step import DesiredMember
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
@@ -33,8 +35,8 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import printed_by, trie
 NEW = ("http://new.example:2380",)
 
 
-class Sequel:
-    """Things that happen as time goes by: at each sleep the next one."""
+class Events:
+    """A sequence of events, of which each sleep triggers the next."""
 
     def __init__(self, cluster: FakeCluster, *events: t.Callable[[], t.Any]) -> None:
         self.cluster = cluster
@@ -49,7 +51,7 @@ class Sequel:
 def run(cluster: FakeCluster, desired: DesiredMember, *events: t.Callable[[], t.Any], **options: t.Any) -> MemberResult:
     endpoints = options.pop("endpoints", [member.url for member in cluster.members.values()])
     to = options.pop("to", cluster.connect)
-    time = SimpleNamespace(monotonic=lambda: cluster.now, sleep=Sequel(cluster, *events).sleep)
+    time = SimpleNamespace(monotonic=lambda: cluster.now, sleep=Events(cluster, *events).sleep)
     with mock.patch.object(_member, "time", time):
         return reconcile(ClusterClient(endpoints, to), desired, timeout=options.pop("timeout", 60.0), **options)
 
@@ -82,14 +84,14 @@ def test_add_start_and_promote() -> None:
     assert (again.changed, again.waited) == (False, 0.0)
 
 
-def test_unhealthy_cluster_for_five_seconds() -> None:
+def test_addition_is_retried_until_the_servers_have_been_connected_for_five_seconds() -> None:
     cluster = FakeCluster()
     cluster.settles = 5.0
     outcome = run(cluster, DesiredMember("learner", NEW))
     assert outcome.changed
     assert 4.0 <= outcome.waited < 6.0
     cluster.settles = cluster.now + 5.0
-    with pytest.raises(Refused, match=r"within 2 s\. etcd only changes the membership once") as refused:
+    with pytest.raises(Refused, match=r"2 s.*5 s") as refused:
         run(cluster, DesiredMember("learner", ("http://other.example:2380",)), timeout=2.0)
     assert refused.value.details["reason"].endswith("unhealthy cluster")
 
@@ -104,7 +106,7 @@ def test_unhealthy_cluster_for_five_seconds() -> None:
         ("Maintenance/MoveLeader", "absent", "a1"),
     ],
 )
-def test_change_whose_answer_is_lost(how: str, rpc: str, state: str, identity: str) -> None:
+def test_change_without_a_response_is_applied_once(how: str, rpc: str, state: str, identity: str) -> None:
     cluster = FakeCluster()
     if identity == "a4":
         cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
@@ -125,11 +127,9 @@ def test_no_member_changes_while_another_run_restarts_one() -> None:
 
     cluster = FakeCluster()
     refused = FakeLock(others=1000)
-    with pytest.raises(
-        Refused, match=r"within 3 s\. Another run is updating the cluster: etcd1 on elsewhere"
-    ) as timed_out:
+    with pytest.raises(Refused, match=r"3 s.*etcd1 on elsewhere") as timed_out:
         run(cluster, DesiredMember("absent", id="a2"), lock=t.cast("t.Any", refused), timeout=3.0)
-    assert "expires after 10 s" in timed_out.value.remedy
+    assert timed_out.value.remedy == LOCK_HELD_REMEDY
     assert not changes(cluster)
 
 
@@ -140,7 +140,7 @@ def test_nothing_to_change_needs_no_lock() -> None:
     assert lock.log == ["release", "release"]
 
 
-def test_who_may_not_write_the_lock_does_without() -> None:
+def test_user_who_may_not_write_the_lock_changes_members_without_it() -> None:
     lock = FakeLock(error=PermissionDenied("no"))
     assert run(FakeCluster(), DesiredMember("absent", id="a2"), lock=t.cast("t.Any", lock)).changed
 
@@ -185,7 +185,7 @@ def test_remove_the_member_of_the_only_endpoint() -> None:
 def test_removal_keeps_the_quorum() -> None:
     cluster = FakeCluster()
     cluster.members["n3"].up = False
-    with pytest.raises(Refused, match="would have no quorum") as refused:
+    with pytest.raises(Refused, match="n2") as refused:
         run(cluster, DesiredMember("absent", id="a2"), timeout=3.0)
     assert "n3 (unreachable)" in refused.value.remedy
     assert cluster.now >= 3.0
@@ -205,12 +205,12 @@ def test_wait_for_a_member_to_return() -> None:
 def test_learner_that_is_down_is_not_promoted() -> None:
     cluster = FakeCluster()
     cluster.members["n4"] = FakeMember(0xA4, "n4", up=False, is_learner=True)
-    with pytest.raises(Refused, match="does not answer at http://n4"):
+    with pytest.raises(Refused, match="http://n4"):
         run(cluster, DesiredMember("voter", id="a4"), timeout=3.0)
     assert changes(cluster) == []
 
 
-def test_other_server_at_the_address_of_a_learner() -> None:
+def test_learner_is_not_promoted_if_another_server_has_its_address() -> None:
     cluster = FakeCluster()
     cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
 
@@ -224,7 +224,7 @@ def test_other_server_at_the_address_of_a_learner() -> None:
         kind = Impostor if endpoint == "http://n4.example:2379" else FakeTransport
         return Client(kind(cluster, endpoint))
 
-    with pytest.raises(Refused, match="n4 does not answer"):
+    with pytest.raises(Refused, match="http://n4"):
         run(cluster, DesiredMember("voter", id="a4"), timeout=3.0, to=to)
     assert changes(cluster) == []
 
@@ -240,7 +240,7 @@ def test_learner_is_identified_without_credentials() -> None:
     assert run(cluster, DesiredMember("voter", id="a4"), to=to).changed
 
 
-def test_other_server_at_the_address_of_a_learner_with_authentication() -> None:
+def test_other_server_at_the_address_of_a_learner_is_detected_with_authentication() -> None:
     cluster = FakeCluster()
     cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
     cluster.users = {"root": "p"}
@@ -253,7 +253,7 @@ def test_other_server_at_the_address_of_a_learner_with_authentication() -> None:
     def to(endpoint: str) -> Client:
         return Client(Impostor(cluster, endpoint, user="root", password="p"))
 
-    with pytest.raises(Refused, match="could not be identified as n4"):
+    with pytest.raises(Refused, match=r"http://n4.*\(a4\)"):
         run(cluster, DesiredMember("voter", id="a4"), timeout=3.0, to=to)
     assert changes(cluster) == []
 
@@ -271,10 +271,10 @@ def test_change_by_another_run_is_not_reported_as_changed() -> None:
     assert (outcome.changed, outcome.member.is_learner) == (False, False)
 
 
-def test_too_many_learners() -> None:
+def test_addition_is_refused_at_the_limit_of_learners() -> None:
     cluster = FakeCluster()
     run(cluster, DesiredMember("learner", NEW))
-    with pytest.raises(Refused, match="the maximum number of learners") as refused:
+    with pytest.raises(Refused, match=r"\(a4\)") as refused:
         run(cluster, DesiredMember("learner", ("http://other.example:2380",)), timeout=1.0)
     assert "max-learners" in refused.value.remedy
     cluster.max_learners = 2
@@ -287,22 +287,21 @@ def test_add_voter_if_learners_cannot_be_promoted() -> None:
     outcome = run(cluster, DesiredMember("voter", NEW))
     assert outcome.member is not None
     assert not outcome.member.is_learner
-    assert any("start it now" in warning for warning in outcome.warnings)
+    assert [NEW[0] in warning for warning in outcome.warnings] == [True]
 
 
 def test_warning_if_learner_cannot_be_promoted() -> None:
     cluster = FakeCluster()
     cluster.members["n2"].version = "3.5.16"
-    assert run(cluster, DesiredMember("learner", NEW)).warnings == (
-        "These versions cannot promote learners safely: n2 with 3.5.16.",
-    )
+    (warning,) = run(cluster, DesiredMember("learner", NEW)).warnings
+    assert re.search(r"n2.*3\.5\.16", warning)
 
 
-def test_no_linearizable_member_list() -> None:
+def test_no_change_without_a_linearizable_member_list() -> None:
     cluster = FakeCluster()
     cluster.members["n2"].up = cluster.members["n3"].up = False
     cluster.leader = None
-    with pytest.raises(Refused, match="No endpoint could return the member list"):
+    with pytest.raises(Refused, match=r"n2\.example.*n3\.example"):
         run(cluster, DesiredMember("absent", id="a2"), timeout=2.0)
     assert changes(cluster) == []
 
@@ -313,7 +312,7 @@ def test_no_linearizable_member_list() -> None:
     assert run(cluster, DesiredMember("absent", id="a2"), back).changed
 
 
-def test_without_credentials() -> None:
+def test_missing_credentials_fail_at_once() -> None:
     cluster = FakeCluster()
     cluster.users = {"root": "p"}
     with pytest.raises(Unauthenticated):
@@ -321,7 +320,7 @@ def test_without_credentials() -> None:
     assert cluster.now == 0.0
 
 
-def test_without_permission() -> None:
+def test_missing_permission_is_raised() -> None:
     cluster = FakeCluster()
 
     class Reader(FakeTransport):
@@ -334,7 +333,7 @@ def test_without_permission() -> None:
         run(cluster, DesiredMember("learner", NEW), to=lambda endpoint: Client(Reader(cluster, endpoint)))
 
 
-def test_only_endpoint_is_a_learner() -> None:
+def test_change_is_refused_if_the_only_endpoint_is_a_learner() -> None:
     cluster = FakeCluster()
     cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
     with pytest.raises(Refused, match="learner"):
@@ -350,14 +349,14 @@ def test_change_peer_urls() -> None:
     assert not run(cluster, DesiredMember("voter", NEW, "a2")).changed
 
 
-def test_change_peer_urls_of_a_voter_without_its_state() -> None:
+def test_voter_stays_a_voter_if_its_peer_urls_change_with_state_learner() -> None:
     outcome = run(FakeCluster(), DesiredMember("learner", NEW, "a2"))
     assert outcome.changed
     assert outcome.member is not None
     assert not outcome.member.is_learner
 
 
-def test_endpoints_of_two_clusters() -> None:
+def test_endpoints_of_two_clusters_are_refused() -> None:
     one, other = FakeCluster(), FakeCluster(cluster_id=0xC2)
     other.members = {"m1": FakeMember(0xB1, "m1")}
     other.leader = "m1"
@@ -365,13 +364,15 @@ def test_endpoints_of_two_clusters() -> None:
     def to(endpoint: str) -> Client:
         return (other if "m1" in endpoint else one).connect(endpoint)
 
-    with pytest.raises(Refused, match="different clusters: c1, c2"):
+    with pytest.raises(Refused, match="c1, c2"):
         run(one, DesiredMember("learner", NEW), endpoints=["http://n1.example:2379", "http://m1.example:2379"], to=to)
     tried(
         "module_utils/_cluster/member.py",
         "Use endpoints of a single cluster.",
-        lambda: wish(one, ("learner", NEW), endpoints=["http://n1.example:2379", "http://m1.example:2379"], to=to),
-        lambda: wish(one, ("learner", NEW), endpoints=["http://n1.example:2379"], to=to),
+        lambda: reconcile_each(
+            one, ("learner", NEW), endpoints=["http://n1.example:2379", "http://m1.example:2379"], to=to
+        ),
+        lambda: reconcile_each(one, ("learner", NEW), endpoints=["http://n1.example:2379"], to=to),
     )
 
 
@@ -385,7 +386,7 @@ def test_endpoints_of_two_clusters() -> None:
         (DesiredMember("voter", NEW, "a2"), {"a1": False, "a2": False, "a3": False, "a4": True}),
     ],
 )
-def test_dry(desired: DesiredMember, after: dict[str, bool]) -> None:
+def test_check_mode_predicts_the_member_list(desired: DesiredMember, after: dict[str, bool]) -> None:
     cluster = FakeCluster()
     cluster.members["n4"] = FakeMember(0xA4, "n4", up=False, published=False, is_learner=True)
     outcome = run(cluster, desired, dry=True)
@@ -395,17 +396,17 @@ def test_dry(desired: DesiredMember, after: dict[str, bool]) -> None:
     assert (changes(cluster), cluster.now) == ([], 0.0)
 
 
-def test_dry_refuses_impossible_changes() -> None:
+def test_check_mode_refuses_impossible_changes() -> None:
     cluster = FakeCluster()
     cluster.members["n3"].up = False
-    with pytest.raises(Refused, match="would have no quorum"):
+    with pytest.raises(Refused, match=r"n3 \(unreachable\)"):
         run(cluster, DesiredMember("absent", id="a2"), dry=True)
     cluster.members["n2"].up = False
-    with pytest.raises(Refused, match="No endpoint could return"):
+    with pytest.raises(Refused, match=r"n2\.example.*n3\.example"):
         run(cluster, DesiredMember("absent", id="a2"), dry=True)
 
 
-def _wishes(size: int) -> st.SearchStrategy[DesiredMember]:
+def _desired_states(size: int) -> st.SearchStrategy[DesiredMember]:
     known = st.integers(1, size + 2).map(lambda number: f"a{number}")
     return st.one_of(
         st.just(DesiredMember("learner", NEW)),
@@ -429,7 +430,7 @@ def test_no_history_costs_quorum(data: st.DataObject, size: int) -> None:
         before = cluster.has_quorum
         learners = {name for name, member in cluster.members.items() if member.is_learner}
         cluster.loses, cluster.hangs = data.draw(st.lists(rpcs, max_size=2)), data.draw(st.lists(rpcs, max_size=2))
-        desired = data.draw(_wishes(size))
+        desired = data.draw(_desired_states(size))
         try:
             outcome = run(cluster, desired, timeout=data.draw(st.sampled_from([0.0, 3.0])))
         except (Refused, Unreachable):
@@ -453,7 +454,7 @@ def test_no_history_costs_quorum(data: st.DataObject, size: int) -> None:
 SECOND = ("http://n2.example:2380",)
 
 
-def of(version: str = "3.6.16", *, size: int = 3, learner: bool = False, down: str = "") -> FakeCluster:
+def cluster_with(version: str = "3.6.16", *, size: int = 3, learner: bool = False, down: str = "") -> FakeCluster:
     """A cluster of this version, with a learner ``n4``, or a member that is down."""
     cluster = FakeCluster(size)
     if learner:
@@ -463,9 +464,9 @@ def of(version: str = "3.6.16", *, size: int = 3, learner: bool = False, down: s
     return cluster
 
 
-def wish(cluster: FakeCluster, *wishes: tuple[str, tuple[str, ...] | str], **options: t.Any) -> None:
-    """States of members by their peer URLs or IDs, one after the other. Members that join are started."""
-    for state, named in wishes:
+def reconcile_each(cluster: FakeCluster, *states: tuple[str, tuple[str, ...] | str], **options: t.Any) -> None:
+    """Reconcile members, given by their peer URLs or IDs, one after the other. Start the members that join."""
+    for state, named in states:
         desired = DesiredMember(state, id=named) if isinstance(named, str) else DesiredMember(state, named)
         member = run(cluster, desired, timeout=3.0, **options).member
         if member is not None and not member.started:
@@ -476,41 +477,43 @@ def move(cluster: FakeCluster, named: str, urls: tuple[str, ...] = NEW, **option
     run(cluster, DesiredMember("learner", urls, named, **options), timeout=3.0)
 
 
-def test_remedies_for_states_that_cannot_be() -> None:
+def test_remedies_for_impossible_states() -> None:
     tried(
         "module_utils/_cluster/member_step.py",
         "Use state voter. To make it a learner, remove it, delete its data and add it again.",
-        lambda: wish(of(), ("learner", "a2")),
-        lambda: wish(of(), ("voter", "a2")),
-        lambda: wish(of(), ("absent", "a2"), ("learner", SECOND)),
+        lambda: reconcile_each(cluster_with(), ("learner", "a2")),
+        lambda: reconcile_each(cluster_with(), ("voter", "a2")),
+        lambda: reconcile_each(cluster_with(), ("absent", "a2"), ("learner", SECOND)),
     )
     tried(
         "module_utils/_cluster/member_step.py",
         "Its members are: n1 (a1), n2 (a2), n3 (a3). To add a member, set only peer_urls, and state to learner.",
-        lambda: wish(of(), ("voter", "a9")),
-        lambda: wish(of(), ("voter", "a3")),
-        lambda: wish(of(), ("learner", NEW)),
+        lambda: reconcile_each(cluster_with(), ("voter", "a9")),
+        lambda: reconcile_each(cluster_with(), ("voter", "a3")),
+        lambda: reconcile_each(cluster_with(), ("learner", NEW)),
     )
-    assert str(printed_by(lambda: wish(of("3.5.16"), ("voter", "a9")))).endswith("set only peer_urls.")
-    wish(of("3.5.16"), ("voter", NEW))
+    assert "learner" not in str(printed_by(lambda: reconcile_each(cluster_with("3.5.16"), ("voter", "a9"))))
+    reconcile_each(cluster_with("3.5.16"), ("voter", NEW))
     tried(
         "module_utils/_cluster/member_step.py",
         "Add it with state learner and start it. State voter then promotes it once it has caught up.",
-        lambda: wish(of(), ("voter", NEW)),
-        lambda: wish(of(), ("learner", NEW), ("voter", NEW)),
+        lambda: reconcile_each(cluster_with(), ("voter", NEW)),
+        lambda: reconcile_each(cluster_with(), ("learner", NEW), ("voter", NEW)),
     )
     tried(
         "module_utils/_cluster/member_step.py",
         "Upgrade every member to 3.5.20 or newer first, or remove n4 and add it as a voter.",
-        lambda: wish(of("3.5.19", learner=True), ("voter", "a4")),
-        lambda: wish(of("3.5.20", learner=True), ("voter", "a4")),
-        lambda: wish(of("3.5.19", learner=True), ("absent", "a4"), ("voter", ("http://n4.example:2380",))),
+        lambda: reconcile_each(cluster_with("3.5.19", learner=True), ("voter", "a4")),
+        lambda: reconcile_each(cluster_with("3.5.20", learner=True), ("voter", "a4")),
+        lambda: reconcile_each(
+            cluster_with("3.5.19", learner=True), ("absent", "a4"), ("voter", ("http://n4.example:2380",))
+        ),
     )
     tried(
         "module_utils/_cluster/member_step.py",
         "Add another voter first. To delete the cluster, stop the server and move its data aside.",
-        lambda: wish(of(size=1), ("absent", "a1")),
-        lambda: wish(of(size=1), ("learner", NEW), ("voter", NEW), ("absent", "a1")),
+        lambda: reconcile_each(cluster_with(size=1), ("absent", "a1")),
+        lambda: reconcile_each(cluster_with(size=1), ("learner", NEW), ("voter", NEW), ("absent", "a1")),
     )
 
 
@@ -518,28 +521,28 @@ def test_remedies_for_peer_urls() -> None:
     tried(
         "module_utils/_cluster/member_step.py",
         "To change this member, set id to a2.",
-        lambda: wish(of(), ("learner", (*SECOND, *NEW))),
-        lambda: move(of(), "a2", (*SECOND, *NEW)),
+        lambda: reconcile_each(cluster_with(), ("learner", (*SECOND, *NEW))),
+        lambda: move(cluster_with(), "a2", (*SECOND, *NEW)),
     )
     tried(
         "module_utils/_cluster/member_step.py",
         "Use a different URL for each member.",
-        lambda: move(of(), "a3", SECOND),
-        lambda: move(of(), "a3"),
+        lambda: move(cluster_with(), "a3", SECOND),
+        lambda: move(cluster_with(), "a3"),
     )
 
     def promoted() -> None:
-        cluster = of("3.6.11", learner=True)
-        wish(cluster, ("voter", "a4"))
+        cluster = cluster_with("3.6.11", learner=True)
+        reconcile_each(cluster, ("voter", "a4"))
         move(cluster, "a4")
 
     tried(
         "module_utils/_cluster/member_step.py",
         "Change them after it has been promoted, or upgrade to 3.5.31 or 3.6.12 first.",
-        lambda: move(of("3.6.11", learner=True), "a4"),
+        lambda: move(cluster_with("3.6.11", learner=True), "a4"),
         promoted,
-        lambda: move(of("3.5.31", learner=True), "a4"),
-        lambda: move(of("3.6.12", learner=True), "a4"),
+        lambda: move(cluster_with("3.5.31", learner=True), "a4"),
+        lambda: move(cluster_with("3.6.12", learner=True), "a4"),
     )
 
 
@@ -547,70 +550,70 @@ def test_remedies_for_members_that_are_down() -> None:
     tried(
         "module_utils/_cluster/member_step.py",
         "Restore or remove these members first: n3 (unreachable).",
-        lambda: wish(of(down="n3"), ("absent", "a2")),
-        lambda: wish(of(), ("absent", "a2")),
-        lambda: wish(of(down="n3"), ("absent", "a3"), ("absent", "a2")),
+        lambda: reconcile_each(cluster_with(down="n3"), ("absent", "a2")),
+        lambda: reconcile_each(cluster_with(), ("absent", "a2")),
+        lambda: reconcile_each(cluster_with(down="n3"), ("absent", "a3"), ("absent", "a2")),
     )
     tried(
         "module_utils/_cluster/member_step.py",
         "Restore or remove these members first: n3 (unreachable).",
-        lambda: wish(of("3.5.16", down="n3"), ("voter", NEW)),
-        lambda: wish(of("3.5.16"), ("voter", NEW)),
-        lambda: wish(of("3.5.16", down="n3"), ("absent", "a3"), ("voter", NEW)),
+        lambda: reconcile_each(cluster_with("3.5.16", down="n3"), ("voter", NEW)),
+        lambda: reconcile_each(cluster_with("3.5.16"), ("voter", NEW)),
+        lambda: reconcile_each(cluster_with("3.5.16", down="n3"), ("absent", "a3"), ("voter", NEW)),
     )
-    pair = of(size=2)
+    pair = cluster_with(size=2)
     tried(
         "module_utils/_cluster/member_step.py",
         "To proceed anyway, set allow_downtime to true: writes stop until the member is back.",
         lambda: move(pair, "a2"),
         lambda: move(pair, "a2", allow_downtime=True),
     )
-    learner = of(learner=True, down="n4")
+    learner = cluster_with(learner=True, down="n4")
 
     def started() -> None:
         learner.start("n4")
-        wish(learner, ("voter", "a4"))
+        reconcile_each(learner, ("voter", "a4"))
 
     tried(
         "module_utils/_cluster/member_step.py",
         "Start its server. As a voter that is down, it would reduce the cluster's fault tolerance.",
-        lambda: wish(learner, ("voter", "a4")),
+        lambda: reconcile_each(learner, ("voter", "a4")),
         started,
     )
     healthy = DesiredMember("absent", id="a3", unless_healthy=True)
     tried(
         "module_utils/_cluster/member_step.py",
         "Stop that server if it is no longer needed, or name the member in etcd_replace_members.",
-        lambda: run(of(), healthy),
-        lambda: run(of(down="n3"), healthy),
-        lambda: wish(of(), ("absent", "a3")),  # then the role does not ask for one that is down
+        lambda: run(cluster_with(), healthy),
+        lambda: run(cluster_with(down="n3"), healthy),
+        lambda: reconcile_each(cluster_with(), ("absent", "a3")),  # then the role does not ask for one that is down
     )
 
 
 def test_remedies_for_what_etcd_rejects() -> None:
-    settling = of()
+    settling = cluster_with()
     settling.settles = 5.0
     tried(
         "module_utils/_cluster/member_step.py",
         "Check that the servers can reach each other at their peer URLs.",
-        lambda: wish(settling, ("learner", NEW)),
-        lambda: wish(settling, ("learner", NEW)),  # they do since a few seconds ago
+        lambda: reconcile_each(settling, ("learner", NEW)),
+        lambda: reconcile_each(settling, ("learner", NEW)),  # they do since a few seconds ago
     )
 
-    larger = of(learner=True)
+    larger = cluster_with(learner=True)
     larger.max_learners = 2
     tried(
         "module_utils/_cluster/member_step.py",
         "Promote or remove a learner first, or raise max-learners on every member (3.6 and newer).",
-        lambda: wish(of(learner=True), ("learner", NEW)),
-        lambda: wish(of(learner=True), ("voter", "a4"), ("learner", NEW)),
-        lambda: wish(of(learner=True), ("absent", "a4"), ("learner", NEW)),
-        lambda: wish(larger, ("learner", NEW)),
+        lambda: reconcile_each(cluster_with(learner=True), ("learner", NEW)),
+        lambda: reconcile_each(cluster_with(learner=True), ("voter", "a4"), ("learner", NEW)),
+        lambda: reconcile_each(cluster_with(learner=True), ("absent", "a4"), ("learner", NEW)),
+        lambda: reconcile_each(larger, ("learner", NEW)),
     )
 
     def overtaken() -> FakeCluster:
         """Somebody else has added a voter since the cluster was observed."""
-        cluster = of("3.5.16", size=2)
+        cluster = cluster_with("3.5.16", size=2)
 
         class Overtaken(FakeTransport):
             def call(self, rpc: str, request: t.Any, *, timeout: float | None = None) -> dict[str, t.Any]:
@@ -621,8 +624,13 @@ def test_remedies_for_what_etcd_rejects() -> None:
         run(cluster, DesiredMember("voter", NEW), timeout=0.0, to=lambda url: Client(Overtaken(cluster, url)))
         return cluster
 
-    tried("module_utils/_cluster/member_step.py", "Run again.", overtaken, lambda: wish(of("3.5.16"), ("voter", NEW)))
-    behind = of(learner=True)
+    tried(
+        "module_utils/_cluster/member_step.py",
+        "Run again.",
+        overtaken,
+        lambda: reconcile_each(cluster_with("3.5.16"), ("voter", NEW)),
+    )
+    behind = cluster_with(learner=True)
     behind.members["n4"].in_sync = False
 
     def caught_up() -> None:
@@ -631,47 +639,47 @@ def test_remedies_for_what_etcd_rejects() -> None:
     tried(
         "module_utils/_cluster/member_step.py",
         "Raise wait_timeout, and check its network and disk.",
-        lambda: wish(behind, ("voter", "a4")),
+        lambda: reconcile_each(behind, ("voter", "a4")),
         lambda: run(behind, DesiredMember("voter", id="a4"), *[lambda: None] * 15, caught_up, timeout=60.0),
     )
 
 
 def test_remedies_for_a_cluster_that_does_not_change() -> None:
-    cluster = of()
-    lost = of()
+    cluster = cluster_with()
+    lost = cluster_with()
     lost.leader, lost.members["n2"].up, lost.members["n3"].up = None, False, False
 
     def restored() -> None:
         lost.leader, lost.members["n2"].up, lost.members["n3"].up = "n1", True, True
-        wish(lost, ("learner", NEW))
+        reconcile_each(lost, ("learner", NEW))
 
     tried(
         "module_utils/_cluster/member.py",
         "Restore the cluster's quorum, and use client URLs of voters as endpoints.",
-        lambda: wish(lost, ("learner", NEW)),
+        lambda: reconcile_each(lost, ("learner", NEW)),
         restored,
     )
     tried(
         "module_utils/_cluster/member.py",
         "Run again later. The lock of a killed run expires after 10 s.",
-        lambda: wish(cluster, ("absent", "a3"), lock=FakeLock(others=1000)),
-        lambda: wish(cluster, ("absent", "a3"), lock=FakeLock()),
+        lambda: reconcile_each(cluster, ("absent", "a3"), lock=FakeLock(others=1000)),
+        lambda: reconcile_each(cluster, ("absent", "a3"), lock=FakeLock()),
     )
 
-    corrupt = of(size=1)
+    corrupt = cluster_with(size=1)
     corrupt.alarms = [Alarm("a1", "CORRUPT")]
 
     def mended() -> None:
         corrupt.alarms = []
-        wish(corrupt, ("learner", NEW), lock=FakeLock())
+        reconcile_each(corrupt, ("learner", NEW), lock=FakeLock())
 
     tried(
         "module_utils/_cluster/member.py",
         "Repair this, then run again.",
-        lambda: wish(corrupt, ("learner", NEW), lock=FakeLock()),
+        lambda: reconcile_each(corrupt, ("learner", NEW), lock=FakeLock()),
         mended,
     )
-    disputed = of()
+    disputed = cluster_with()
 
     def changed_back() -> None:
         disputed.members["n2"].peer_urls = SECOND

@@ -95,7 +95,9 @@ WITH_LEARNER = cluster(LEADER, SECOND, THIRD, LEARNER)
         ("absent", "a2", cluster(LEADER, row(2, "unstarted")), "remove", "a2"),
     ],
 )
-def test_steps(state: str, named: str | tuple[str, ...], now: ClusterHealth, kind: str, about: str) -> None:
+def test_next_step_towards_the_desired_state(
+    state: str, named: str | tuple[str, ...], now: ClusterHealth, kind: str, about: str
+) -> None:
     desired = DesiredMember(state, id=named) if isinstance(named, str) else DesiredMember(state, peer_urls=named)
     step = decide(desired, now)
     assert (step.kind, step.member_id) == (kind, about)
@@ -105,18 +107,20 @@ def test_steps(state: str, named: str | tuple[str, ...], now: ClusterHealth, kin
 @pytest.mark.parametrize(
     ("state", "named", "now", "reported"),
     [
-        ("learner", "a2", THREE, "cannot demote voters"),
-        ("learner", "a9", THREE, "no member with the ID a9"),
-        ("voter", "a9", THREE, "no member with the ID a9"),
-        ("voter", NEW, THREE, "No member has the peer URLs"),
+        ("learner", "a2", THREE, r"n2.*state voter"),
+        ("learner", "a9", THREE, r"a9.*peer_urls"),
+        ("voter", "a9", THREE, r"a9.*peer_urls"),
+        ("voter", NEW, THREE, r"n9\.example.*state learner"),
         ("voter", "a4", OLD_LEARNER, "n1 with 3.5.19"),
         ("absent", "a1", cluster(LEADER), "only voter"),
         ("absent", "a1", cluster(LEADER, LEARNER), "only voter"),
-        ("learner", (url("n2"), url("n9")), THREE, "only partly match"),
-        ("absent", (url("n2"), url("n9")), THREE, "only partly match"),
+        ("learner", (url("n2"), url("n9")), THREE, r"n9\.example.*id to a2"),
+        ("absent", (url("n2"), url("n9")), THREE, r"n9\.example.*id to a2"),
     ],
 )
-def test_refusals(state: str, named: str | tuple[str, ...], now: ClusterHealth, reported: str) -> None:
+def test_impossible_states_are_refused(
+    state: str, named: str | tuple[str, ...], now: ClusterHealth, reported: str
+) -> None:
     desired = DesiredMember(state, id=named) if isinstance(named, str) else DesiredMember(state, peer_urls=named)
     with pytest.raises(Refused, match=reported) as refused:
         decide(desired, now)
@@ -127,13 +131,17 @@ def test_learner_must_be_confirmed_before_promotion() -> None:
     desired = DesiredMember("voter", id="a4")
     assert decide(desired, WITH_LEARNER, confirmed=True).kind == "promote"
     for learner, reported in (
-        (LEARNER, "could not be identified as n4"),
-        (row(4, "unstarted", is_learner=True), "has not been started yet"),
-        (row(4, "unreachable", is_learner=True, problem="Connection refused."), "does not answer at http://n4"),
+        (LEARNER, "(a4)"),
+        (row(4, "unstarted", is_learner=True), "n4"),
+        (
+            row(4, "unreachable", is_learner=True, endpoint=LEARNER.endpoint, problem="Connection refused."),
+            "Connection refused",
+        ),
     ):
         step = decide(desired, cluster(LEADER, SECOND, THIRD, learner))
         assert (step.kind, step.then) == ("wait", "promote")
         assert reported in step.reason
+        assert ("http://n4" in step.reason) is (learner.role != "unstarted")
 
 
 @pytest.mark.parametrize(("version", "promoted"), [("3.5.19", False), ("3.5.20", True), ("3.4.23", False), ("", True)])
@@ -142,7 +150,7 @@ def test_versions_that_promote_safely(version: str, promoted: bool) -> None:
     if promoted:
         assert decide(DesiredMember("voter", id="a4"), now, confirmed=True).kind == "promote"
     else:
-        with pytest.raises(Refused, match="promote learners safely"):
+        with pytest.raises(Refused, match=f"n2.*{version}"):
             decide(DesiredMember("voter", id="a4"), now, confirmed=True)
 
 
@@ -156,7 +164,9 @@ def test_versions_that_promote_safely(version: str, promoted: bool) -> None:
         ("a1", cluster(LEADER, SECOND), "wait"),
     ],
 )
-def test_change_peer_urls(named: str, now: ClusterHealth, kind: str) -> None:
+def test_peer_urls_change_only_if_the_quorum_is_safe_or_downtime_is_allowed(
+    named: str, now: ClusterHealth, kind: str
+) -> None:
     step = decide(DesiredMember("voter", NEW, named), now)
     assert (step.kind, step.member_id) == (kind, named)
     assert kind == "update" or "allow_downtime" in step.remedy
@@ -165,21 +175,21 @@ def test_change_peer_urls(named: str, now: ClusterHealth, kind: str) -> None:
     assert decide(same, now) == DONE
 
 
-def test_peer_urls_of_another_member() -> None:
-    with pytest.raises(Refused, match="n3 already has the peer URL"):
+def test_peer_url_of_another_member_is_refused() -> None:
+    with pytest.raises(Refused, match=f"n3.*{url('n3')}"):
         decide(DesiredMember("voter", (url("n3"),), "a2"), THREE)
 
 
 @pytest.mark.parametrize(
     ("version", "updated"), [("3.5.30", False), ("3.5.31", True), ("3.6.11", False), ("3.6.12", True), ("3.7.0", True)]
 )
-def test_peer_urls_of_a_learner(version: str, updated: bool) -> None:
+def test_peer_urls_of_a_learner_change_only_without_the_promotion_bug(version: str, updated: bool) -> None:
     now = cluster(dataclasses.replace(LEADER, version=version), LEARNER)
     desired = DesiredMember("learner", NEW, "a4")
     if updated:
         assert decide(desired, now).kind == "update"
     else:
-        with pytest.raises(Refused, match="would make it a voter"):
+        with pytest.raises(Refused, match=f"n4.*{version}"):
             decide(desired, now)
 
 
@@ -187,7 +197,7 @@ def test_a_member_that_serves_is_not_removed_as_lost() -> None:
     lost = DesiredMember("absent", id="a3", unless_healthy=True)
     assert decide(lost, ONE_DEAD).kind == "remove"
     assert decide(lost, cluster(LEADER, SECOND)).kind == "done"
-    with pytest.raises(Refused, match=r"n3 \(a3\) was not removed, since its server is healthy at http://n3"):
+    with pytest.raises(Refused, match=r"a3.*http://n3.*etcd_replace_members"):
         decide(lost, THREE)
 
 
@@ -236,26 +246,23 @@ def test_explain_temporary_rejections(reason: str, now: ClusterHealth, reported:
     assert all(sentence.endswith((".", "?")) for sentence in explained)
 
 
-def test_permanent_rejections_are_not_explained() -> None:
-    assert (
-        explain_temporary_rejection("etcdserver: given member URLs are invalid", DesiredMember("learner", NEW), THREE)
-        is None
-    )
-    assert explain_temporary_rejection("etcdserver: permission denied", DesiredMember("learner", NEW), THREE) is None
+@pytest.mark.parametrize("reason", ["etcdserver: given member URLs are invalid", "etcdserver: permission denied"])
+def test_permanent_rejections_are_not_explained(reason: str) -> None:
+    assert explain_temporary_rejection(reason, DesiredMember("learner", NEW), THREE) is None
 
 
 def desired_by(state: str, **options: t.Any) -> DesiredMember:
     return parse_desired_member({"state": state, "peer_urls": None, "id": None, **options})
 
 
-def test_desired_by() -> None:
+def test_ids_and_peer_urls_are_normalized() -> None:
     assert desired_by("absent", id="00AB") == DesiredMember("absent", id="ab")
     assert desired_by("learner", peer_urls=[" http://h:2380/", "http://h:2380"]).peer_urls == ("http://h:2380",)
 
 
 def test_invalid_options() -> None:
     for number in ("n1", "10276657743932975437", "0"):
-        with pytest.raises(InvalidInput, match="not a valid member ID"):
+        with pytest.raises(InvalidInput, match=number):
             desired_by("voter", id=number)
     tried(
         "module_utils/_cluster/member_step.py",

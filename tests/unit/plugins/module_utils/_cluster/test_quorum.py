@@ -23,7 +23,7 @@ def voters(*names: str, learners: t.Sequence[str] = ()) -> list[Member]:
     ]
 
 
-def test_who_is_listed() -> None:
+def test_lists_with_quorum_take_precedence_over_outdated_lists() -> None:
     """A server without a leader has an older list, which does not replace what others know."""
 
     def host(**lists: t.Any) -> t.Any:
@@ -37,7 +37,7 @@ def test_who_is_listed() -> None:
 
 
 @pytest.mark.parametrize(("count", "needed"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3), (6, 4), (7, 4)])
-def test_quorum(count: int, needed: int) -> None:
+def test_quorum_is_a_majority(count: int, needed: int) -> None:
     assert membership.quorum(count) == needed
 
 
@@ -57,37 +57,37 @@ def test_ids_do_not_depend_on_order_and_have_no_leading_zeros() -> None:
 
 
 @pytest.mark.parametrize(
-    ("members", "healthy", "self_healthy", "allow", "passes", "downtime", "words"),
+    ("members", "healthy", "self_healthy", "allow", "passes", "downtime", "named"),
     [
-        (voters("a", "b", "c"), "bc", True, False, True, False, "2 of the 2 other voters"),
-        (voters("a", "b", "c"), "abc", True, False, True, False, "2 of the 2 other voters"),
-        (voters("a", "b", "c"), "ab", True, False, False, False, "not healthy: C"),
-        (voters("a", "b", "c"), "ab", True, True, True, True, "not healthy: C"),
-        (voters("a", "b", "c"), "", False, False, True, False, "no voter is healthy"),
-        (voters("a", "b", "c"), "b", False, False, False, False, "not healthy: C"),
-        (voters("a", "b"), "b", False, False, False, False, "two voters needs both for its quorum"),
-        (voters("a", "b"), "ab", True, False, False, False, "two voters needs both for its quorum"),
-        (voters("a", "b"), "ab", True, True, True, True, "two voters needs both for its quorum"),
-        (voters("a", "b", "c", "d"), "abc", True, False, False, False, "not healthy: D"),
-        (voters("a", "b", "c", "d", "e"), "abcd", True, False, True, False, "3 of the 4"),
-        (voters("a"), "a", True, False, True, True, "only voter"),
-        (voters("a", "b", learners="b"), "ab", True, False, True, True, "only voter"),
+        (voters("a", "b", "c"), "bc", True, False, True, False, "2"),
+        (voters("a", "b", "c"), "abc", True, False, True, False, "2"),
+        (voters("a", "b", "c"), "ab", True, False, False, False, ": C"),
+        (voters("a", "b", "c"), "ab", True, True, True, True, ": C"),
+        (voters("a", "b", "c"), "", False, False, True, False, ""),
+        (voters("a", "b", "c"), "b", False, False, False, False, ": C"),
+        (voters("a", "b"), "b", False, False, False, False, "two"),
+        (voters("a", "b"), "ab", True, False, False, False, "two"),
+        (voters("a", "b"), "ab", True, True, True, True, "two"),
+        (voters("a", "b", "c", "d"), "abc", True, False, False, False, ": D"),
+        (voters("a", "b", "c", "d", "e"), "abcd", True, False, True, False, "4"),
+        (voters("a"), "a", True, False, True, True, ""),
+        (voters("a", "b", learners="b"), "ab", True, False, True, True, ""),
         (voters("b", "a", learners="a"), "ab", True, False, True, False, "learner"),
-        (voters("b", "c"), "b", True, False, True, False, "not a member"),
-        ([], "", True, False, True, False, "not a member"),
+        (voters("b", "c"), "b", True, False, True, False, ""),
+        ([], "", True, False, True, False, ""),
     ],
 )
-def test_gate(
-    *, members: list[Member], healthy: str, self_healthy: bool, allow: bool, passes: bool, downtime: bool, words: str
+def test_gate_passes_only_if_the_quorum_is_safe_or_downtime_is_allowed(
+    *, members: list[Member], healthy: str, self_healthy: bool, allow: bool, passes: bool, downtime: bool, named: str
 ) -> None:
     verdict = membership.evaluate_quorum_gate(
         members, set(healthy), "a", self_healthy=self_healthy, allow_downtime=allow
     )
     assert (verdict.passes, verdict.downtime) == (passes, downtime)
-    assert words in verdict.reason
+    assert named in verdict.reason
 
 
-def test_members_that_share_a_name_stay_apart_for_one_that_joins() -> None:
+def test_initial_cluster_lists_a_member_with_a_duplicate_name_by_id() -> None:
     """A member is to be renamed, and a new one gets its former name."""
     members = [Member("1", "etcd1", ("u1",)), Member("2", "etcd2", ("u2",)), Member("3", "", ("u3",))]
     assert membership.initial_cluster_for_join(members, "3", "etcd3") == "etcd1=u1,etcd2=u2,etcd3=u3"
@@ -146,7 +146,7 @@ def test_one_of_the_other_voters_must_accept_peer_connections(reachable: set[str
         ).downtime
 
 
-def test_learners_keep_no_machine_from_a_reboot() -> None:
+def test_unhealthy_learner_does_not_block_a_drain() -> None:
     """Those that stand by serve their own machines only, so others do not find them healthy."""
     members = [Member(name, name, (), (), is_learner=name == "d") for name in "abcd"]
     assert membership.evaluate_quorum_gate(members, {"b", "c"}, "a", self_healthy=True, everyone=True).passes

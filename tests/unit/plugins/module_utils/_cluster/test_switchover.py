@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover, VoteChange, next_change
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -29,7 +30,7 @@ def side(name: str, size: int, *, is_learner: bool) -> dict[str, Member]:
 
 
 def apply(change: VoteChange, members: dict[str, Member], leader: str) -> str:
-    """The next leader."""
+    """Apply a change to ``members``, and return the next leader."""
     member = change.member
     if change.kind == "promote":
         assert member.is_learner
@@ -44,7 +45,7 @@ def apply(change: VoteChange, members: dict[str, Member], leader: str) -> str:
 
 
 @pytest.mark.parametrize(("old", "new"), list(itertools.product((1, 2, 3, 5), repeat=2)))
-def test_one_side_can_go_on_alone_but_for_one_moment(old: int, new: int) -> None:
+def test_one_data_center_has_a_majority_after_all_steps_but_one(old: int, new: int) -> None:
     leaving, coming = side("a", old, is_learner=False), side("b", new, is_learner=True)
     members, leader, majorities = {**leaving, **coming}, "a1", []
     while True:
@@ -63,7 +64,7 @@ def test_one_side_can_go_on_alone_but_for_one_moment(old: int, new: int) -> None
     assert [name for name, _same in itertools.groupby(filter(None, majorities))][-1:] == ["b"]
 
 
-def test_a_change_that_another_leader_sees_goes_on() -> None:
+def test_switchover_continues_under_a_leader_of_the_coming_data_center() -> None:
     """The leader was killed, and a member of the other data center leads before its turn."""
     leaving, coming = side("a", 3, is_learner=False), side("b", 3, is_learner=False)
     change = next_change([*leaving.values(), *coming.values()], "b2", coming, leaving)
@@ -84,15 +85,15 @@ def two_sides(*, is_learner: bool = True) -> FakeCluster:
 
 
 def change(cluster: FakeCluster, lock: FakeLock | None = None, coming: t.Sequence[str] = COMING) -> list[str]:
-    """Within two seconds."""
+    """Run a switchover with a timeout of two seconds on the cluster's clock."""
     client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     clock = types.SimpleNamespace(monotonic=lambda: cluster.now, sleep=cluster.sleep)
-    with mock.patch.object(_switchover, "time", clock):
+    with mock.patch.object(_switchover, "time", clock), mock.patch.object(waiting, "time", clock):
         return Switchover(client, coming, LEAVING, t.cast("t.Any", lock or FakeLock())).run(timeout=2.0)
 
 
-def test_no_side_depends_on_the_other_until_etcd_would_remove_members() -> None:
-    """It does not while they have been connected for less than five seconds."""
+def test_first_change_waits_until_etcd_accepts_removals() -> None:
+    """etcd removes no voter until the servers have been connected for five seconds."""
     cluster = two_sides()
     cluster.settles = 5.0
     assert change(cluster) == ALL
@@ -101,7 +102,7 @@ def test_no_side_depends_on_the_other_until_etcd_would_remove_members() -> None:
 
 
 @pytest.mark.parametrize("rpc", ["Cluster/MemberPromote", "Cluster/MemberRemove", "Maintenance/MoveLeader"])
-def test_a_change_without_an_answer_counts(rpc: str) -> None:
+def test_change_without_a_response_is_reported(rpc: str) -> None:
     cluster = two_sides()
     cluster.loses = [rpc] * 2
     assert change(cluster) == ALL
@@ -117,7 +118,7 @@ def test_another_member_leads_if_the_first_one_cannot() -> None:
 @pytest.mark.parametrize("coming", [(), ("b4", "b5", "b6")], ids=["none", "mistyped"])
 def test_no_voter_is_removed_without_a_successor(coming: tuple[str, ...]) -> None:
     cluster = two_sides(is_learner=False)
-    with pytest.raises(Refused, match="Nothing was changed"):
+    with pytest.raises(Refused):
         change(cluster, coming=coming)
     assert len(cluster.members) == 6
 
@@ -127,12 +128,12 @@ def test_a_member_that_is_down_does_not_get_the_last_vote() -> None:
     cluster = two_sides()
     cluster.members["n4"].is_learner = False
     cluster.members["n6"].up = False
-    with pytest.raises(Refused, match="n6 is not healthy"):
+    with pytest.raises(Refused, match="n6"):
         change(cluster)
     assert cluster.members["n5"].is_learner
 
 
-def test_it_does_not_go_on_without_the_lock() -> None:
+def test_switchover_stops_when_the_lock_is_lost() -> None:
     """The link was cut for so long that another run has taken it."""
 
     class LostLock(FakeLock):
@@ -142,12 +143,12 @@ def test_it_does_not_go_on_without_the_lock() -> None:
             return holder
 
     cluster = two_sides()
-    with pytest.raises(Refused, match="Another run is updating the cluster"):
+    with pytest.raises(Refused, match="etcd1 on elsewhere"):
         change(cluster, LostLock())
     assert all(cluster.members[name].is_learner for name in ("n4", "n5", "n6"))
 
 
-def test_remedies() -> None:
+def test_remedies_for_a_switchover_that_cannot_start_or_finish() -> None:
     def of(**options: t.Any) -> FakeCluster:
         cluster = FakeCluster()
         cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True, **options)

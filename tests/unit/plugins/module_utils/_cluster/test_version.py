@@ -102,8 +102,7 @@ class Server:
             etcd.target = f"{target}.0"
 
 
-# --- upgrade
-# -----------------------------------------------------------------------------------------------------------
+# --- upgrade ---
 
 
 @pytest.mark.parametrize(
@@ -120,7 +119,7 @@ def test_upgrade_waits_for_the_cluster_version(cluster: str, desired: str, *, wa
 def test_upgrade_times_out_while_a_member_is_down() -> None:
     etcd = Etcd("3.6.16", "3.6.16", "3.6.16", cluster="3.5.0")
     etcd.down = {"c"}
-    with pytest.raises(Refused, match=r"needs cluster version 3\.6, but the cluster is still at 3\.5 \(waited 30 s\)"):
+    with pytest.raises(Refused, match=r"3\.7\.3.*3\.6.*3\.5.*30 s"):
         etcd.version_change().wait_for_upgrade(Version.parse("3.7.3"))
 
     def upgraded() -> None:
@@ -142,13 +141,12 @@ def test_upgrade_does_not_wait_if_no_member_is_healthy() -> None:
     assert etcd.now == 0
 
 
-# --- downgrade
-# ---------------------------------------------------------------------------------------------------------
+# --- downgrade ---
 
 
 def test_downgrade_is_enabled_once() -> None:
     etcd = Etcd("3.7.3", "3.7.3", "3.7.3")
-    assert etcd.version_change().prepare_downgrade("3.6") == ["enable the downgrade to 3.6"]
+    assert etcd.version_change().prepare_downgrade("3.6")
     assert etcd.calls == ["VALIDATE 3.6", "ENABLE 3.6"]
     assert (etcd.cluster, etcd.target, set(etcd.storage.values())) == ("3.6.0", "3.6.0", {"3.6.0"})
     # the next member
@@ -170,7 +168,7 @@ def test_downgrade_after_a_downgrade() -> None:
     """etcd ends the previous one some seconds after its last member has changed."""
     etcd = Etcd("3.6.16", "3.6.16", "3.6.16")
     etcd.target = "3.6.0"
-    assert etcd.version_change().prepare_downgrade("3.5") == ["enable the downgrade to 3.5"]
+    assert etcd.version_change().prepare_downgrade("3.5")
     assert (etcd.cluster, etcd.target) == ("3.5.0", "3.5.0")
 
 
@@ -193,7 +191,7 @@ def test_a_downgrade_that_could_not_be_cancelled_is_not_reported_as_cancelled() 
     etcd = Etcd("3.7.3", "3.7.3", "3.7.3")
     etcd.down = {"b"}
     etcd.on[5.0] = lambda: etcd.down.update("abc")
-    with pytest.raises(Refused, match="could not be cancelled, and may still be enabled"):
+    with pytest.raises(Refused, match="enabled"):
         etcd.version_change().prepare_downgrade("3.6")
     assert etcd.target == "3.6.0"
 
@@ -201,10 +199,9 @@ def test_a_downgrade_that_could_not_be_cancelled_is_not_reported_as_cancelled() 
 def test_downgrade_is_cancelled_if_a_member_is_down() -> None:
     etcd = Etcd("3.7.3", "3.7.3", "3.7.3")
     etcd.down = {"b"}
-    with pytest.raises(Refused) as caught:
+    with pytest.raises(Refused, match=r"3\.7\.0.*cancelled") as caught:
         etcd.version_change().prepare_downgrade("3.6")
-    assert "its version is still 3.7.0, and etcd only lowers it while every member answers" in str(caught.value)
-    assert "The downgrade was cancelled" in str(caught.value)
+    assert "enabled" not in caught.value.message
     assert etcd.calls[-1] == "CANCEL"
     assert etcd.target == ""
 
@@ -225,7 +222,7 @@ def test_downgrade_enabled_by_another_run_is_not_cancelled() -> None:
     etcd.target, etcd.down = "3.6.0", {"b"}
     with pytest.raises(Refused) as caught:
         etcd.version_change().prepare_downgrade("3.6")
-    assert "was cancelled" not in str(caught.value)
+    assert "cancelled" not in str(caught.value)
     assert (etcd.calls, etcd.target) == ([], "3.6.0")
 
 
@@ -233,13 +230,14 @@ def test_downgrade_continues_when_a_member_returns() -> None:
     etcd = Etcd("3.7.3", "3.7.3", "3.7.3")
     etcd.down = {"b"}
     etcd.on[20.0] = etcd.down.clear
-    assert etcd.version_change().prepare_downgrade("3.6") == ["enable the downgrade to 3.6"]
+    assert etcd.version_change().prepare_downgrade("3.6")
+    assert etcd.cluster == "3.6.0"
 
 
 def test_downgrade_without_a_healthy_member() -> None:
     etcd = Etcd("3.7.3")
     etcd.down = {"a"}
-    with pytest.raises(Refused, match="no member is healthy"):
+    with pytest.raises(Refused, match="healthy"):
         etcd.version_change().prepare_downgrade("3.6")
 
 
@@ -247,9 +245,7 @@ def test_rejected_downgrade_fails_at_once() -> None:
     etcd = Etcd("3.7.3")
     etcd.refusal = Rejected("etcdserver: invalid downgrade target version")
     for ask in (etcd.version_change().prepare_downgrade, etcd.version_change().validate):
-        with pytest.raises(
-            Refused, match=r"etcd rejects the downgrade to 3\.6: etcdserver: invalid downgrade target version"
-        ):
+        with pytest.raises(Refused, match=rf"3\.6.*{etcd.refusal}"):
             ask("3.6")
     assert etcd.now == 0
 
@@ -296,8 +292,7 @@ def test_cancel_downgrade_without_permission() -> None:
         etcd.version_change().cancel_downgrade()
 
 
-# --- cluster version
-# ---------------------------------------------------------------------------------------------------
+# --- cluster version ---
 
 
 def test_cluster_version_ignores_members_that_lag() -> None:

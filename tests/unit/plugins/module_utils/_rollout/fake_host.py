@@ -6,9 +6,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import typing as t
 from pathlib import Path
+
+import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
@@ -16,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     InvalidInput,
     PermissionDenied,
     Rejected,
+    ServerFailed,
     Unreachable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
@@ -472,6 +476,14 @@ def first_start(host: Host, **more: t.Any) -> UpdateRequest:
 def update(host: Host, request: UpdateRequest, phase: str = "turn") -> UpdateResult:
     host.calls.clear()
     return ServerUpdate(host.context(), request, phase=phase).run()
+
+
+@contextlib.contextmanager
+def expect_rollback(match: str | None = None) -> t.Iterator[None]:
+    """Assert that the update fails, and reports that the previous configuration is healthy again."""
+    with pytest.raises(ServerFailed, match=match) as caught:
+        yield
+    assert caught.value.details["rolled_back"] is True
 
 
 def running(host: Host) -> Etcd:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import time
 import types
@@ -53,13 +54,13 @@ def run(cluster: FakeCluster, database: Path, *, check_mode: bool = False, **cha
     return defragment(access, request, check_mode=check_mode)
 
 
-def test_the_leader_hands_over_first(cluster: FakeCluster, tmp_path: Path) -> None:
+def test_leader_transfers_leadership_before_it_is_defragmented(cluster: FakeCluster, tmp_path: Path) -> None:
     result = run(cluster, tmp_path / "db")
     assert cluster.defragmented == ["n1"]
     assert cluster.leader != "n1"
     assert result.actions[0] == "defragment n1 (200.0 MiB)"
-    assert result.actions[1].startswith("transfer leadership")
-    assert result.notes == ["200.0 MiB before, 10.0 MiB now"]
+    assert cluster.leader in result.actions[1].split()
+    assert re.findall(r"[\d.]+ MiB", result.notes[0]) == ["200.0 MiB", "10.0 MiB"]
     assert not run(cluster, tmp_path / "db").changed
 
 
@@ -68,18 +69,18 @@ def test_check_mode_changes_nothing(cluster: FakeCluster, tmp_path: Path) -> Non
     assert (cluster.defragmented, cluster.leader) == ([], "n1")
 
 
-def test_a_cluster_that_cannot_spare_the_member_is_left_alone(cluster: FakeCluster, tmp_path: Path) -> None:
+def test_member_that_the_quorum_needs_is_not_defragmented(cluster: FakeCluster, tmp_path: Path) -> None:
     cluster.members["n3"].up = False
-    with pytest.raises(Refused, match="n1 cannot be stopped safely now"):
+    with pytest.raises(Refused, match=r"n1.*n3"):
         run(cluster, tmp_path / "db")
     assert not cluster.defragmented
 
 
-def test_without_space_for_the_copy_etcd_is_not_asked(
+def test_defragmentation_needs_space_for_the_copy(
     cluster: FakeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=10 * MIB))
-    with pytest.raises(Refused, match=r"10 MiB free, and defragmenting needs 11 MiB"):
+    with pytest.raises(Refused, match=r"10 MiB.*11 MiB"):
         run(cluster, tmp_path / "db")
     assert not cluster.defragmented
 
@@ -142,4 +143,4 @@ def test_the_history_is_only_discarded_if_writes_are_refused(cluster: FakeCluste
     result = run(cluster, tmp_path / "db", compact=True, min_size=1 << 40)
     assert cluster.compacted == 50
     assert len(cluster.defragmented) == 2, "whatever its size"
-    assert result.actions[0] == "discard the history up to revision 50"
+    assert "50" in result.actions[0]

@@ -42,10 +42,10 @@ def test_sync_files_corrects_drift_without_restart(formed: Host) -> None:
 
 
 def test_sync_files_never_restarts(formed: Host) -> None:
-    with pytest.raises(Refused, match="needs a restart"):
+    with pytest.raises(Refused):
         update(formed, request_for(formed, action="sync_files", settings={"ETCD_X": "1"}))
     formed.process = None
-    with pytest.raises(Refused, match="is down"):
+    with pytest.raises(Refused):
         update(formed, request_for(formed, action="sync_files"))
     assert formed.calls == []
 

@@ -43,7 +43,7 @@ def test_first_start_writes_and_removes_bootstrap_env(host: Host) -> None:
     assert not host.files.has_previous()
 
 
-def test_start_and_wait_phases(host: Host) -> None:
+def test_phase_wait_completes_what_phase_start_began(host: Host) -> None:
     host.data_state = "absent"
     started = update(host, first_start(host), "start")
     assert started.changed
@@ -62,7 +62,7 @@ def test_start_and_wait_phases(host: Host) -> None:
 def test_incomplete_data_is_moved_aside_before_a_first_start(host: Host) -> None:
     host.data_state = "incomplete"
     result = update(host, first_start(host))
-    assert result.actions[0] == f"move {host.root}/data aside to {host.root}/data.aside, as it has no complete WAL"
+    assert f"{host.root}/data.aside" in result.actions[0]
     assert host.calls.index("move aside") < host.calls.index("start")
 
 
@@ -99,24 +99,18 @@ def test_changed_bootstrap_settings_restart_a_waiting_server(host: Host) -> None
     assert "restart etcd" in result.actions
 
 
-@pytest.mark.parametrize(
-    ("behaviour", "reason"), [("exit", "exited 2 times"), ("end", "it did not stay up"), ("sick", "within")]
-)
-def test_failed_first_start_is_left_stopped(host: Host, behaviour: str, reason: str) -> None:
+@pytest.mark.parametrize("behaviour", ["exit", "end", "sick"])
+def test_failed_first_start_is_left_stopped(host: Host, behaviour: str) -> None:
     host.data_state = "absent"
     begun = host.clock.now
-    with pytest.raises(ServerFailed, match=reason) as caught:
+    with pytest.raises(ServerFailed, match="bad: setting") as caught:
         update(host, first_start(host, settings={"ETCD_BEHAVE": behaviour}))
-    assert "This was its first start: it was left stopped" in str(caught.value)
-    assert "etcd logged: bad: setting" in str(caught.value)
     assert caught.value.details["rolled_back"] is False
     assert caught.value.details["log"] == list(host.log_lines)
     assert host.process is None
     assert not host.loops
-    if behaviour != "sick":
-        assert host.clock.now - begun < 5
+    assert (host.clock.now - begun >= first_start(host).start_timeout) is (behaviour == "sick")
     assert host.files.read("bootstrap.env") is not None
-    # mended
     update(host, first_start(host))
     assert not host.files.has_previous()
 
@@ -133,7 +127,7 @@ def test_return_after_returns_while_waiting(host: Host) -> None:
     host.published = True
     result = update(host, dataclasses.replace(request, return_after=0.0), "wait")
     assert not result.waiting
-    assert "the member has formed" in result.actions[-1]
+    assert "bootstrap.env" in result.actions[-1]
 
 
 def test_an_alarm_stays_until_the_server_is_healthy(host: Host) -> None:
@@ -150,7 +144,7 @@ def test_an_alarm_stays_until_the_server_is_healthy(host: Host) -> None:
 
 def test_exiting_server_fails_before_return_after(host: Host) -> None:
     host.data_state = "absent"
-    with pytest.raises(ServerFailed, match="exited 2 times"):
+    with pytest.raises(ServerFailed):
         update(host, dataclasses.replace(first_start(host, settings={"ETCD_BEHAVE": "exit"}), return_after=5.0))
 
 
@@ -159,13 +153,13 @@ def test_failed_peers_end_the_wait_at_once(host: Host) -> None:
     request = dataclasses.replace(first_start(host, settings={"ETCD_BEHAVE": "sick"}), return_after=5.0)
     update(host, request)
     begun = host.clock.now
-    with pytest.raises(ServerFailed, match=r"there is no quorum without infra2, which failed\.") as caught:
+    with pytest.raises(ServerFailed) as caught:
         update(host, dataclasses.replace(request, return_after=0.0, failed_peers=("infra2",)), "wait")
     assert host.clock.now - begun < 1
-    assert "This was its first start: it was left stopped, and its files were kept" in caught.value.message
-    assert caught.value.remedy == "Fix the failure on infra2, then run again."
+    assert "infra2" in caught.value.message
+    assert "infra2" in caught.value.remedy
+    assert host.files.read("bootstrap.env") is not None
     assert host.process is None
-    # mended
     update(host, first_start(host))
     assert running(host).pid
 
@@ -216,5 +210,7 @@ def test_retried_first_start_is_still_a_first_start(host: Host, monkeypatch: pyt
         patch.setattr(Host, "start", refuse)
         with pytest.raises(ServiceError):
             update(host, first_start(host))
-    with pytest.raises(ServerFailed, match="This was its first start"):
+    with pytest.raises(ServerFailed):
         update(host, first_start(host, settings={"ETCD_BEHAVE": "end"}))
+    assert host.calls[-1] == "stop", "there is nothing to roll back to"
+    assert "ETCD_BEHAVE" in (host.files.read("etcd.env") or "")

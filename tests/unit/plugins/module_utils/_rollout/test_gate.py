@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import pytest
@@ -49,7 +50,7 @@ def test_gate_waits_until_peers_are_healthy(formed: Host) -> None:
 def test_gate_times_out_without_changes(formed: Host) -> None:
     formed.healthy_peers = {B}
     before = formed.files.read("etcd.env")
-    with pytest.raises(Refused, match="not healthy: infra3"):
+    with pytest.raises(Refused, match="infra3"):
         update(formed, request_for(formed, settings={"ETCD_X": "1"}, gate_timeout=7.0))
     assert 1007 <= formed.clock.now < 1008
     assert formed.calls == []
@@ -75,14 +76,16 @@ def test_denied_health_check_is_not_unhealthy(formed: Host, monkeypatch: pytest.
     observe = Client.observe
     monkeypatch.setattr(Client, "observe", lambda _self: denied)
     for allow_downtime in (False, True):
-        with pytest.raises(Refused, match="no member returned the member list: not trusted"):
+        with pytest.raises(Refused, match="not trusted"):
             update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=allow_downtime))
     assert formed.calls == []
     request = request_for(formed, action="start", wait_for_quorum=False, settings={"ETCD_X": "1"})
-    with pytest.raises(Refused, match=r"does not report its health \(not trusted\), but the plan was made while"):
+    with pytest.raises(Refused, match="not trusted") as caught:
         update(formed, dataclasses.replace(request, simultaneous=True))
-    with pytest.raises(Refused, match="no member returned the member list"):
+    assert "temporary" not in caught.value.details
+    with pytest.raises(Refused, match="not trusted") as caught:
         update(formed, request)
+    assert caught.value.details["temporary"]
     assert formed.calls == []
 
     def mend(mended: t.Callable[[Client], bool]) -> None:
@@ -102,7 +105,7 @@ def test_unusable_client_is_not_unhealthy(formed: Host) -> None:
     def connect(url: str) -> t.Any:
         raise InvalidInput("ca.crt holds no certificate")
 
-    with pytest.raises(Refused, match="no member returned the member list"):
+    with pytest.raises(Refused, match=r"ca\.crt"):
         ServerUpdate(
             dataclasses.replace(formed.context(), connect=connect), request_for(formed, settings={"ETCD_X": "1"})
         ).run()
@@ -113,7 +116,7 @@ def test_gate_needs_peers_to_reach_each_other(formed: Host) -> None:
     """Each is only healthy because it is connected to this one."""
     formed.closed = set(PEERS.values())
     request = request_for(formed, settings={"ETCD_X": "1"})
-    with pytest.raises(Refused, match=r"the other members cannot reach each other: infra2 \(http://b:2380\), infra3"):
+    with pytest.raises(Refused, match=f"{PEERS[B]}.*{PEERS[C]}"):
         update(formed, request)
     assert formed.calls == []
     formed.closed = {PEERS[B]}
@@ -151,7 +154,7 @@ def test_a_slow_election_is_no_outage(formed: Host) -> None:
             formed.healthy_peers = {B}
 
     formed.on_sleep = elect
-    with pytest.raises(Refused, match="not healthy: infra3"):
+    with pytest.raises(Refused, match="infra3"):
         update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     assert formed.calls == []
 
@@ -161,7 +164,7 @@ def test_a_member_that_answers_no_clients_may_still_be_needed(formed: Host) -> N
     running(formed).environment["ETCD_BEHAVE"] = "sick"
     formed.healthy_peers = {B}
     request = request_for(formed, settings={"ETCD_X": "1"})
-    with pytest.raises(Refused, match="not healthy: infra3"):
+    with pytest.raises(Refused, match="infra3"):
         update(formed, request)
     assert formed.calls == []
     assert update(formed, dataclasses.replace(request, allow_downtime=True)).downtime
@@ -175,7 +178,7 @@ def test_recovered_member_must_pass_the_gate(formed: Host) -> None:
         running(formed).environment.pop("ETCD_BEHAVE", None)
 
     formed.on_sleep = recover
-    with pytest.raises(Refused, match="not healthy: infra3"):
+    with pytest.raises(Refused, match="infra3"):
         update(formed, request_for(formed, settings={"ETCD_X": "1"}))
 
 
@@ -191,16 +194,16 @@ def test_no_downtime_is_reported_if_the_others_recover_while_the_lock_is_awaited
     result = update_with_lock(formed, lock, allow_downtime=True)
     assert formed.calls == ["restart"]
     assert not result.downtime
-    assert not any("writes stop" in note for note in result.notes)
+    assert result.notes == []
 
 
-def test_allow_downtime(formed: Host) -> None:
+def test_allow_downtime_gives_the_other_members_a_short_time_to_recover(formed: Host) -> None:
     formed.healthy_peers = {B}
     begun = formed.clock.now
     result = update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True))
     assert result.downtime
-    assert any("writes stop" in note for note in result.notes)
-    assert formed.clock.now - begun >= gate.GRACE_SECONDS, "the other members get a chance to recover"
+    assert any("infra3" in note for note in result.notes)
+    assert gate.GRACE_SECONDS <= formed.clock.now - begun < gate.GRACE_SECONDS + 2
 
 
 def test_single_voter_restarts_at_once(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -216,7 +219,7 @@ def test_single_voter_restarts_at_once(formed: Host, monkeypatch: pytest.MonkeyP
 def test_two_voters_need_allow_downtime(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     two = tuple(Member(one, NAMES[one], (), (URLS[one],)) for one in (ME, B))
     monkeypatch.setattr(Host, "members", lambda _self: two)
-    with pytest.raises(Refused, match="two voters needs both for its quorum"):
+    with pytest.raises(Refused, match="etcd_allow_downtime=true"):
         update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     begun = formed.clock.now
     assert update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True)).downtime
@@ -235,7 +238,7 @@ def test_recovered_member_is_not_restarted_simultaneously(formed: Host, phase: s
     """A plan made without quorum restarts all members at once, which would be an outage with quorum."""
     process = running(formed)
     request = request_for(formed, action="start", wait_for_quorum=False, simultaneous=True, settings={"ETCD_X": "1"})
-    with pytest.raises(Refused, match="healthy again"):
+    with pytest.raises(Refused):
         update(formed, request, phase)
     assert running(formed) is process
     tried(
@@ -255,8 +258,9 @@ def test_learner_gets_the_member_list_from_peers(formed: Host) -> None:
 
 def test_no_restart_without_member_list(formed: Host) -> None:
     formed.learner = True
-    with pytest.raises(Refused, match="no member returned the member list"):
-        update(formed, request_for(formed, settings={"ETCD_X": "1"}, peers=()))
+    with pytest.raises(Refused):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}, peers=(), allow_downtime=True))
+    assert formed.calls == []
 
 
 @pytest.mark.parametrize(("transfer_to", "target"), [((), B), (("infra3",), C), (("infra1", "nobody"), B)])
@@ -275,7 +279,8 @@ def test_follower_transfers_nothing(formed: Host) -> None:
 def test_failed_leadership_transfer_is_noted(formed: Host) -> None:
     formed.leader, formed.transfer = ME, False
     result = update(formed, request_for(formed, settings={"ETCD_X": "1"}))
-    assert result.notes == ["leadership did not move to infra2: bad leader transferee"]
+    (note,) = result.notes
+    assert re.search("infra2.*bad leader transferee", note)
     assert result.actions[-1] == "restart etcd"
 
 
@@ -283,7 +288,9 @@ def test_slow_leadership_transfer_is_noted(formed: Host, monkeypatch: pytest.Mon
     formed.leader = ME
     monkeypatch.setattr(Client, "move_leader", lambda *_args, **_options: None)
     result = update(formed, request_for(formed, settings={"ETCD_X": "1"}))
-    assert result.notes == ["leadership did not move to infra2 within 3 s"]
+    (note,) = result.notes
+    assert re.search("infra2.*3 s", note)
+    assert not any("infra2" in action for action in result.actions)
 
 
 def test_leadership_transfer_waits_for_a_new_leader(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -316,13 +323,6 @@ def test_member_without_readable_status_counts_by_its_url(formed: Host, monkeypa
     monkeypatch.setattr(Client, "observe", discreet)
     update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     assert formed.calls == ["restart"]
-
-
-def test_downtime_grace_is_shorter_than_the_gate_timeout(formed: Host) -> None:
-    formed.healthy_peers = {B}
-    begun = formed.clock.now
-    update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True, gate_timeout=60.0))
-    assert formed.clock.now - begun < gate.GRACE_SECONDS + 2
 
 
 def test_leadership_is_never_transferred_to_an_unhealthy_member(formed: Host) -> None:

@@ -9,6 +9,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import LOCK_HELD_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     InvalidInput,
     NoSpace,
@@ -58,7 +59,7 @@ def test_cluster_is_checked_again_with_the_lock(formed: Host) -> None:
         return ""
 
     lock.try_acquire = take_it  # type: ignore[method-assign]
-    with pytest.raises(Refused, match="not healthy: infra3"):
+    with pytest.raises(Refused, match="infra3"):
         update_with_lock(formed, lock, gate_timeout=1.0)
     assert formed.calls == []
     assert lock.log[-1] == "release"
@@ -87,8 +88,9 @@ def test_no_restart_after_the_lock_expired(formed: Host) -> None:
         lock.held = lock.held and formed.files.read("etcd.env") == before
 
     lock.renew = lose_it  # type: ignore[method-assign]
-    with pytest.raises(Refused, match="lock has expired"):
+    with pytest.raises(Refused) as caught:
         update_with_lock(formed, lock)
+    assert caught.value.details["temporary"]
     assert "restart" not in formed.calls
     assert formed.files.read("etcd.env") == before
     tried(
@@ -101,9 +103,7 @@ def test_no_restart_after_the_lock_expired(formed: Host) -> None:
 
 def test_lock_holder_is_reported(formed: Host) -> None:
     lock = FakeLock(others=1000)
-    with pytest.raises(
-        Refused, match="cannot be restarted now: another run is updating the cluster: etcd1 on elsewhere"
-    ):
+    with pytest.raises(Refused, match="etcd1 on elsewhere"):
         update_with_lock(formed, lock, gate_timeout=2.0)
     assert formed.calls == []
     tried(
@@ -114,7 +114,7 @@ def test_lock_holder_is_reported(formed: Host) -> None:
     )
 
 
-def test_slow_checks_time_out(formed: Host) -> None:
+def test_gate_times_out_if_each_check_outlasts_the_lock(formed: Host) -> None:
     lock = FakeLock()
 
     def observe() -> None:
@@ -122,16 +122,17 @@ def test_slow_checks_time_out(formed: Host) -> None:
         lock.held = False
 
     lock.renew = observe  # type: ignore[method-assign]
-    with pytest.raises(Refused, match=r"takes longer than the lock lasts \(waited 60 s\)"):
+    with pytest.raises(Refused, match="60 s") as caught:
         update_with_lock(formed, lock, gate_timeout=60.0)
+    assert caught.value.remedy == LOCK_HELD_REMEDY
     assert formed.calls == []
 
 
 @pytest.mark.parametrize("error", [Unauthenticated("user name is empty."), NoSpace("database space exceeded.")])
-def test_update_without_permission_for_the_lock_is_noted(formed: Host, error: Exception) -> None:
+def test_update_without_the_lock_is_noted(formed: Host, error: Exception) -> None:
     result = update_with_lock(formed, FakeLock(error=error))
     assert formed.calls == ["restart"]
-    assert any("without the cluster lock" in note for note in result.notes)
+    assert any(str(error) in note for note in result.notes)
 
 
 def test_a_user_without_permissions_restarts_nothing(formed: Host) -> None:
@@ -209,8 +210,9 @@ def test_no_restart_without_a_member_for_the_lock(formed: Host) -> None:
     lock = t.cast("t.Any", FakeLock())
     context = dataclasses.replace(formed.context(), connect=connect, check_endpoints=check_endpoints, lock=lock)
     request = request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True, gate_timeout=15.0)
-    with pytest.raises(Refused, match="cannot be restarted now: no member that could hold the lock is reachable"):
+    with pytest.raises(Refused) as caught:
         ServerUpdate(context, request).run()
+    assert caught.value.remedy == LOCK_HELD_REMEDY
     assert formed.calls == []
 
 
@@ -237,7 +239,7 @@ def test_lock_is_renewed_while_the_server_starts(formed: Host) -> None:
 
 def test_wait_while_no_member_grants_the_lock(formed: Host) -> None:
     lock = FakeLock(error=Unreachable("http://b:2379 is not there.", endpoint="http://b:2379"))
-    with pytest.raises(Refused, match="cannot be restarted now: http://b:2379 is not there"):
+    with pytest.raises(Refused, match="http://b:2379"):
         update_with_lock(formed, lock, gate_timeout=1.0)
     assert formed.calls == []
 

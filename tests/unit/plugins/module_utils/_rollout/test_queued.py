@@ -84,7 +84,7 @@ def test_a_start_from_the_boot_is_never_cancelled(formed: Booting) -> None:
     before, began = formed.files.read("etcd.env"), formed.clock.now
     assert check(formed, request).changed
     assert formed.clock.now == began, "check mode does not wait"
-    with pytest.raises(Refused, match=r"waiting for network-online.target for 120 s. The start stays queued"):
+    with pytest.raises(Refused, match=r"network-online\.target.*120 s"):
         update(formed, request)
     assert (formed.has_job, formed.calls, formed.files.read("etcd.env")) == (True, [], before)
 
@@ -115,7 +115,7 @@ def test_a_first_start_stays_queued(host: Booting, failed_peers: tuple[str, ...]
         host.has_job = False
         update(host, first_start(host, failed_peers=failed_peers))
 
-    with pytest.raises(ServerFailed, match=r"has not started yet: systemd has been waiting for network-online.target"):
+    with pytest.raises(ServerFailed, match=r"network-online\.target"):
         attempt()
     assert host.has_job
 
@@ -135,7 +135,7 @@ def test_a_first_start_stays_queued(host: Booting, failed_peers: tuple[str, ...]
 def test_a_running_server_is_not_stopped_while_its_start_would_be_queued(formed: Booting) -> None:
     formed.online, before = formed.clock.now + 200, running(formed)
     request = request_for(formed, settings={"ETCD_X": "1"})
-    with pytest.raises(Refused, match=r"would not start it again before network-online.target"):
+    with pytest.raises(Refused, match=r"network-online\.target"):
         update(formed, request)
     assert formed.process is before
     assert update(formed, request).actions[-1] == "restart etcd"

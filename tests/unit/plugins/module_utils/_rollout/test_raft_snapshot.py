@@ -8,13 +8,14 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     APPLIED,
     B,
     FakeLock,
     Host,
     Killed,
+    expect_rollback,
     first_start,
     request_for,
     running,
@@ -64,7 +65,7 @@ def test_second_restart_passes_the_gate_again(formed: Host, down: bool) -> None:
 
     formed._run = run_and_lose_another  # type: ignore[method-assign]
     wished = {"action": "start", "wait_for_quorum": False} if down else {}
-    with pytest.raises(Refused, match=r"infra1 cannot be stopped safely now: .*infra3"):
+    with pytest.raises(Refused, match=r"infra1.*infra3"):
         update(formed, request_for(formed, "3.7.3", snapshot_index=50, gate_timeout=1.0, **wished))
     assert formed.process is not running
     assert formed.process is not None
@@ -81,8 +82,9 @@ def test_no_restart_for_a_snapshot_after_the_lock_expired(formed: Host) -> None:
         save_previous(**options)
 
     formed.files.save_previous = save_slowly  # type: ignore[method-assign]
-    with pytest.raises(Refused, match="lock has expired"):
+    with pytest.raises(Refused) as caught:
         update_with_lock(formed, lock, version="3.7.3", snapshot_index=50)
+    assert caught.value.details["temporary"]
     assert "restart" not in formed.calls
     assert not formed.files.has_previous()
 
@@ -97,17 +99,15 @@ def test_stopped_server_takes_a_snapshot_first(formed: Host) -> None:
 
 def test_new_release_does_not_start_without_snapshot(formed: Host) -> None:
     formed.snapshots = False
-    with pytest.raises(ServerFailed, match="took no raft snapshot up to index 50") as caught:
+    with expect_rollback(match=r"3\.6\.14.* 50 "):
         update(formed, request_for(formed, "3.7.3", snapshot_index=50))
-    assert caught.value.details["rolled_back"] is True
     assert running(formed).version == "3.6.14"
     assert "ETCD_SNAPSHOT_COUNT" not in running(formed).environment
 
 
 def test_rollback_after_snapshot(formed: Host) -> None:
-    with pytest.raises(ServerFailed, match="Rolled back") as caught:
+    with expect_rollback():
         update(formed, request_for(formed, "3.7.3", settings={"ETCD_BEHAVE": "exit"}, snapshot_index=50))
-    assert caught.value.details["rolled_back"] is True
     assert running(formed).version == "3.6.14"
     assert "ETCD_SNAPSHOT_COUNT" not in running(formed).environment
 
@@ -146,12 +146,12 @@ def test_rollback_after_a_kill_during_the_snapshot_restores_its_count(formed: Ho
         update(formed, request)
     assert running(formed).environment["ETCD_SNAPSHOT_COUNT"] == str(APPLIED - 40 - 1)
     formed.restart = restart  # type: ignore[method-assign]
-    with pytest.raises(ServerFailed, match="Rolled back"):
+    with expect_rollback():
         update(formed, request)
     assert running(formed).environment["ETCD_SNAPSHOT_COUNT"] == "50000"
 
 
-def test_the_former_release_of_another_tool_is_unknown(formed: Host) -> None:
+def test_unmanaged_server_must_be_adopted_before_it_can_take_a_snapshot(formed: Host) -> None:
     formed.files.clear()
     formed.written = formed.loaded = "theirs"
     formed._run()

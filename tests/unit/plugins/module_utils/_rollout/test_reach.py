@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import find_blocked_urls, find_reachable_urls
 
 
-def test_who_accepts_connections() -> None:
+def test_only_a_url_whose_connection_fails_is_unreachable() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listening, socket.create_server(("127.0.0.1", 0)) as closing:
         there = f"https://127.0.0.1:{listening.getsockname()[1]}"
         gone = f"http://127.0.0.1:{closing.getsockname()[1]}"

@@ -36,7 +36,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     return clock
 
 
-def test_the_relay_leads_to_the_members_that_have_moved() -> None:
+def test_old_addresses_are_redirected_to_the_new_addresses() -> None:
     listed = {"a": ("http://192.0.2.1:2380",), "b": ("http://192.0.2.2:2380",), "c": ("http://192.0.2.3:2380",)}
     moved = {"a": ("http://192.0.2.9:2380",), "b": ("http://192.0.2.2:2390",)}
     assert address_redirects(listed, moved) == {"192.0.2.1:2380": "192.0.2.9:2380", "192.0.2.2:2380": "192.0.2.2:2390"}
@@ -51,14 +51,14 @@ def test_the_relay_leads_to_the_members_that_have_moved() -> None:
         ("http://one.example:2380", "http://two.example:2380", "http://TWO.EXAMPLE:2380"),
     ],
 )
-def test_exchanged_addresses_are_listed_with_another_text_at_first(first: str, second: str, respelled: str) -> None:
+def test_exchanged_addresses_get_an_interim_spelling(first: str, second: str, respelled: str) -> None:
     """etcd accepts no URL twice, and the relay cannot tell them apart."""
     urls = interim_peer_urls({"a": (first,), "b": (second,)}, {"a": (second,), "b": (first,)})
     assert urls["a"] == (respelled,)
     assert urls["b"] != (first,)
 
 
-def test_a_member_may_read_its_data_for_longer_than_it_takes_to_find_the_others(
+def test_timeout_starts_after_the_server_has_read_its_data(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clock: Clock
 ) -> None:
     healthy = iter([False, True])
@@ -84,12 +84,14 @@ def test_a_server_that_exits_is_not_waited_for(tmp_path: Path, monkeypatch: pyte
         yield types.SimpleNamespace(healthy=lambda: False, verify_running=verify_running)
 
     monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
-    with pytest.raises(SnapshotError, match="the disk is full"):
+    with pytest.raises(SnapshotError, match="disk"):
         reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0)
 
 
 @pytest.mark.usefixtures("clock")
-def test_members_that_are_not_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedies_if_there_is_no_quorum_or_the_change_is_not_applied(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     listed = {"a": ("http://192.0.2.1:2380",)}
     present = {"a": ("http://192.0.2.9:2380",)}
     healthy = accepts = False

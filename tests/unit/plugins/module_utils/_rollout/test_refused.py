@@ -27,12 +27,12 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 def test_data_of_another_member_is_refused(formed: Host) -> None:
     for action in ("bootstrap", "start", "restart", "sync_files"):
-        with pytest.raises(Refused, match="holds the data of member a1"):
+        with pytest.raises(Refused, match=r"a1.*cc.*dd"):
             update(formed, request_for(formed, action=action, member_id="dd"))
         assert formed.calls == []
 
 
-def test_data_of_another_member_is_moved_aside(formed: Host) -> None:
+def test_remedy_for_data_of_another_member(formed: Host) -> None:
     formed.data_id = "dd"
 
     def run_again() -> None:
@@ -58,7 +58,7 @@ def test_a_plan_from_before_another_runs_change_is_refused(formed: Host) -> None
     """Else, the last of two runs would undo the other's change, and both would succeed."""
     wanted = dataclasses.replace(request_for(formed, "3.6.16"), last_change=1000.0)
     note_change(formed.files.config_dir, "restart (runs with different settings): ETCD_SNAPSHOT_COUNT", 1001.0)
-    with pytest.raises(Refused, match=r"Another run has changed etcd since the plan was made: restart .*_COUNT"):
+    with pytest.raises(Refused, match="ETCD_SNAPSHOT_COUNT"):
         update(formed, wanted)
     assert formed.calls == []
     tried(
@@ -74,18 +74,18 @@ def test_a_plan_from_before_another_runs_change_is_refused(formed: Host) -> None
 def test_another_runs_change_is_noticed_after_the_clock_was_set_back(formed: Host) -> None:
     wanted = dataclasses.replace(request_for(formed, "3.6.16"), last_change=90_000.0)
     note_change(formed.files.config_dir, "start (is down)", 90_000.0)
-    note_change(formed.files.config_dir, "restart (runs with different settings)", 1001.0)
-    with pytest.raises(Refused, match="Another run has changed etcd since the plan was made: restart"):
+    note_change(formed.files.config_dir, "restart: ETCD_CORS", 1001.0)
+    with pytest.raises(Refused, match="ETCD_CORS"):
         update(formed, wanted)
     assert update(formed, dataclasses.replace(wanted, last_change=1001.0)).changed
 
 
-def test_a_run_accepts_what_it_has_done_itself(formed: Host) -> None:
+def test_own_changes_do_not_make_the_plan_outdated(formed: Host) -> None:
     """It has removed another member through this host, and noted that here."""
     wanted = dataclasses.replace(request_for(formed, "3.6.16"), last_change=1000.0, run="a1")
     note_change(formed.files.config_dir, "remove member infra4", 1001.0, "b2")
     note_change(formed.files.config_dir, "remove member infra5", 1002.0, "a1")
-    with pytest.raises(Refused, match="Another run has changed etcd since the plan was made: remove member infra4"):
+    with pytest.raises(Refused, match="infra4"):
         update(formed, wanted)
     update(formed, dataclasses.replace(wanted, last_change=1001.0))
     assert formed.calls == ["restart"]
@@ -95,7 +95,7 @@ def test_a_run_accepts_what_it_has_done_itself(formed: Host) -> None:
 def test_lost_data_is_refused(formed: Host, state: str) -> None:
     formed.process = None
     formed.data_state = state
-    with pytest.raises(Refused, match="its data is lost or not mounted"):
+    with pytest.raises(Refused, match=f"{formed.root}/data"):
         update(formed, request_for(formed, action="start"))
     assert formed.calls == []
 
@@ -112,7 +112,7 @@ def test_lost_data_is_refused(formed: Host, state: str) -> None:
     )
 
 
-def test_a_server_that_has_stopped_since_the_plan(formed: Host) -> None:
+def test_remedy_for_a_server_that_has_stopped_since_the_plan(formed: Host) -> None:
     formed.process = None
     tried(
         "module_utils/_rollout/update.py",
@@ -123,19 +123,16 @@ def test_a_server_that_has_stopped_since_the_plan(formed: Host) -> None:
 
 
 @pytest.mark.parametrize("down", [False, True])
-@pytest.mark.parametrize(
-    ("reported_version", "match"),
-    [("3.7.3", r"contains etcd 3\.7\.3, not 3\.6\.16"), ("", "does not report its version")],
-)
-def test_program_of_another_version_is_never_started(
-    formed: Host, reported_version: str, match: str, down: bool
-) -> None:
+@pytest.mark.parametrize("reported_version", ["3.7.3", ""])
+def test_binary_of_another_version_is_never_started(formed: Host, reported_version: str, down: bool) -> None:
     formed.reported_version = reported_version
     (Path(formed.release("3.6.16")) / "etcd").touch()
     if down:
         formed.process = None
-    with pytest.raises(Refused, match=match):
+    with pytest.raises(Refused, match=formed.release("3.6.16")) as caught:
         update(formed, request_for(formed, "3.6.16", **({"action": "start", "wait_for_quorum": False} if down else {})))
+    assert reported_version in caught.value.message
+    assert ("etcd_version" in caught.value.remedy) is bool(reported_version)
     assert formed.calls == []
 
 
@@ -156,24 +153,18 @@ class Images(ReleaseBinaries):
         return f"{release}/etcd"
 
 
-@pytest.mark.parametrize(
-    ("reported_version", "match"),
-    [
-        ("3.7.3", r"mirror/etcd:v3\.6\.16 contains etcd 3\.7\.3, not 3\.6\.16\."),
-        ("", r"The etcd in mirror/etcd:v3\.6\.16 does not report its version"),
-    ],
-)
-def test_image_of_another_version_is_never_started(formed: Host, reported_version: str, match: str) -> None:
+@pytest.mark.parametrize("reported_version", ["3.7.3", ""])
+def test_image_of_another_version_is_never_started(formed: Host, reported_version: str) -> None:
     image = "mirror/etcd:v3.6.16"
     formed.programs = Images({image: reported_version})
-    with pytest.raises(Refused, match=match):
+    with pytest.raises(Refused, match=f"{image}.*{reported_version}"):
         update(formed, request_for(formed, "3.6.16", release=image))
     assert formed.calls == []
     formed.programs = Images({})
     assert check(formed, request_for(formed, "3.6.16", release=image)).changed, "check mode does not pull images"
 
 
-def test_a_program_that_is_not_the_desired_one(formed: Host) -> None:
+def test_remedies_for_a_wrong_binary(formed: Host) -> None:
     place = formed.release("3.6.16")
     (Path(place) / "etcd").touch()
     reported = formed.reported_version = "3.6.14"
@@ -208,7 +199,7 @@ def test_conflicting_drop_in_is_refused(formed: Host, down: bool) -> None:
     assert not update(formed, request_for(formed)).changed
     formed.process = None if down else formed.process
     request = request_for(formed, settings={"ETCD_X": "1"})
-    with pytest.raises(Refused, match=r"etcd would not start with the desired settings: /x\.conf has ETCD_Y\."):
+    with pytest.raises(Refused, match=r"/x\.conf \w+ ETCD_Y"):
         update(formed, request)
     assert not formed.calls
     assert "ETCD_X" not in (formed.files.read("etcd.env") or "")
@@ -231,7 +222,7 @@ OTHER = Listener("0.0.0.0", 2379, 8, "etcd", "old.service")
 def test_port_conflict_is_refused_before_first_start(host: Host) -> None:
     host.data_state = "absent"
     host.listeners = (OTHER,)
-    with pytest.raises(Refused, match=r"^etcd cannot start: port 2379 is in use by process 8 \(etcd, old.service\)"):
+    with pytest.raises(Refused, match=r"2379.* 8 .*old\.service"):
         update(host, first_start(host))
     assert host.calls == []
     assert host.files.read("bootstrap.env") is None
@@ -258,6 +249,6 @@ def test_port_conflict_is_refused_before_restart(formed: Host) -> None:
     formed.listeners = (OTHER, dataclasses.replace(OTHER, port=12379))
     update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     assert formed.calls == ["restart"], "a port on which the server already listens is its own"
-    with pytest.raises(Refused, match="port 12379 is in use"):
+    with pytest.raises(Refused, match="12379"):
         update(formed, request_for(formed, settings={"ETCD_LISTEN_CLIENT_URLS": "http://127.0.0.1:12379"}))
     assert formed.calls == []

@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A member's turn moves its data. Its server adds to the log at each start."""
+"""Test updates that move a member's data. The fake server appends to its WAL at each start."""
 
 from __future__ import annotations
 
 import dataclasses
+import errno
 import os
 import shutil
 import typing as t
@@ -14,7 +15,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
+    QuorumError,
+    Refused,
+    ServerFailed,
+    ServiceError,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData, Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
@@ -29,6 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     Host,
     Killed,
     check,
+    expect_rollback,
     request_for,
     running,
     update,
@@ -81,7 +88,7 @@ def moved(host: Host, data: str, wal: str = "", **settings: str) -> UpdateReques
     return request_for(host, settings={**places, **settings}, data_dir=places["ETCD_DATA_DIR"])
 
 
-def test_the_log_moves_and_comes_back(member: Member) -> None:
+def test_wal_moves_to_its_own_directory_and_back(member: Member) -> None:
     request = moved(member, "data", "ssd/wal")
     foretold = check(member, request).actions
     done = update(member, request).actions
@@ -117,7 +124,9 @@ def step_at_files(member: Member, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize(("data", "wal", "pace"), [("data", "ssd/wal", 1), ("ssd", "", 3)])
-def test_killed_anywhere(member: Member, monkeypatch: pytest.MonkeyPatch, data: str, wal: str, pace: int) -> None:
+def test_move_killed_anywhere_is_completed_by_the_next_run(
+    member: Member, monkeypatch: pytest.MonkeyPatch, data: str, wal: str, pace: int
+) -> None:
     """The server may start by itself before the next run, as after a boot."""
     step_at_files(member, monkeypatch)
     there, here = moved(member, data, wal), moved(member, "data")
@@ -150,16 +159,16 @@ def test_the_data_comes_back_if_the_server_does_not_become_healthy(member: Membe
 def test_an_obstacle_is_found_before_the_server_stops(member: Member) -> None:
     (member.root / "ssd" / "wal").mkdir(parents=True)
     (member.root / "ssd" / "wal" / "mine").touch()
-    with pytest.raises(Refused, match="mine is already there"):
+    with pytest.raises(Refused, match="mine"):
         update(member, moved(member, "data", "ssd/wal"))
     assert member.calls == []
 
 
-def test_a_copy_that_fails(member: Member, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_server_keeps_its_directories_if_the_copy_fails(member: Member, monkeypatch: pytest.MonkeyPatch) -> None:
     """The server runs on with its former settings."""
     with monkeypatch.context() as patch:
         patch.setattr(relocation, "_mirror", lambda *_arguments: os.stat("/none"))
-        with pytest.raises(Exception, match="No such file"):
+        with pytest.raises(QuorumError, match=os.strerror(errno.ENOENT)):
             update(member, moved(member, "data", "ssd/wal"))
     assert "ETCD_WAL_DIR" not in running(member).environment
     update(member, moved(member, "data", "ssd/wal"))
@@ -195,14 +204,14 @@ def test_an_adoption_moves_the_data(unmanaged: Member) -> None:
     assert not update(unmanaged, moved(unmanaged, "ssd")).changed
     if unmanaged.keeper is not None:
         mark = unmanaged.root / VOLUME / "member" / "snap"
-        assert f"has moved to {unmanaged.root}/ssd" in mark.read_text(), "a former container makes no new member"
+        assert f"{unmanaged.root}/ssd" in mark.read_text(), "a former container makes no new member"
     shutil.rmtree(unmanaged.root / "docker", ignore_errors=True)
     update(unmanaged, moved(unmanaged, "ssd", ETCD_ROUND="2"))
 
 
 def test_an_adoption_that_fails_leaves_the_data_where_it_was(unmanaged: Member) -> None:
     starts = unmanaged.starts
-    with pytest.raises(ServerFailed, match="running and healthy"):
+    with expect_rollback():
         update(unmanaged, moved(unmanaged, "ssd", ETCD_BEHAVE="exit"))
     assert running(unmanaged).environment == THEIRS
     assert len(theirs(unmanaged)) > starts, "what was written meanwhile is there, too"
@@ -212,7 +221,7 @@ def test_an_adoption_that_fails_leaves_the_data_where_it_was(unmanaged: Member) 
 def test_data_that_cannot_move_stays_in_service(unmanaged: Member, monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as patch:
         patch.setattr(relocation, "_mirror", lambda *_arguments: os.stat("/none"))
-        with pytest.raises(Exception, match="No such file"):
+        with pytest.raises(QuorumError, match=os.strerror(errno.ENOENT)):
             update(unmanaged, moved(unmanaged, "ssd"))
     assert running(unmanaged).environment == THEIRS
     assert theirs(unmanaged)
@@ -255,14 +264,14 @@ def test_the_data_comes_back_if_the_former_container_is_gone(
         raise ServiceError("No such container: kv.")
 
     monkeypatch.setattr(FakeKeepers, "restore", restore)
-    with pytest.raises(ServerFailed, match="It runs as before"):
+    with pytest.raises(ServerFailed, match="kv"):
         Unadoption(unmanaged.context()).run()
     assert running(unmanaged).environment["ETCD_DATA_DIR"] == f"{unmanaged.root}/ssd"
     assert not update(unmanaged, moved(unmanaged, "ssd")).changed
 
 
 @pytest.mark.long
-def test_a_return_that_is_killed_anywhere_is_continued_by_either_kind(
+def test_unadoption_killed_anywhere_can_be_continued_or_reversed(
     unmanaged: Member, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     step_at_files(unmanaged, monkeypatch)
@@ -289,7 +298,7 @@ def test_the_version_is_known_once_the_former_server_was_stopped(unmanaged: Memb
     assert unmanaged.files.observed().release == unmanaged.release("3.6.14")
 
 
-def test_a_directory_with_something_else(member: Member) -> None:
+def test_remedy_for_a_target_directory_with_other_files(member: Member) -> None:
     other = member.root / "new" / "mine.txt"
     other.parent.mkdir()
     other.touch()

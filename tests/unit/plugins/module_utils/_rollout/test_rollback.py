@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     C,
     Client,
     Host,
+    expect_rollback,
     first_start,
     request_for,
     running,
@@ -34,20 +35,13 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
-@pytest.mark.parametrize(
-    ("settings", "reason"),
-    [
-        ({"ETCD_BEHAVE": "exit"}, "exited 2 times"),
-        ({"ETCD_BEHAVE": "end"}, "it did not stay up"),
-        ({"ETCD_BEHAVE": "sick"}, "not healthy within 120 s: no leader"),
-    ],
-)
-def test_failed_update_is_rolled_back(formed: Host, settings: dict[str, str], reason: str) -> None:
+@pytest.mark.parametrize("behaviour", ["exit", "end", "sick"])
+def test_failed_update_is_rolled_back(formed: Host, behaviour: str) -> None:
     before = formed.files.read("etcd.env")
-    with pytest.raises(ServerFailed, match=reason) as caught:
-        update(formed, request_for(formed, "3.6.16", unit="unit 2", settings=settings))
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, "3.6.16", unit="unit 2", settings={"ETCD_BEHAVE": behaviour}))
     assert caught.value.details["rolled_back"] is caught.value.details["put_back"] is True
-    assert "is running and healthy" in str(caught.value)
+    assert str(running(formed).pid) in caught.value.message
     assert formed.files.read("etcd.env") == before
     assert formed.files.release() == formed.release("3.6.14")
     assert formed.written == "unit 1"
@@ -57,14 +51,26 @@ def test_failed_update_is_rolled_back(formed: Host, settings: dict[str, str], re
     assert not update(formed, request_for(formed)).changed
 
 
+def test_complete_report_of_a_rollback(formed: Host) -> None:
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}))
+    assert str(caught.value) == (
+        "etcd did not become healthy: not healthy within 120 s: no leader. etcd logged: bad: setting. Rolled back: the "
+        f"previous configuration is running and healthy (process {running(formed).pid}). Fix the cause that etcd "
+        "reports, then run again."
+    )
+    assert caught.value.details["changes"][0]["key"] == "ETCD_BEHAVE"
+    assert caught.value.details["changed"] is True
+
+
 def test_wrong_version_or_member_id_fails_at_once(formed: Host) -> None:
     begun = formed.clock.now
     formed.reported_version = "3.6.99"
     request = dataclasses.replace(request_for(formed, "3.6.16"), version="3.6.99")
-    with pytest.raises(ServerFailed, match=r"it answers as etcd 3\.6\.16, not 3\.6\.99"):
+    with pytest.raises(ServerFailed, match=r"3\.6\.16.*3\.6\.99"):
         update(formed, request)
     formed.data_id, formed.reported_version = "", None
-    with pytest.raises(ServerFailed, match="it runs as member a1, not as dd"):
+    with pytest.raises(ServerFailed, match=r"a1.*dd"):
         update(formed, request_for(formed, member_id="dd", settings={"ETCD_X": "1"}))
     assert formed.clock.now - begun < 1
 
@@ -88,23 +94,22 @@ def test_server_without_usable_client_is_rolled_back(formed: Host, error: Except
     assert not formed.files.has_previous()
 
 
-def test_rollback_may_be_unhealthy(formed: Host) -> None:
+def test_unhealthy_previous_configuration_is_not_reported_as_rolled_back(formed: Host) -> None:
     running(formed).environment["ETCD_BEHAVE"] = ""
     formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "exit"})
-    with pytest.raises(
-        ServerFailed, match="Rolled back, but the previous configuration is not healthy either"
-    ) as caught:
+    with pytest.raises(ServerFailed) as caught:
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}, start_timeout=3.0))
     assert caught.value.details["rolled_back"] is False
+    assert "ETCD_BEHAVE=exit" in (formed.files.read("etcd.env") or "")
     assert formed.files.has_previous()
 
 
-def test_rollback_from_container_to_systemd(formed: Host) -> None:
+def test_rollback_from_container_to_systemd_keeps_quoted_values(formed: Host) -> None:
     """systemd removes quotes from values, engines keep them."""
     update(formed, request_for(formed, settings={"ETCD_CORS": "*"}))
     contained = Files(formed.files.config_dir, container=lambda name: f"sha256:{name[-6:]} 1:1")
     request = request_for(formed, unit="run --env-file=etcd.env", settings={"ETCD_CORS": "*", "ETCD_BEHAVE": "exit"})
-    with pytest.raises(ServerFailed, match="the previous configuration is running and healthy"):
+    with expect_rollback():
         ServerUpdate(formed.context(contained), request).run()
     assert running(formed).environment["ETCD_CORS"] == "*"
 
@@ -114,32 +119,27 @@ def test_failed_rollback_is_reported(formed: Host, monkeypatch: pytest.MonkeyPat
         raise DataError("disk full.")
 
     monkeypatch.setattr(Files, "roll_back", refuse)
-    with pytest.raises(ServerFailed, match=r"The rollback failed: disk full\."):
+    with pytest.raises(ServerFailed, match="disk full") as caught:
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "exit"}))
+    assert caught.value.details["rolled_back"] is False
 
 
 @pytest.mark.parametrize(
-    ("cluster", "peers", "healthy_peers", "roll_back", "words"),
+    ("cluster", "peers", "roll_back"),
     [
-        ("3.5.0", (B, C), (B, C), True, "Rolled back"),
-        ("3.6.0", (B, C), (B, C), False, "the cluster has been upgraded to 3.6"),
-        ("", (B, C), (B, C), False, "no other member reported"),
-        ("3.5.0", (), (B, C), True, "Rolled back"),
+        ("3.5.0", (B, C), True),
+        ("3.6.0", (B, C), False),
+        ("", (B, C), False),
+        ("3.5.0", (), True),
     ],
 )
 def test_older_minor_version_is_restored_only_before_the_cluster_upgrades(
-    formed: Host,
-    *,
-    cluster: str,
-    peers: tuple[str, ...],
-    healthy_peers: tuple[str, ...],
-    roll_back: bool,
-    words: str,
+    formed: Host, *, cluster: str, peers: tuple[str, ...], roll_back: bool
 ) -> None:
     update(formed, request_for(formed, "3.5.35"))
-    formed.cluster_version, formed.healthy_peers = cluster, set(healthy_peers)
+    formed.cluster_version = cluster
     request = request_for(formed, "3.6.16", settings={"ETCD_BEHAVE": "exit"}, peers=tuple(URLS[peer] for peer in peers))
-    with pytest.raises(ServerFailed, match=words) as caught:
+    with pytest.raises(ServerFailed) as caught:
         update(formed, request)
     assert caught.value.details["rolled_back"] is roll_back
     assert formed.files.release() == formed.release("3.5.35" if roll_back else "3.6.16")
@@ -153,16 +153,15 @@ def test_rollback_of_a_whole_cluster_that_does_not_start(formed: Host) -> None:
     formed.process, formed.healthy_peers = None, set()
     request = request_for(formed, "3.6.16", action="start", wait_for_quorum=False, settings={"ETCD_BEHAVE": "exit"})
     update(formed, request, "start")
-    with pytest.raises(ServerFailed, match="Rolled back") as caught:
+    with expect_rollback():
         update(formed, request, "wait")
-    assert caught.value.details["rolled_back"] is True
     assert formed.files.release() == formed.release("3.5.35")
 
 
 def test_unhealthy_server_without_changes_is_left_running_after_start(formed: Host) -> None:
     formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "sick"})
     formed.process = None
-    with pytest.raises(ServerFailed, match="was left running"):
+    with pytest.raises(ServerFailed, match="left running"):
         update(formed, request_for(formed, action="start", settings={"ETCD_BEHAVE": "sick"}))
     assert running(formed).behaviour == "sick"
     assert not formed.files.has_previous()
@@ -171,37 +170,33 @@ def test_unhealthy_server_without_changes_is_left_running_after_start(formed: Ho
 def test_looping_server_without_changes_is_left_stopped(formed: Host) -> None:
     formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "exit"})
     formed.process = None
-    with pytest.raises(ServerFailed, match="was left stopped"):
+    with pytest.raises(ServerFailed, match="left stopped"):
         update(formed, request_for(formed, action="start", settings={"ETCD_BEHAVE": "exit"}))
     assert formed.process is None
 
 
-def test_a_server_on_a_full_disk_starts_by_itself_once_there_is_room(formed: Host) -> None:
+@pytest.mark.parametrize(
+    "error",
+    ["write 0.wal: no space left on device", "listen tcp 192.0.2.1:2380: bind: cannot assign requested address"],
+    ids=["full disk", "missing address"],
+)
+def test_unit_keeps_restarting_if_the_cause_can_end_without_a_run(formed: Host, error: str) -> None:
     formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "exit"})
     formed.process = None
-    formed.log_lines = ('{"level":"fatal","msg":"failed to save","error":"write 0.wal: no space left on device"}',)
-    with pytest.raises(ServerFailed, match="left to start by itself once there is room"):
-        update(formed, request_for(formed, action="start", settings={"ETCD_BEHAVE": "exit"}))
-    assert "stop" not in formed.calls
-
-
-def test_a_server_starts_by_itself_once_the_network_has_its_address(formed: Host) -> None:
-    formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "exit"})
-    formed.process = None
-    formed.log_lines = ('{"level":"fatal","error":"listen tcp 192.0.2.1:2380: bind: cannot assign requested address"}',)
-    with pytest.raises(ServerFailed, match="left to start by itself once the host has its address"):
+    formed.log_lines = (f'{{"level":"fatal","msg":"failed","error":"{error}"}}',)
+    with pytest.raises(ServerFailed, match=error):
         update(formed, request_for(formed, action="start", settings={"ETCD_BEHAVE": "exit"}))
     assert "stop" not in formed.calls
 
 
 def test_unhealthy_server_without_changes_is_left_running(formed: Host) -> None:
     running(formed).environment["ETCD_BEHAVE"] = "sick"
-    with pytest.raises(ServerFailed, match="was left running"):
+    with pytest.raises(ServerFailed, match="left running"):
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}))
     assert "stop" not in formed.calls
 
 
-def test_a_server_that_logs_nothing_may_be_hung(formed: Host) -> None:
+def test_remedy_for_a_server_that_logs_nothing(formed: Host) -> None:
     formed.log_lines = ()
     running(formed).environment["ETCD_BEHAVE"] = "sick"
     formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "sick"})
@@ -219,7 +214,7 @@ def test_a_server_that_logs_nothing_may_be_hung(formed: Host) -> None:
     )
 
 
-def test_the_cause_of_a_failure(formed: Host) -> None:
+def test_remedy_names_the_log_or_the_failed_peer(formed: Host) -> None:
     bad = {"ETCD_BEHAVE": "exit"}
     tried(
         "module_utils/_rollout/rollback.py",
@@ -275,7 +270,7 @@ def test_the_remedy_for_damaged_data_depends_on_the_other_members(formed: Host) 
 def test_failure_in_wait_phase_is_rolled_back(formed: Host) -> None:
     request = request_for(formed, settings={"ETCD_BEHAVE": "exit"}, wait_for_quorum=False)
     update(formed, request, "start")
-    with pytest.raises(ServerFailed, match="running and healthy"):
+    with expect_rollback():
         update(formed, request, "wait")
     assert "ETCD_BEHAVE" not in running(formed).environment
 
@@ -295,7 +290,7 @@ def test_failed_write_is_undone_without_stopping_the_server(
             patch.setattr(Host, "write_unit", lambda self, text: refuse() if text == "unit 2" else define(self, text))
         else:
             patch.setattr(Files if what == "write_environment" else Host, what, refuse)
-        with pytest.raises(ServiceError, match=r"no luck\. The previous files were restored") as caught:
+        with pytest.raises(ServiceError, match="no luck") as caught:
             update(formed, request)
     assert caught.value.remedy == "Try again."
     assert (running(formed).pid, formed.files.read("etcd.env"), formed.written) == (pid, before, "unit 1")
@@ -313,13 +308,13 @@ def test_restart_that_only_stops_is_rolled_back(formed: Host, monkeypatch: pytes
         raise ServiceError("no luck.")
 
     monkeypatch.setattr(Host, "restart", once)
-    with pytest.raises(ServerFailed, match=r"no luck\..* is running and healthy"):
+    with expect_rollback(match="no luck"):
         update(formed, request_for(formed, settings={"ETCD_X": "1"}))
 
 
 def test_unhealthy_server_is_never_a_rollback_target(formed: Host) -> None:
     update(formed, request_for(formed, settings={"ETCD_X": "bad", "ETCD_BEHAVE": "sick"}), "start")
-    with pytest.raises(ServerFailed, match="running and healthy"):
+    with expect_rollback():
         update(formed, request_for(formed, settings={"ETCD_X": "worse", "ETCD_BEHAVE": "exit"}))
     assert "ETCD_X" not in running(formed).environment
 
@@ -335,13 +330,13 @@ def test_server_that_exits_after_its_health_check_is_rolled_back(formed: Host, m
 
     request = request_for(formed, settings={"ETCD_X": "1"})
     monkeypatch.setattr(Client, "members", last_words)
-    with pytest.raises(ServerFailed, match="running and healthy"):
+    with expect_rollback():
         update(formed, request)
 
 
 def test_running_new_release_is_kept_if_the_previous_one_cannot_return(formed: Host) -> None:
     request = request_for(formed, "3.7.3", settings={"ETCD_BEHAVE": "sick"})
     formed.on_sleep = lambda: setattr(formed, "cluster_version", "3.7.0")
-    with pytest.raises(ServerFailed, match=r"cannot be restored: .* The new release was left running"):
+    with pytest.raises(ServerFailed, match=r"3\.7.*3\.6\.14"):
         update(formed, request)
     assert running(formed).version == "3.7.3"

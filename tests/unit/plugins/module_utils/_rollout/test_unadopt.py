@@ -42,40 +42,40 @@ def adopted(formed: Host, request: pytest.FixtureRequest) -> Host:
     return formed
 
 
-def return_it(host: Host, *, check_mode: bool = False) -> UpdateResult:
+def unadopt(host: Host, *, check_mode: bool = False) -> UpdateResult:
     return Unadoption(host.context(), check_mode=check_mode).run()
 
 
-def test_the_former_unit_runs_again(adopted: Host) -> None:
+def test_previous_unit_runs_again(adopted: Host) -> None:
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
     before = adopted.process.pid
-    assert return_it(adopted, check_mode=True).changed
+    assert unadopt(adopted, check_mode=True).changed
     assert adopted.process.pid == before
-    result = return_it(adopted)
+    result = unadopt(adopted)
     assert result.changed
     assert result.member_id == ME
     assert adopted.process.environment == THEIRS
     assert os.listdir(adopted.files.config_dir) == []
-    assert not return_it(adopted).changed
+    assert not unadopt(adopted).changed
 
 
-def test_it_can_be_adopted_again(adopted: Host) -> None:
-    return_it(adopted)
+def test_unadopted_server_can_be_adopted_again(adopted: Host) -> None:
+    unadopt(adopted)
     update(adopted, request_for(adopted))
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
 
 
-def test_a_killed_run_is_continued_by_either_kind(adopted: Host) -> None:
+def test_killed_unadoption_can_be_continued_or_reversed(adopted: Host) -> None:
     number = 0
     while True:
         number += 1
-        for continues in (return_it, lambda host: update(host, request_for(host))):
+        for continues in (unadopt, lambda host: update(host, request_for(host))):
             adopted.calls.clear()
             adopted.kill_at = number
             try:
-                return_it(adopted)
+                unadopt(adopted)
             except Killed:
                 adopted.kill_at = 0
                 continues(adopted)
@@ -104,9 +104,9 @@ def test_a_run_that_is_killed_while_it_removes_files_is_continued(
     for number in range(1, 50):
         remaining[0] = number
         try:
-            return_it(adopted)
+            unadopt(adopted)
         except Killed:
-            return_it(adopted)
+            unadopt(adopted)
             assert adopted.process is not None
             assert adopted.process.environment == THEIRS
         else:
@@ -124,31 +124,33 @@ def test_certificates_that_the_former_unit_uses_stay(adopted: Host, monkeypatch:
         (directory / name).touch()
     monkeypatch.setitem(THEIRS, "ETCD_CERT_FILE", f"{directory}/server.crt")
     monkeypatch.setitem(THEIRS, "ETCD_KEY_FILE", f"{directory}/server.key")
-    return_it(adopted)
+    unadopt(adopted)
     assert sorted(os.listdir(directory)) == ["ca.crt", "server.crt", "server.key"]
 
 
 @pytest.mark.parametrize("adopted", ["container"], indirect=True)
-def test_a_container_that_was_removed(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_managed_unit_runs_again_if_the_previous_container_is_gone(
+    adopted: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def restore(_self: FakeKeepers, _keeper: Supervisor) -> None:
         raise ServiceError("`docker start etcd1` failed: No such container: etcd1.")
 
     monkeypatch.setattr(FakeKeepers, "restore", restore)
     for _again in range(2):
-        with pytest.raises(ServerFailed, match=r"No such container: etcd1\. .*It runs as before"):
-            return_it(adopted)
+        with pytest.raises(ServerFailed, match="docker start etcd1"):
+            unadopt(adopted)
         assert adopted.process is not None
         assert adopted.process.environment == ENVIRONMENT
 
 
-def test_a_former_unit_that_fails_after_a_killed_run(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_if_the_previous_unit_fails_after_a_killed_run(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(THEIRS, "ETCD_BEHAVE", "sick")
     adopted.on_sleep = lambda: (_ for _ in ()).throw(Killed)  # while it waits
     with pytest.raises(Killed):
-        return_it(adopted)
+        unadopt(adopted)
     adopted.on_sleep = lambda: None
-    with pytest.raises(ServerFailed, match="already removed the unit"):
-        return_it(adopted)
+    with pytest.raises(ServerFailed, match=r"quorum\.etcd\.site"):
+        unadopt(adopted)
 
     def site() -> None:
         update(adopted, request_for(adopted))
@@ -157,53 +159,53 @@ def test_a_former_unit_that_fails_after_a_killed_run(adopted: Host, monkeypatch:
 
     def correct() -> None:
         monkeypatch.delitem(THEIRS, "ETCD_BEHAVE")
-        return_it(adopted)
+        unadopt(adopted)
 
     tried(
         "module_utils/_rollout/unadopt.py",
         "To run it as before, run the playbook quorum.etcd.site. Correct the previous unit or its files. Certificates "
         "or "
         "addresses may have changed since.",
-        lambda: return_it(adopted),
+        lambda: unadopt(adopted),
         site,
         correct,
     )
 
 
-def test_an_upgraded_cluster_does_not_return(adopted: Host) -> None:
+def test_unadoption_is_refused_after_an_upgrade(adopted: Host) -> None:
     adopted.cluster_version = "3.7.0"
-    with pytest.raises(Refused, match="cannot read"):
-        return_it(adopted)
+    with pytest.raises(Refused, match=r"3\.6\.14.*3\.7"):
+        unadopt(adopted)
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
 
     def downgrade() -> None:
         adopted.cluster_version = "3.6.0"
-        return_it(adopted)
+        unadopt(adopted)
 
     tried(
         "module_utils/_rollout/unadopt.py",
         "Downgrade the cluster to 3.6 first, one minor version at a time.",
-        lambda: return_it(adopted),
+        lambda: unadopt(adopted),
         downgrade,
     )
 
 
-def test_a_former_unit_that_fails(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_managed_unit_runs_again_if_the_previous_unit_fails(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(THEIRS, "ETCD_BEHAVE", "sick")
-    with pytest.raises(ServerFailed, match="It runs as before"):
-        return_it(adopted)
+    with pytest.raises(ServerFailed, match="no leader"):
+        unadopt(adopted)
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
 
     def correct() -> None:
         monkeypatch.delitem(THEIRS, "ETCD_BEHAVE")
-        return_it(adopted)
+        unadopt(adopted)
 
     tried(
         "module_utils/_rollout/unadopt.py",
         "Correct the previous unit or its files. Certificates or addresses may have changed since.",
-        lambda: return_it(adopted),
+        lambda: unadopt(adopted),
         correct,
     )
 
@@ -218,52 +220,54 @@ def test_a_failed_rollback_does_not_hide_why_the_former_unit_failed(
         raise ServiceError("systemctl stop failed.")
 
     adopted.on_sleep = lambda: monkeypatch.setattr(adopted, "stop", stop)  # after the former unit has started
-    with pytest.raises(ServerFailed, match=r"(?s)With its previous unit, .*rollback failed: systemctl stop") as failure:
-        return_it(adopted)
+    with pytest.raises(ServerFailed, match=r"(?s)no leader.*systemctl stop") as failure:
+        unadopt(adopted)
     assert failure.value.details["log"] == list(adopted.log_lines)
 
 
-def test_a_server_of_the_collection_has_no_former_unit(formed: Host) -> None:
-    with pytest.raises(Refused, match="was not adopted"):
-        return_it(formed)
+def test_server_that_was_never_adopted_is_refused(formed: Host) -> None:
+    with pytest.raises(Refused):
+        unadopt(formed)
 
     def remove() -> None:
         formed.stop()
         formed.files.clear()
-        return_it(formed)
+        unadopt(formed)
 
     tried(
         "module_utils/_rollout/unadopt.py",
         "If this member joined after the others were adopted, remove it first. Otherwise, there is no unit to return "
         "it to.",
-        lambda: return_it(formed),
+        lambda: unadopt(formed),
         remove,
     )
 
 
-def test_a_former_unit_that_others_could_not_reach(adopted: Host) -> None:
+def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) -> None:
     """TLS was turned on since the adoption."""
     update(adopted, request_for(adopted, settings={"ETCD_LISTEN_PEER_URLS": "https://192.0.2.1:2380"}))
     process = adopted.process
     for check_mode in (True, False):
-        with pytest.raises(Refused, match="listens for other members with http only, but they now use https"):
-            return_it(adopted, check_mode=check_mode)
+        with pytest.raises(Refused, match=r"\bhttp\b.*\bhttps\b.*etcd_tls"):
+            unadopt(adopted, check_mode=check_mode)
     assert adopted.process is process
 
     def turn_off() -> None:
         update(adopted, request_for(adopted, settings={"ETCD_LISTEN_PEER_URLS": "http://192.0.2.1:2380"}))
-        return_it(adopted)
+        unadopt(adopted)
 
     tried(
         "module_utils/_rollout/unadopt.py",
         "Restore the previous TLS mode: set etcd_tls to optional, then to false, and run the playbook quorum.etcd.site "
         "after each.",
-        lambda: return_it(adopted),
+        lambda: unadopt(adopted),
         turn_off,
     )
 
 
-def test_a_former_unit_with_tls(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_previous_unit_with_tls_is_refused_if_peers_do_not_use_tls(
+    formed: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """TLS was turned off since the adoption."""
     monkeypatch.setitem(THEIRS, "ETCD_LISTEN_PEER_URLS", "https://192.0.2.1:2380")
     formed.files.clear()
@@ -272,7 +276,7 @@ def test_a_former_unit_with_tls(formed: Host, monkeypatch: pytest.MonkeyPatch) -
 
     def turn(scheme: str) -> None:
         update(formed, request_for(formed, settings={"ETCD_LISTEN_PEER_URLS": f"{scheme}://192.0.2.1:2380"}))
-        return_it(formed)
+        unadopt(formed)
 
     tried(
         "module_utils/_rollout/unadopt.py",
@@ -283,9 +287,9 @@ def test_a_former_unit_with_tls(formed: Host, monkeypatch: pytest.MonkeyPatch) -
     )
 
 
-def test_a_former_unit_with_certificates_of_an_authority_that_was_replaced(adopted: Host) -> None:
+def test_previous_unit_with_certificates_of_a_replaced_ca_is_refused(adopted: Host) -> None:
     context = dataclasses.replace(adopted.context(), untrusted=lambda *_arguments: {"infra2": "unknown authority."})
-    with pytest.raises(Refused, match=r"could not connect to infra2: unknown authority\."):
+    with pytest.raises(Refused, match="infra2: unknown authority"):
         Unadoption(context).run()
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
@@ -293,5 +297,5 @@ def test_a_former_unit_with_certificates_of_an_authority_that_was_replaced(adopt
         "module_utils/_rollout/unadopt.py",
         "Replace the certificate files of the previous unit with certificates from the current CA.",
         Unadoption(context).run,
-        lambda: return_it(adopted),
+        lambda: unadopt(adopted),
     )

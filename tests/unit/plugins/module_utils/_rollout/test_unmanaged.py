@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
@@ -17,6 +16,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     THEIRS,
     Host,
     Killed,
+    expect_rollback,
     request_for,
     running,
     update,
@@ -47,9 +47,8 @@ def test_adopt_unmanaged_server(unmanaged: Host) -> None:
 @pytest.mark.parametrize("behaviour", ["exit", "end", "sick"])
 def test_failed_adoption_restores_the_unmanaged_unit(unmanaged: Host, behaviour: str) -> None:
     unit = unmanaged.written
-    with pytest.raises(ServerFailed, match="running and healthy") as caught:
+    with expect_rollback():
         update(unmanaged, request_for(unmanaged, settings={"ETCD_BEHAVE": behaviour}))
-    assert caught.value.details["rolled_back"] is True
     assert unmanaged.written == unmanaged.loaded == unit
     assert unmanaged.process is not None
     assert unmanaged.process.environment == THEIRS
@@ -58,7 +57,7 @@ def test_failed_adoption_restores_the_unmanaged_unit(unmanaged: Host, behaviour:
 
 def test_rolled_back_unmanaged_server_is_checked_at_its_own_address(unmanaged: Host) -> None:
     moved = {"ETCD_LISTEN_CLIENT_URLS": "https://192.0.2.1:9", "ETCD_BEHAVE": "exit"}
-    with pytest.raises(ServerFailed, match="running and healthy"):
+    with expect_rollback():
         update(unmanaged, request_for(unmanaged, settings=moved))
 
 
@@ -72,7 +71,7 @@ def test_killed_adoption_can_still_be_rolled_back(unmanaged: Host, tmp_path: Pat
             update(unmanaged, request_for(unmanaged, settings={"ETCD_ROUND": str(number)}))
         except Killed:
             unmanaged.kill_at = 0
-            with pytest.raises(ServerFailed, match="running and healthy"):
+            with expect_rollback():
                 update(unmanaged, request_for(unmanaged, settings={"ETCD_BEHAVE": "exit"}))
             assert unmanaged.written == unit
             assert unmanaged.process is not None
@@ -82,7 +81,7 @@ def test_killed_adoption_can_still_be_rolled_back(unmanaged: Host, tmp_path: Pat
     assert number > 3
 
 
-def test_what_ran_a_server_before_it_was_stopped_is_noted(formed: Host) -> None:
+def test_adoption_of_a_stopped_server_saves_its_unit_or_supervisor(formed: Host) -> None:
     """A container may start it again at any time, as when it fails and has a restart policy."""
     for unit, keeper in (("theirs", None), (None, Supervisor("docker", "etcd1", restarts="always"))):
         formed.files.clear()
@@ -96,11 +95,11 @@ def test_what_ran_a_server_before_it_was_stopped_is_noted(formed: Host) -> None:
         assert (former.unit, former.keeper) == (unit, keeper)
 
 
-def test_a_pod_that_is_back_beside_the_server_is_stopped(formed: Host) -> None:
+def test_static_pod_that_has_returned_is_retired_without_a_restart(formed: Host) -> None:
     """kubeadm has written its manifest again."""
     formed.idle_keeper = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
     before = running(formed).pid
     result = update(formed, request_for(formed, action="sync_files"))
     assert formed.calls == ["retire"]
-    assert result.actions == ["let kubelet (/etc/kubernetes/manifests/etcd.yaml) stop its server for good"]
+    assert "/etc/kubernetes/manifests/etcd.yaml" in result.actions[0]
     assert running(formed).pid == before

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
 def test_upgrade_needs_cluster_at_previous_minor_version(formed: Host) -> None:
     formed.cluster_version = "3.5.0"
     pid = running(formed).pid
-    with pytest.raises(Refused, match=r"needs cluster version 3\.6"):
+    with pytest.raises(Refused, match=r"3\.7\.3.*3\.6.*3\.5"):
         update(formed, request_for(formed, "3.7.3", gate_timeout=5))
     assert running(formed).pid == pid
     assert not formed.files.has_previous()
@@ -30,7 +30,7 @@ def test_upgrade_needs_cluster_at_previous_minor_version(formed: Host) -> None:
 
 def test_downgrade_once_the_cluster_is_ready(formed: Host) -> None:
     result = update(formed, request_for(formed, "3.5.35", downgrade="3.5"))
-    assert "enable the downgrade to 3.5" in result.actions
+    assert result.actions[0].endswith(" 3.5")
     assert formed.calls.index("ENABLE 3.5") < formed.calls.index("restart")
     assert running(formed).version == "3.5.35"
 
@@ -38,7 +38,7 @@ def test_downgrade_once_the_cluster_is_ready(formed: Host) -> None:
 def test_downgrade_times_out_without_restart(formed: Host) -> None:
     formed.lowers = False
     pid = running(formed).pid
-    with pytest.raises(Refused, match=r"The cluster is not ready for the downgrade to 3\.5"):
+    with pytest.raises(Refused, match=r"3\.5.*3\.6\.0"):
         update(formed, request_for(formed, "3.5.35", downgrade="3.5", gate_timeout=5))
     assert (running(formed).pid, formed.downgrade) == (pid, "")
 
@@ -59,7 +59,7 @@ def test_linked_but_not_started_release_is_still_an_upgrade(formed: Host) -> Non
     """A run was killed between the link and the restart, so that the previous release still runs."""
     formed.cluster_version = "3.5.0"
     formed.files.select_release(formed.release("3.7.3"))
-    with pytest.raises(Refused, match=r"needs cluster version 3\.6"):
+    with pytest.raises(Refused, match=r"3\.7\.3.*3\.6.*3\.5"):
         update(formed, request_for(formed, "3.7.3"))
     assert formed.calls == []
 
@@ -67,13 +67,13 @@ def test_linked_but_not_started_release_is_still_an_upgrade(formed: Host) -> Non
 def test_single_member_reports_the_cluster_version(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Host, "members", lambda _self: (Member(ME, "infra1", (), (URLS[ME],)),))
     formed.cluster_version = "3.5.0"
-    with pytest.raises(Refused, match=r"needs cluster version 3\.6"):
+    with pytest.raises(Refused, match=r"3\.7\.3.*3\.6.*3\.5"):
         update(formed, request_for(formed, "3.7.3", peers=()))
 
 
 def test_stopped_server_is_upgraded_only_once_the_cluster_is_ready(formed: Host) -> None:
     formed.process = None
     formed.cluster_version = "3.5.0"
-    with pytest.raises(Refused, match=r"needs cluster version 3\.6"):
+    with pytest.raises(Refused, match=r"3\.7\.3.*3\.6.*3\.5"):
         update(formed, request_for(formed, "3.7.3", action="start"))
     assert formed.calls == []

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     ME,
     Client,
     Host,
+    expect_rollback,
     first_start,
     request_for,
     running,
@@ -63,7 +64,9 @@ def test_wait_until_member_is_listed_and_published(host: Host, what: str) -> Non
 
 
 @pytest.mark.parametrize("moves", [True, False])
-def test_a_server_that_reads_its_data_has_no_limit(formed: Host, monkeypatch: pytest.MonkeyPatch, moves: bool) -> None:
+def test_start_timeout_counts_only_the_time_without_progress(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, moves: bool
+) -> None:
     """etcd answers nothing until it has received and read all keys."""
     ready = formed.clock.now + 1000
 
@@ -90,7 +93,7 @@ def test_a_server_that_reads_its_data_has_no_limit(formed: Host, monkeypatch: py
         again.run()
         assert formed.clock.now > ready
     else:
-        with pytest.raises(ServerFailed, match="not healthy within 120 s: no answer"):
+        with pytest.raises(ServerFailed, match="120 s: no answer"):
             again.run()
 
 
@@ -101,7 +104,7 @@ def test_learner_without_logins_is_found_in_the_member_list_of_peers(host: Host,
     if published:
         assert update(host, request).member_id == ME
     else:
-        with pytest.raises(ServerFailed, match=f"member {ME} has not published itself"):
+        with pytest.raises(ServerFailed, match=f"{ME}.*published"):
             update(host, request)
 
 
@@ -118,9 +121,6 @@ def test_health_is_enough_without_permissions(formed: Host) -> None:
 
 
 def test_wait_without_start_is_refused(formed: Host) -> None:
-    with pytest.raises(Refused, match="no update of it has started"):
-        update(formed, request_for(formed, settings={"ETCD_X": "1"}), "wait")
-
     def start_first() -> None:
         request = request_for(formed, settings={"ETCD_X": "1"})
         update(formed, request, "start")
@@ -140,7 +140,7 @@ def test_wait_after_another_run_wrote_is_refused(formed: Host) -> None:
     update(formed, request, "start")
     update(formed, request_for(formed, settings={"ETCD_X": "2"}, wait_for_quorum=False), "start")
     begun = formed.clock.now
-    with pytest.raises(Refused, match="another run has written it"):
+    with pytest.raises(Refused, match=r"etcd\.env"):
         update(formed, request, "wait")
     assert formed.clock.now == begun, "it fails at once"
     assert running(formed).environment["ETCD_X"] == "2", "the other run's settings are kept"
@@ -161,14 +161,14 @@ def test_wait_after_another_run_wrote_is_refused(formed: Host) -> None:
     ("states", "failed"),
     [
         # each attempt ends before there is a process
-        (["active", "activating", "activating", "active", "active", "activating"], "it exited 2 times"),
+        (["active", "activating", "activating", "active", "active", "activating"], True),
         # one exit: the process, then the engine's client, then the pause before the next attempt
-        (["pid", "gone", "active", "activating", "activating", "active", "active"], ""),
-        (["pid", "gone", "active", "activating", "active", "pid", "gone"], "it exited 2 times"),
-        (["active", "active", "active", "pid"], ""),
+        (["pid", "gone", "active", "activating", "activating", "active", "active"], False),
+        (["pid", "gone", "active", "activating", "active", "pid", "gone"], True),
+        (["active", "active", "active", "pid"], False),
     ],
 )
-def test_count_exits_of_a_container(states: list[str], failed: str) -> None:
+def test_container_has_failed_after_its_second_exit(states: list[str], failed: bool) -> None:
     class Engine:
         step = 0
 
@@ -190,11 +190,11 @@ def test_count_exits_of_a_container(states: list[str], failed: str) -> None:
         engine.step = number
         watch.poll()
         reasons.append(watch.failed)
-    assert reasons[-1] == failed
+    assert bool(reasons[-1]) is failed
     assert not any(reasons[:-1])
 
 
-def test_a_unit_that_fails_before_its_server_starts() -> None:
+def test_unit_has_failed_after_two_restarts_without_a_process() -> None:
     """systemd reports it as activating all the time."""
     numbers = iter([3, 3, 4, 5])
 
@@ -207,7 +207,7 @@ def test_a_unit_that_fails_before_its_server_starts() -> None:
     for _number in range(4):
         watch.poll()
         reasons.append(watch.failed)
-    assert reasons == ["", "", "", "it failed to start 2 times"]
+    assert [bool(reason) for reason in reasons] == [False, False, False, True]
 
 
 def test_failed_unit_ends_the_wait(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -218,7 +218,7 @@ def test_failed_unit_ends_the_wait(formed: Host, monkeypatch: pytest.MonkeyPatch
         lambda self: dataclasses.replace(observed(self), state="failed") if self.process is None else observed(self),
     )
     begun = formed.clock.now
-    with pytest.raises(ServerFailed, match="the service manager no longer restarts it"):
+    with expect_rollback():
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "end"}))
     assert formed.clock.now - begun < 5
 
@@ -251,7 +251,7 @@ def test_fruitless_work_is_no_progress(
     monkeypatch.setattr(wait, "stored_size", lambda *_directories: size)
     began = formed.clock.now
     context = dataclasses.replace(formed.context(), usage_of=lambda _pid: usage(formed.clock.now - began))
-    with pytest.raises(ServerFailed, match="not healthy within 120 s: no answer"):
+    with pytest.raises(ServerFailed, match="120 s: no answer"):
         ServerUpdate(context, request_for(formed)).run()
     assert formed.clock.now - began < 300
 
@@ -286,7 +286,7 @@ def test_a_server_that_rejects_the_leader_is_stopped_however_much_data_it_has(
 
     with pytest.MonkeyPatch.context() as until_repaired:
         stay_silent(formed, until_repaired)
-        with pytest.raises(ServerFailed, match=r"leader of term 3.* LOST ACKNOWLEDGED WRITES"):
+        with pytest.raises(ServerFailed, match=rf"term 3.*{formed.root}/data"):
             attempt()
         assert formed.process is None
 

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import KeyValue, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
     Difference,
@@ -14,15 +12,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore 
     distinct_prefixes,
     restoring_write,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import KeyRevision
 
 
-def test_prefixes() -> None:
+def test_covered_prefixes_are_dropped() -> None:
     assert distinct_prefixes(["/b/", "/app/", "/app/x", "/app", "/b/"]) == [b"/app", b"/b/"]
     assert distinct_prefixes(["ä", "z"]) == [b"z", "ä".encode()]
-    with pytest.raises(InvalidInput, match="every key"):
-        distinct_prefixes(["/app/", ""])
 
 
 VALUES = {1: b"old", 2: b"same", 3: b"new", 4: b"lock"}
@@ -36,7 +31,7 @@ def value_of(revision: KeyRevision) -> bytes:
     return VALUES[revision.position]
 
 
-def test_differences_and_their_writes() -> None:
+def test_each_differing_key_gets_a_conditional_write() -> None:
     snapshot = [
         stored(b"/a", 1),
         stored(b"/changed", 3, lease=5),

@@ -53,7 +53,7 @@ def content(cluster: FakeCluster) -> dict[bytes, bytes]:
     return {key: entry[0] for key, entry in cluster.keys.items()}
 
 
-def test_created_changed_and_deleted(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+def test_keys_are_created_reset_and_deleted_as_the_options_say(cluster: FakeCluster, snapshot: StoredKeys) -> None:
     snapshot.put(b"/app/lock", b"me", lease=5)
     snapshot.delete(b"/app/9")
     client = cluster.client("n1")
@@ -85,7 +85,7 @@ def test_created_changed_and_deleted(cluster: FakeCluster, snapshot: StoredKeys)
     assert format_restored(again, check_mode=False) == "no key has to be changed"
 
 
-def test_what_others_change_meanwhile_is_left(
+def test_keys_that_other_clients_change_meanwhile_are_skipped(
     cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster.client("n1").put(b"/app/4", b"present")
@@ -131,7 +131,7 @@ def test_a_lost_answer_is_no_conflict(cluster: FakeCluster, snapshot: StoredKeys
     assert (restored.created.count, restored.conflicts.count) == (10, 0)
 
 
-def test_lower_limits_of_the_cluster(
+def test_transactions_are_split_to_fit_lower_limits_of_the_cluster(
     cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster.max_txn_ops = 3
@@ -148,7 +148,9 @@ def test_lower_limits_of_the_cluster(
     assert (restored.created.count, restored.oversized.names) == (10, ["/app/large"])
 
 
-def test_a_full_database_ends_it(cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_full_database_ends_the_restore(
+    cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def full(self: Client, writes: t.Sequence[Write], **_options: t.Any) -> int | None:
         raise NoSpace("full", reason="etcdserver: mvcc: database space exceeded")
 
@@ -157,7 +159,7 @@ def test_a_full_database_ends_it(cluster: FakeCluster, snapshot: StoredKeys, mon
         restore(cluster, snapshot)
 
 
-def test_an_empty_prefix() -> None:
+def test_remedy_for_an_empty_prefix() -> None:
     tried(
         "module_utils/_cluster/keys/restore.py",
         "Give the prefix that the keys start with.",

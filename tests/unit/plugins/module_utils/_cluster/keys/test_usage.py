@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import random
+import re
 
 import pytest
 from hypothesis import given
@@ -36,7 +37,7 @@ def prefixes_of(sizes: dict[str, int]) -> list[tuple[str, int]]:
     return [(prefix.decode(), usage.size) for prefix, usage in Summary(keys_of(sizes)).prefixes()]
 
 
-def test_prefixes_are_as_long_as_makes_sense() -> None:
+def test_prefix_is_omitted_if_a_longer_prefix_has_most_of_its_space() -> None:
     sizes = {f"/registry/events/default/{number}": 10 for number in range(50)}
     sizes.update({f"/registry/pods/{number % 30}/{number}": 10 for number in range(30)})
     sizes.update({f"/registry/{kind}/x": 3 for kind in "abcdef"})
@@ -72,7 +73,7 @@ def test_many_prefixes_are_forgotten_and_large_ones_are_not() -> None:
     assert len(summary._closed) < 1100
 
 
-def test_history_of_a_database() -> None:
+def test_old_revisions_count_as_history() -> None:
     database = StoredKeys()
     for number in range(100):
         database.put(b"/leases/scheduler", b"%3d" % number * 100, lease=7)
@@ -93,7 +94,7 @@ def test_history_of_a_database() -> None:
     assert summary.most_written.highest()[0] == (b"/leases/scheduler", 100)
 
 
-def test_keys_of_a_cluster() -> None:
+def test_estimate_from_the_api_is_close_to_the_stored_size() -> None:
     """They take about as much there as in a database."""
     database = StoredKeys()
     entries = []
@@ -108,7 +109,7 @@ def test_keys_of_a_cluster() -> None:
     assert abs(seen.size - stored.size) < 0.1 * stored.size
 
 
-def test_names_do_not_spoil_the_table() -> None:
+def test_long_names_are_shortened_in_the_table() -> None:
     result = {
         "total": {"count": 2, "size": 100, "leased": 0},
         "prefixes": [{"prefix": "/" + "鍵" * 500 + "/", "count": 2, "size": 100, "leased": 0}],
@@ -120,10 +121,10 @@ def test_names_do_not_spoil_the_table() -> None:
     text = format_usage(result)
     assert max(map(len, text.splitlines())) < 120
     assert "MOST OFTEN WRITTEN" not in text
-    assert "would free 4.0 KiB, and after a compaction up to 19.4 KiB" in text
+    assert re.search(r"4\.0 KiB.*19\.4 KiB", text)
 
 
-def test_a_cluster_that_is_down(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_a_cluster_without_a_healthy_server(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = FakeCluster(1)
 
     def read() -> None:

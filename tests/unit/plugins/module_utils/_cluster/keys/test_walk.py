@@ -56,7 +56,7 @@ def test_the_server_counts_few_keys_more_than_once(monkeypatch: pytest.MonkeyPat
     assert counted[1] < 1.3 * counted[0], counted
 
 
-def test_a_compaction_meanwhile(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_walk_continues_at_the_current_revision_after_a_compaction(monkeypatch: pytest.MonkeyPatch) -> None:
     """The rest is read as it is then."""
     monkeypatch.setattr(_restore, "_FIRST_PAGE_KEYS", 1)
     cluster = FakeCluster()

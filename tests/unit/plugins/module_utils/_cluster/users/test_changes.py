@@ -30,7 +30,7 @@ def test_permissions_add_up() -> None:
     assert group_permissions_by_access(kept) == {"read": ["/c"], "readwrite": ["/a/*", "/b"]}
 
 
-def test_a_role() -> None:
+def test_calls_that_create_change_and_delete_a_role() -> None:
     read, write = parse_permissions({"read": ["/a", "/b"]}), parse_permissions({"write": ["/b", "/c"]})
     assert names(role_calls("app", None, read)) == ["RoleAdd", "RoleGrantPermission", "RoleGrantPermission"]
     assert role_calls("app", read, read) == ()
@@ -56,11 +56,13 @@ def test_a_role() -> None:
         ({"append": True}, ["x"], "", ["UserGrantRole"]),
     ],
 )
-def test_a_user(user: dict[str, t.Any], roles: list[str] | None, login: str, expected: list[str]) -> None:
+def test_calls_that_create_or_change_a_user(
+    user: dict[str, t.Any], roles: list[str] | None, login: str, expected: list[str]
+) -> None:
     assert names(user_calls(User("app", roles=("app",), **user), roles, login)) == expected
 
 
-def test_a_user_who_would_lose_roles_in_an_interrupted_change() -> None:
+def test_user_is_not_recreated_if_unlisted_roles_could_be_lost() -> None:
     user = User("app", "secret", roles=("app",), append=True)
     with pytest.raises(Refused) as refused:
         user_calls(user, ["app", "x"], "certificate")
@@ -69,5 +71,5 @@ def test_a_user_who_would_lose_roles_in_an_interrupted_change() -> None:
 
 
 def test_a_new_user_needs_a_way_to_log_in() -> None:
-    with pytest.raises(InvalidInput, match="no user app yet"):
+    with pytest.raises(InvalidInput, match=r"app.*no_password"):
         user_calls(User("app"), None, "")

@@ -20,6 +20,7 @@ How to add a test:
   ``fails=True`` is given. ``Run`` has the results.
 * Inspect etcd and the hosts: ``cluster.leader``, ``cluster.state()``, ``host.server()``, ``host.run("…")``.
 * Hosts run Debian 12, unless the cluster is created with ``suite="trixie"``.
+* Playbooks log in as root, unless a test calls ``cluster.log_in_as("admin")``.
 * Clusters have no TLS, unless a test sets ``etcd_tls``: ``make_cluster(etcd_tls=True)``. The writer then uses the
   operator's certificate, see ``cluster.client_environment``.
 * Request the fixture ``writer`` to have a client write during the whole test. The test fails if an acknowledged write
@@ -187,6 +188,14 @@ class Host:
     def start(self, command: str) -> subprocess.Popen[bytes]:
         """Start a shell command as root, and do not wait for it."""
         return subprocess.Popen(self._ssh(command), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+
+    def add_sudo_user(self, user: str) -> None:
+        """Create a user who logs in with the lab's SSH key and runs sudo without a password, as on a cloud image."""
+        self.run(
+            f"set -e; useradd --create-home --shell=/bin/bash {user}; chmod 750 ~{user};"
+            f" cp -r /root/.ssh ~{user}; chown -R {user}: ~{user}/.ssh;"
+            f" umask 337; echo '{user} ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/{user}"
+        )
 
     def _ssh(self, command: str) -> list[str]:
         return ["ssh", *ssh_options(self.lab), f"-i{KEY}", f"root@{self.address}", command]
@@ -492,6 +501,12 @@ class Cluster:
     def add(self, host: str, **variables: t.Any) -> None:
         """Add a host of the lab to the group ``etcd``."""
         self.members[host] = {"ansible_host": self.hosts[host].address, **variables}
+
+    def log_in_as(self, user: str) -> None:
+        """Create a user with the right to run sudo on all hosts, and make playbooks log in as that user."""
+        for host in self.hosts.values():
+            host.add_sudo_user(user)
+        self.inventory.setdefault("all", {}).setdefault("vars", {}).update(ansible_user=user, ansible_become=True)
 
     def host(self, member: str) -> Host:
         """Return the test host at the member's address in the inventory."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import random
+import re
 import typing as t
 
 import pytest
@@ -20,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     Step,
     plan,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, texts
 from ansible_collections.quorum.etcd.tests.unit.simulation import (
     Host,
     World,
@@ -31,7 +32,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import (
 )
 
 OPTIONS = PlanOptions("etcd")
-KEEP: t.Any = object()
+CHANGED = {"ETCD_SNAPSHOT_COUNT": "5"}  # a setting that needs a restart
 
 
 class Scene:
@@ -95,8 +96,25 @@ class Scene:
         return caught.value
 
     def refusal(self, **options: t.Any) -> dict[str, list[str]]:
-        """The subjects that are refused, by code."""
+        """Return the subjects that are refused, by code."""
         return refusals_by_code(self.refused(**options))
+
+    def refusal_cases(self, **options: t.Any) -> set[str]:
+        """Return the entries of ``refusals.yml`` with which the plan is refused, as ``CODE`` or ``CODE/CASE``."""
+        return {case for refusal in self.refused(**options).refusals for case in cases_of(refusal)}
+
+    def set_status(self, number: int, **changes: t.Any) -> Scene:
+        """Change the status that a host's server reports."""
+        local = self.observed[host_name(number)].local
+        assert local is not None
+        assert local.status is not None
+        return self.change(number, "local", status=dataclasses.replace(local.status, **changes))
+
+    def run_with(self, settings: t.Mapping[str, str], *numbers: int) -> Scene:
+        """Add settings to the environment of the running servers on these hosts."""
+        for number in numbers:
+            self.change(number, "process", environment={**self.observed[host_name(number)].running, **settings})
+        return self
 
     @property
     def leader(self) -> int:
@@ -144,22 +162,56 @@ class Scene:
 
 
 def actions(made: Plan) -> list[dict[str, str]]:
-    """The hosts' actions, turn by turn."""
+    """Return the action of each host, turn by turn."""
     return [{step.host: step.action for step in turn.steps} for turn in made.turns]
 
 
 def step_of(made: Plan, host: str) -> Step:
-    """The only step of a host."""
+    """Return the only step of a host."""
     (step,) = [step for turn in made.turns for step in turn.steps if step.host == host]
     return step
 
 
 def warned(made: Plan) -> str:
+    """Return the warnings of a plan as one text."""
     return "\n".join(made.warnings)
 
 
+def warnings_with(made: Plan, *values: str) -> list[str]:
+    """Return the warnings that contain all these values, such as hosts, paths or options."""
+    return [warning for warning in made.warnings if all(value in warning for value in values)]
+
+
+def hosts_in(text: str) -> list[str]:
+    """Return the hosts that a message names, in order and without duplicates."""
+    return list(dict.fromkeys(re.findall(r"\betcd\d\b", text)))
+
+
+def warned_hosts(made: Plan) -> list[list[str]]:
+    """Return the hosts that each warning of a plan names."""
+    return [hosts_in(warning) for warning in made.warnings]
+
+
+def cases_of(refusal: Refusal) -> set[str]:
+    """Return the entries of ``refusals.yml`` that a refusal can come from, as ``CODE`` or ``CODE/CASE``.
+
+    A refusal does not record its case, so its texts are matched against the templates, whatever their wording is.
+    """
+
+    def matches(template: str, text: str) -> bool:
+        return bool(re.fullmatch(re.sub(r"\\\{\w+\\\}", ".*", re.escape(template)), text, re.DOTALL))
+
+    entry = texts()[refusal.code]
+    cases = {f"{refusal.code}/{name}": case for name, case in entry.items() if isinstance(case, dict)}
+    return {
+        name
+        for name, case in (cases or {refusal.code: entry}).items()
+        if matches(case["reason"], refusal.reason) and matches(case["remedy"], refusal.remedy)
+    }
+
+
 def interrupted(*started: int, token: str = "", size: int = 3) -> Scene:
-    """A bootstrap of which only these were started."""
+    """Return a cluster whose bootstrap was interrupted after the members in ``started`` had started."""
     scene = Scene(size, formed=False)
     made = plan(scene.desired, scene.observed, [], dataclasses.replace(OPTIONS, token=token))
     for host, desired in zip(scene.world.hosts, scene.desired):
@@ -175,7 +227,7 @@ ELSEWHERE = "http://10.9.9.9:2380"
 
 
 def bare(scene: Scene, number: int) -> Scene:
-    """A reinstalled machine that has kept its data."""
+    """Reinstall a machine, and keep its data."""
     return scene.change(number, "files", environment=None, release=None, unit=None, previous=False)
 
 
@@ -215,7 +267,7 @@ def with_tls(scene: Scene, *numbers: int, settings: dict[str, str] | None = None
 
 
 def running(scene: Scene, number: int, version: str, *, cluster: str, target: str = "") -> None:
-    """Let a host run a version, and report these."""
+    """Let a host run ``version``, and report this cluster version and this target of a downgrade."""
     release = f"/opt/etcd/{version}"
     scene.change(number, "process", executable=f"{release}/etcd").change(number, "files", release=release)
     local = scene.observed[host_name(number)].local
@@ -226,6 +278,7 @@ def running(scene: Scene, number: int, version: str, *, cluster: str, target: st
 
 
 def mixed(*versions: str, desired: str, cluster: str, target: str = "") -> Scene:
+    """Return a cluster with one member for each of the versions."""
     scene = Scene(len(versions)).set_desired(0, version=desired)
     for number, version in enumerate(versions, start=1):
         running(scene, number, version, cluster=cluster, target=target if version >= "3.6" else "")
@@ -234,7 +287,7 @@ def mixed(*versions: str, desired: str, cluster: str, target: str = "") -> Scene
 
 
 def discovering(size: int, *, formed: bool = False, discovery: str = "v3") -> Scene:
-    """A cluster with discovery and this number of hosts."""
+    """Return a cluster that uses a discovery service."""
     scene = Scene(size, formed=formed)
     return scene.set_desired(0, bootstrap="discovery", discovery=discovery)
 

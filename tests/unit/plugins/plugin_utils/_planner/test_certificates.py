@@ -23,7 +23,7 @@ REASONS = dict.fromkeys(HOSTS, "server.crt expires")
         (Step("etcd1", "remove", "the package's etcd is unused", decommission=True, unused=True), False),
     ],
 )
-def test_only_hosts_that_leave_get_none(last: Step, leaves: bool) -> None:
+def test_only_hosts_that_leave_get_no_certificates(last: Step, leaves: bool) -> None:
     made = with_certificates(Plan("etcd", "converge", (Turn((last,), ""),)), REASONS)
     assert [step.host for step in made.turns[0].steps] == [host for host in HOSTS if host != "etcd1" or not leaves]
 

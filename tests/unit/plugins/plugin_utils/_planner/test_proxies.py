@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url
 
 
-def test_only_a_first_start_needs_the_registry() -> None:
+def test_only_a_bootstrap_needs_the_discovery_service() -> None:
     lost = {"bootstrap": "discovery", "discovery": "v3", "registry": False}
     assert discovering(3).set_desired(2, **lost).refusal() == {"registry-missing": ["etcd2"]}
     assert discovering(3, formed=True).set_desired(0, **lost).plan().kind == "nothing"

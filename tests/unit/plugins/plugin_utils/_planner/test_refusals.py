@@ -10,7 +10,9 @@ from string import Formatter
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals, texts
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 
 ROOT = Path(__file__).resolve().parents[5]
 PLACES = ("action", "plugin_utils")
@@ -30,7 +32,7 @@ def placeholders() -> dict[str, set[str]]:
     return needed
 
 
-def test_each_refusal_gets_what_its_texts_need() -> None:
+def test_each_refusal_gets_the_values_for_its_placeholders() -> None:
     """Otherwise a run would fail where it should refuse. Nor is there a text that nothing uses."""
     needed = placeholders()
     used = set()
@@ -56,7 +58,7 @@ def test_each_refusal_gets_what_its_texts_need() -> None:
     assert used == needed.keys()
 
 
-def test_all_reasons_are_a_list_and_data() -> None:
+def test_refusals_are_reported_as_text_and_as_data() -> None:
     refusals = Refusals("etcd")
     refusals.add("authority-replaced/loaded", "etcd1", outdated="ca.crt")
     refusals.add("authority-replaced/loaded", "etcd2", outdated="ca.crt")
@@ -76,3 +78,13 @@ def test_all_reasons_are_a_list_and_data() -> None:
     ]
     assert [one["subject"] for one in caught.value.details["refusals"]] == ["etcd1", "etcd2", "etcd3"]
     assert caught.value.remedy == f"{replace} {join}"
+
+
+def test_all_refusals_are_reported_at_once() -> None:
+    scene = Scene(5).wipe(2).set_desired(3, data_dir="/srv/etcd").set_desired(4, version="3.5.35")
+    scene.change(3, "data", moves=(DataMove("/a", "/b", problem="it is full"),))
+    assert scene.refusal() == {
+        "member-data-lost": ["etcd2"],
+        "data-dir-changed": ["etcd3"],
+        "downgrade-not-allowed": ["etcd4"],
+    }

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each remedy of a refused plan, followed as it is printed, leads to a plan.
+"""Test that each remedy of a refused plan leads to a plan if the user follows it.
 
-``CASES`` has a state for each refusal, and for each way out of it the words of the remedy with what a person does then:
-a change of the inventory, or what the hosts show afterwards. Options of the command line are taken from the words.
+``CASES`` has a state for each refusal, and the ways out of that state. The key of a way describes what the user does.
+Its commands, variables and values are in backticks, and must appear in the remedy; the other words are not compared.
+Options of the command line are read from the key. The value of a way changes the inventory or the hosts.
 """
 
 from __future__ import annotations
@@ -51,7 +52,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Source,
     with_name,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, texts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, texts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import plan_upgrade_steps
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.test_lost_members import (
@@ -80,6 +81,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.ma
     grown,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     ELSEWHERE,
     OLD,
     OPTIONS,
@@ -88,6 +90,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     at_version,
     bare,
     blank,
+    cases_of,
     discovering,
     interrupted,
     mixed,
@@ -104,12 +107,11 @@ OWN_ID = Scene().observed["etcd1"].data.cluster_id
 OWN_CLUSTER = Trace(Identity((OWN_ID,)))
 COPY_OF_OWN = dataclasses.replace(SNAPSHOT, cluster=OWN_CLUSTER, restore=Restore(COPY, OWN_CLUSTER))
 FAILOVER: Options = {"operation": RESTORE, "source": SURVIVOR, "failover_to": "ams"}
-CHANGED = {"ETCD_SNAPSHOT_COUNT": "5"}
 TRUST = {"ETCD_PEER_TRUSTED_CA_FILE": "/ca"}
 
 
 class Case(t.NamedTuple):
-    """A run with these options is refused in this state. ``ways`` has what to do, by words of the remedy."""
+    """A run with these options is refused in this state. ``ways`` has what the user can do about it."""
 
     state: t.Callable[[], t.Any]
     ways: dict[str, Follow]
@@ -393,26 +395,26 @@ def site_before_change(scene: Scene) -> None:
 CASES: dict[str, Case] = {
     # --- backups and restores
     "data-would-be-lost/revisions": Case(
-        Scene, {"-e etcd_allow_data_loss=true": again}, {"operation": RESTORE, "source": SNAPSHOT}
+        Scene, {"`-e etcd_allow_data_loss=true`": again}, {"operation": RESTORE, "source": SNAPSHOT}
     ),
     "data-would-be-lost/foreign": Case(
         Scene,
-        {"-e etcd_allow_data_loss=true": again},
+        {"`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": dataclasses.replace(SNAPSHOT, foreign="other")},
     ),
     "data-would-be-lost/restored": Case(
         lambda: Scene().change(1, "data", restored=2000),
-        {"run quorum.etcd.site": again, "-e etcd_allow_data_loss=true": again},
+        {"run `quorum.etcd.site`": again, "`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": SNAPSHOT},
     ),
     "data-would-be-lost/disks": Case(
         lambda: Scene().down(1, 2, 3),
-        {"-e etcd_restore=survivors": again, "-e etcd_allow_data_loss=true": again},
+        {"`-e etcd_restore=survivors`": again, "`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": SNAPSHOT},
     ),
     "data-would-be-lost/v2": Case(
         lambda: Scene(version="3.5.35").down(1, 2, 3).change(2, "data", v2_keys=True),
-        {"-e etcd_allow_data_loss=true": again},
+        {"`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": SURVIVOR},
     ),
     "data-would-be-lost/v2-unknown": Case(
@@ -422,17 +424,17 @@ CASES: dict[str, Case] = {
             .change(2, "data", v2_index=None)
             .change(2, "files", environment={"ETCD_ENABLE_V2": "true"})
         ),
-        {"-e etcd_allow_data_loss=true": again},
+        {"`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": SURVIVOR},
     ),
     "data-would-be-lost/damaged": Case(
         lambda: damaged(Scene(), RECOVERABLE, 1, 2, 3),
-        {"-e etcd_allow_data_loss=true": again},
+        {"`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": dataclasses.replace(SURVIVOR, loss="the WAL is missing")},
     ),
     "data-would-be-lost/newer-backup": Case(
         lambda: damaged(Scene(), RECOVERABLE, 1, 2, 3),
-        {"-e etcd_restore=latest -e etcd_allow_data_loss=true": again},
+        {"`-e etcd_restore=latest` `-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": dataclasses.replace(SURVIVOR, loss="no WAL", is_backup_newer=True)},
     ),
     "snapshot-missing/gone": Case(
@@ -443,45 +445,48 @@ CASES: dict[str, Case] = {
     "snapshot-missing/none": Case(
         lambda: Scene().down(1, 2, 3),
         {
-            "Set etcd_restore to the path of a snapshot": lambda _scene: {"source": SNAPSHOT, "allow_data_loss": True},
-            "or to survivors": lambda _scene: {"source": SURVIVOR},
+            "set `etcd_restore` to the path of a snapshot": lambda _scene: {
+                "source": SNAPSHOT,
+                "allow_data_loss": True,
+            },
+            "to `survivors`": lambda _scene: {"source": SURVIVOR},
         },
         {"operation": RESTORE},
     ),
     "snapshot-missing/nothing-left": Case(
         lambda: Scene().wipe(1, 2, 3),
-        {"set etcd_restore to the path of a snapshot": lambda _scene: {"source": SNAPSHOT}},
+        {"set `etcd_restore` to the path of a snapshot": lambda _scene: {"source": SNAPSHOT}},
         {"operation": RESTORE},
     ),
     "snapshot-missing/uncertain": Case(
         lambda: Scene().wipe(1, 2, 3),
         {
-            "-e etcd_restore=latest@ID": lambda _scene: {"source": SNAPSHOT},
-            "set etcd_restore to the path of a snapshot": lambda _scene: {"source": SNAPSHOT},
+            "`-e etcd_restore=latest@ID`": lambda _scene: {"source": SNAPSHOT},
+            "set `etcd_restore` to the path of a snapshot": lambda _scene: {"source": SNAPSHOT},
         },
         {"operation": RESTORE, "source": Source(text="etcd (a1)")},
     ),
     "copy-onto-original": Case(
         Scene,
         {
-            "Use an inventory with other hosts": as_source(restore=Restore(COPY)),
-            "run quorum.etcd.destroy": destroy_then_restore,
-            "add its ID to etcd_restore": as_source(cluster=Trace(Identity(("abcdef",)))),
-            "leave out etcd_restore_as": as_source(restore=Restore("", OWN_CLUSTER)),
+            "use an inventory with other hosts": as_source(restore=Restore(COPY)),
+            "run `quorum.etcd.destroy`": destroy_then_restore,
+            "add its ID to `etcd_restore`": as_source(cluster=Trace(Identity(("abcdef",)))),
+            "leave out `etcd_restore_as`": as_source(restore=Restore("", OWN_CLUSTER)),
         },
         {"operation": RESTORE, "source": COPY_OF_OWN, "allow_data_loss": True},
     ),
     "cluster-serves-elsewhere": Case(
         lambda: Scene().down(1, 2, 3).change(1, fence=ObservedFence(serving_peers=("ams1",))),
         {
-            "run quorum.etcd.destroy": destroy_then_restore,
-            "-e etcd_restore_as=replacement": as_source(restore=Restore(REPLACEMENT, OWN_CLUSTER)),
+            "run `quorum.etcd.destroy`": destroy_then_restore,
+            "`-e etcd_restore_as=replacement`": as_source(restore=Restore(REPLACEMENT, OWN_CLUSTER)),
         },
         {"operation": RESTORE, "source": SNAPSHOT, "allow_data_loss": True},
     ),
     "snapshot-too-new": Case(
         lambda: Scene().down(1, 2, 3),
-        {"Set etcd_version to a release of 3.7": desired(0, version="3.7.3")},
+        {"set `etcd_version` to a release of `3.7`": desired(0, version="3.7.3")},
         {
             "operation": RESTORE,
             "source": dataclasses.replace(SNAPSHOT, version="3.7.3"),
@@ -491,63 +496,63 @@ CASES: dict[str, Case] = {
     "quorum-present": Case(
         Scene,
         {
-            "Run quorum.etcd.site": again,
-            "set etcd_restore to latest": lambda _scene: {"source": SNAPSHOT, "allow_data_loss": True},
+            "run `quorum.etcd.site`": again,
+            "set `etcd_restore` to `latest`": lambda _scene: {"source": SNAPSHOT, "allow_data_loss": True},
         },
         {"operation": RESTORE, "source": SURVIVOR},
     ),
     "no-healthy-member/backup": Case(
         lambda: Scene().down(1, 2, 3),
         {
-            "Run quorum.etcd.site to start the members": site_then(BACKUP),
-            "quorum.etcd.restore with -e etcd_restore=survivors": again,
+            "run `quorum.etcd.site` to start the members": site_then(BACKUP),
+            "`quorum.etcd.restore` with `-e etcd_restore=survivors`": again,
         },
         {"operation": BACKUP},
     ),
     "backup-directory-unresponsive": Case(
         lambda: shows(0, backup=ObservedBackup(problem="It did not answer."))(Scene()),
-        {"Repair the file server or the disk": shows(1, backup=None), "set etcd_backup_dir": shows(0, backup=None)},
+        {"repair the file server or the disk": shows(1, backup=None), "set `etcd_backup_dir`": shows(0, backup=None)},
         {"operation": BACKUP},
     ),
     "no-healthy-member/usage": Case(
         lambda: Scene().down(1, 2, 3),
-        {"Run quorum.etcd.site to start the members": site_then(USAGE)},
+        {"run `quorum.etcd.site` to start the members": site_then(USAGE)},
         {"operation": USAGE},
     ),
     "no-healthy-member/keys": Case(
         lambda: Scene().down(1, 2, 3),
         {
-            "Run quorum.etcd.site to start the members": site_then(RESTORE),
-            "leave out etcd_restore_keys": lambda _scene: {"keys": (), "allow_data_loss": True},
+            "run `quorum.etcd.site` to start the members": site_then(RESTORE),
+            "leave out `etcd_restore_keys`": lambda _scene: {"keys": (), "allow_data_loss": True},
         },
         {"operation": RESTORE, "keys": ("/app",), "source": SNAPSHOT},
     ),
     "no-healthy-member/defragment": Case(
         lambda: Scene().down(1, 2, 3),
-        {"Run quorum.etcd.site to start the members": site_then(DEFRAGMENT)},
+        {"run `quorum.etcd.site` to start the members": site_then(DEFRAGMENT)},
         {"operation": DEFRAGMENT},
     ),
     "no-healthy-member/reboot": Case(
         lambda: rebooting(down={"etcd2", "etcd3"}),
         {
-            "Run quorum.etcd.site to start the members": sets(down=set()),
-            "set etcd_allow_downtime to true": again,
+            "run `quorum.etcd.site` to start the members": sets(down=set()),
+            "set `etcd_allow_downtime` to true": again,
         },
     ),
-    "destroy-unconfirmed": Case(Scene, {"-e etcd_destroy=etcd": again}, {"operation": DESTROY}),
+    "destroy-unconfirmed": Case(Scene, {"`-e etcd_destroy=etcd`": again}, {"operation": DESTROY}),
     # --- variables
     "installed-version-differs": Case(
         lambda: at_version(Scene().set_desired(0, managed_release=False), 2, "3.6.14").change(
             2, releases=(ObservedRelease("/opt/etcd/3.6.16", "3.6.14"),)
         ),
         {
-            "Set etcd_version to 3.6.14": desired(2, version="3.6.14", release="/opt/etcd/3.6.16"),
-            "install 3.6.16": shows(2, releases=(ObservedRelease("/opt/etcd/3.6.16", "3.6.16"),)),
+            "set `etcd_version` to `3.6.14`": desired(2, version="3.6.14", release="/opt/etcd/3.6.16"),
+            "install `3.6.16`": shows(2, releases=(ObservedRelease("/opt/etcd/3.6.16", "3.6.16"),)),
         },
     ),
     "quota-exceeded": Case(
         lambda: grown(4 * GIB),
-        {"Set quota-backend-bytes in etcd_settings to": desired(0, settings={QUOTA: str(5 * GIB)})},
+        {"set `quota-backend-bytes` in `etcd_settings` to": desired(0, settings={QUOTA: str(5 * GIB)})},
     ),
     "drop-in-overrides-unit": Case(
         lambda: (
@@ -555,11 +560,11 @@ CASES: dict[str, Case] = {
             .set_desired(1, settings=CHANGED)
             .change(1, "service", drop_ins={"/etc/systemd/system/etcd.service.d/x.conf": ("ExecStart",)})
         ),
-        {"Remove these lines from the drop-in": shows(1, "service", drop_ins={})},
+        {"remove these lines from the drop-in": shows(1, "service", drop_ins={})},
     ),
     "program-not-allowed": Case(
         lambda: Scene(formed=False).change(2, policy=ObservedPolicy({"/opt/etcd": "var_t"})),
-        {"restorecon -Rv /opt/etcd.": shows(2, policy=ObservedPolicy({"/opt/etcd": "usr_t"}))},
+        {"`restorecon -Rv /opt/etcd`": shows(2, policy=ObservedPolicy({"/opt/etcd": "usr_t"}))},
     ),
     "log-beside-others": Case(
         lambda: (
@@ -568,7 +573,7 @@ CASES: dict[str, Case] = {
             .change(2, policy=ObservedPolicy({}, ("postgresql",)))
         ),
         {
-            "to /data/etcd-wal.d/wal.": every(
+            "to `/data/etcd-wal.d/wal`": every(
                 desired(2, deployment="podman", settings={"ETCD_WAL_DIR": "/data/etcd-wal.d/wal"}),
                 shows(2, policy=ObservedPolicy({})),
             )
@@ -582,8 +587,8 @@ CASES: dict[str, Case] = {
             .change(2, listeners=(Listener("0.0.0.0", 2379, 8, "etcd", "old.service"),))
         ),
         {
-            "Stop and disable the process that uses the port": shows(2, listeners=()),
-            "set etcd_client_port": desired(2, settings={"ETCD_LISTEN_CLIENT_URLS": "http://10.0.0.2:12379"}),
+            "stop and disable the process that uses the port": shows(2, listeners=()),
+            "set `etcd_client_port`": desired(2, settings={"ETCD_LISTEN_CLIENT_URLS": "http://10.0.0.2:12379"}),
         },
     ),
     "address-without-interface/setting": Case(
@@ -593,10 +598,10 @@ CASES: dict[str, Case] = {
             .change(2, "system", addresses=("10.0.0.2",))
         ),
         {
-            "Set listen-metrics-urls in etcd_settings to an address of the host": desired(
+            "set `listen-metrics-urls` in `etcd_settings` to an address of the host": desired(
                 2, settings={"ETCD_LISTEN_METRICS_URLS": "http://10.0.0.2:2381"}
             ),
-            "or to 0.0.0.0": desired(2, settings={"ETCD_LISTEN_METRICS_URLS": "http://0.0.0.0:2381"}),
+            "to `0.0.0.0`": desired(2, settings={"ETCD_LISTEN_METRICS_URLS": "http://0.0.0.0:2381"}),
         },
     ),
     "address-without-interface/variable": Case(
@@ -608,8 +613,8 @@ CASES: dict[str, Case] = {
             .change(2, "system", addresses=("10.0.0.2",))
         ),
         {
-            "Correct etcd_address": desired(2, settings={"ETCD_LISTEN_PEER_URLS": "http://10.0.0.2:2380"}),
-            "set etcd_listen_address to an address of the host": desired(
+            "correct `etcd_address`": desired(2, settings={"ETCD_LISTEN_PEER_URLS": "http://10.0.0.2:2380"}),
+            "set `etcd_listen_address` to an address of the host": desired(
                 2, settings={"ETCD_LISTEN_PEER_URLS": "http://0.0.0.0:2380"}
             ),
         },
@@ -622,95 +627,95 @@ CASES: dict[str, Case] = {
             .change(2, "system", addresses=("10.0.0.2",), own_names=("debian",))
         ),
         {
-            "Correct /etc/hosts on etcd2": shows(2, "system", own_names=()),
-            "set etcd_address of etcd1": desired(1),
+            "correct `/etc/hosts` on `etcd2`": shows(2, "system", own_names=()),
+            "set `etcd_address` of `etcd1`": desired(1),
         },
     ),
     "named-twice": Case(
         lambda: Scene(4),
-        {"Remove the name from one of the two variables": lambda _scene: {"replace": ()}},
+        {"remove the name from one of the two variables": lambda _scene: {"replace": ()}},
         {"replace": ("etcd2",), "remove": ("etcd2",)},
     ),
     "unknown-member": Case(
-        Scene, {"Use one of etcd1, etcd2, etcd3": lambda _scene: {"replace": ("etcd2",)}}, {"replace": ("etdc2",)}
+        Scene, {"use one of `etcd1, etcd2, etcd3`": lambda _scene: {"replace": ("etcd2",)}}, {"replace": ("etdc2",)}
     ),
     "member-kept-and-removed/same-name": Case(
         lambda: relisted(Scene(4), 2, "abc"),
-        {"name etcd2 in etcd_remove_members": lambda _scene: {"remove": ("etcd2",)}},
+        {"name `etcd2` in `etcd_remove_members`": lambda _scene: {"remove": ("etcd2",)}},
         {"remove": ("abc",)},
     ),
     "member-kept-and-removed/renamed": Case(
         lambda: Scene(4).set_desired(2, name="second"),
         {
-            "set etcd_name of etcd2 back to etcd2": desired(2),
-            "leave etcd_remove_members empty": lambda _scene: {"remove": ()},
+            "set `etcd_name` of `etcd2` back to `etcd2`": desired(2),
+            "leave `etcd_remove_members` empty": lambda _scene: {"remove": ()},
         },
         {"remove": ("etcd2",)},
     ),
     "name-ambiguous/without-host": Case(
         lambda: Scene().members(*Scene().listed, dataclasses.replace(OLD, name="etcd2")),
-        {"-e etcd_remove_members=ee": again},
+        {"`-e etcd_remove_members=ee`": again},
         {"remove": ("etcd2",)},
     ),
     "name-ambiguous/on-hosts": Case(
         namesakes,
-        {"Run once without etcd_remove_members": site},
+        {"run once without `etcd_remove_members`": site},
         {"remove": ("etcd2",)},
     ),
     # --- hosts
     "hosts-missing/destroy": Case(
         lambda: Scene().leave_out(2),
-        {"run without --limit": sets(absent=[])},
+        {"run without `--limit`": sets(absent=[])},
         {"operation": DESTROY, "destroy": ("etcd",)},
     ),
     "hosts-missing/start": Case(
         lambda: Scene(formed=False).leave_out(2),
         {
-            "Make the host available": sets(absent=[]),
+            "make the host available": sets(absent=[]),
             "remove it from the inventory": lambda scene: scene.desired.pop(1) and scene.absent.clear(),
         },
     ),
     "hosts-missing/quorum": Case(
         lambda: Scene().down(1, 3).leave_out(1).leave_out(3),
-        {"Make the missing hosts available": sets(absent=[])},
+        {"make the missing hosts available": sets(absent=[])},
     ),
     "hosts-missing/restore": Case(
         lambda: Scene().down(1, 2, 3).leave_out(2).leave_out(3),
-        {"-e etcd_allow_data_loss=true": again},
+        {"`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": SURVIVOR},
     ),
     "registry-missing": Case(
         lambda: discovering(3).set_desired(2, bootstrap="discovery", discovery="v3", registry=False),
-        {"set etcd_discovery_endpoints": desired(2, bootstrap="discovery", discovery="v3")},
+        {"set `etcd_discovery_endpoints`": desired(2, bootstrap="discovery", discovery="v3")},
     ),
     "members-not-observable/query": Case(
         lambda: denying(Scene()),
         {
-            "Install certificates that allow the run to connect": reset,
-            "stop the servers (quorum.etcd.stop) and run again": lambda scene: scene.down(1, 2, 3) and {},
+            "install certificates that allow the run to connect": reset,
+            "stop the servers (`quorum.etcd.stop`) and run again": lambda scene: scene.down(1, 2, 3) and {},
         },
     ),
     "members-not-observable/common-name": Case(
         lambda: unlisting("CommonName of client sending a request against gateway will be ignored", denied=True),
-        {"set etcd_python_client": reset},
+        {"set `etcd_python_client`": reset},
     ),
     "members-not-observable/denied": Case(
-        lambda: unlisting("user name is empty", denied=True), {"Set etcd_auth_user and etcd_auth_password": reset}
+        lambda: unlisting("user name is empty", denied=True), {"set `etcd_auth_user` and `etcd_auth_password`": reset}
     ),
-    "members-not-observable/no-list": Case(unlisting, {"Run again": reset}),
+    "members-not-observable/no-list": Case(unlisting, {"run again": reset}),
     "members-not-observable/certificates": Case(
         lambda: denying(unmanaged(Scene())),
-        {"Set etcd_connect_ca_path to a file on the hosts": lambda scene: unmanaged(scene.observe())},
+        {"set `etcd_connect_ca_path` to a file on the hosts": lambda scene: unmanaged(scene.observe())},
     ),
     "members-not-observable/gateway": Case(
-        lambda: unlisting("error reading server preface"), {"Set etcd_python_client": reset}
+        lambda: unlisting("error reading server preface"), {"set `etcd_python_client`": reset}
     ),
     "clusters-mixed/same-id": Case(
         restored_on_each,
         {
-            "run quorum.etcd.site with -e etcd_replace_members=etcd2,etcd3": again,
+            "run `quorum.etcd.site` with `-e etcd_replace_members=etcd2,etcd3`": again,
             "list all members that are not in that cluster": lambda _scene: {"replace": ("etcd1", "etcd2")},
-            "quorum.etcd.restore with -e etcd_restore=FILE -e etcd_allow_data_loss=true": (
+            "`quorum.etcd.restore` with `-e etcd_restore=FILE` `-e etcd_allow_data_loss=true`": (
                 lambda _scene: {"source": SNAPSHOT}
             ),
         },
@@ -718,115 +723,116 @@ CASES: dict[str, Case] = {
     "clusters-mixed/same-names": Case(
         lambda: parted(restored=False).set_desired(1, name="etcd2"),
         {
-            "Run with one inventory at a time": lambda scene: {"again": not scene.desired.pop(0)},
-            "or set a different etcd_cluster_name for each cluster": lambda scene: {"again": not scene.desired.pop(0)},
+            "run with one inventory at a time": lambda scene: {"again": not scene.desired.pop(0)},
+            "set a different `etcd_cluster_name` for each cluster": lambda scene: {"again": not scene.desired.pop(0)},
         },
     ),
     "clusters-mixed/members": Case(
         lambda: parted(restored=False),
         {
-            "-e etcd_replace_members=etcd2,etcd3 keeps the cluster of etcd1": again,
-            "-e etcd_replace_members=etcd1 keeps the cluster of etcd2, etcd3": again,
-            "set a different etcd_cluster_name for each cluster": lambda scene: scene.desired.pop(0) and {},
+            "`-e etcd_replace_members=etcd2,etcd3` keeps the cluster of `etcd1`": again,
+            "`-e etcd_replace_members=etcd1` keeps the cluster of `etcd2`, `etcd3`": again,
+            "set a different `etcd_cluster_name` for each cluster": lambda scene: scene.desired.pop(0) and {},
         },
     ),
     "cluster-of-others": Case(
         taken,
         {
-            "add -e etcd_replace_members=etcd4": again,
-            "and -e etcd_remove_members=etcd1": begun_anew,
+            "add `-e etcd_replace_members=etcd4`": again,
+            "and `-e etcd_remove_members=etcd1`": begun_anew,
         },
     ),
     "machine-shared": Case(
         lambda: rebooting(strangers={"9": "etcd-green.service"}),
-        {"add that member to the inventory": sets(strangers={}), "set etcd_allow_downtime to true": again},
+        {"add that member to the inventory": sets(strangers={}), "set `etcd_allow_downtime` to true": again},
     ),
     "machine-runs-ansible": Case(
         lambda: rebooting(by_hand="etcd-away --reboot", selected="etcd1"),
-        {"Reboot it yourself, as root on that machine: etcd-away --reboot": sets(selected="etcd2")},
+        {"reboot it yourself, as root on that machine: `etcd-away --reboot`": sets(selected="etcd2")},
     ),
     # --- data
     "mount-missing": Case(
         lambda: Scene(formed=False).change(1, "data", missing_mounts=("/var/lib/etcd",)),
         {
-            "Mount the file system": shows(1, "data", missing_mounts=()),
-            "remove it from /etc/fstab": shows(1, "data", missing_mounts=()),
+            "mount the file system": shows(1, "data", missing_mounts=()),
+            "remove it from `/etc/fstab`": shows(1, "data", missing_mounts=()),
         },
     ),
     "data-dir-taken": Case(
         lambda: Scene(formed=False).change(1, "data", other_files=("/var/lib/etcd/postgresql",)),
         {
-            "Set etcd_data_dir": shows(1, "data", other_files=()),
+            "set `etcd_data_dir`": shows(1, "data", other_files=()),
             "move the other files away": shows(1, "data", other_files=()),
         },
     ),
     "member-data-lost/member": Case(
         lambda: Scene().wipe(2),
         {
-            "-e etcd_replace_members=etcd2": again,
+            "`-e etcd_replace_members=etcd2`": again,
             "make the data available and run again": lambda scene: restored(scene, 2),
         },
     ),
     "quorum-lost/cluster": Case(
         lambda: Scene().down(1, 2, 3).wipe(1, 3),
         {
-            "Restore the missing disks and run again": lambda scene: restored(scene, 1),
-            "run quorum.etcd.restore with -e etcd_restore=survivors": again,
-            "or with -e etcd_restore=latest": lambda _scene: {"operation": RESTORE, "allow_data_loss": True},
+            "restore the missing disks and run again": lambda scene: restored(scene, 1),
+            "run `quorum.etcd.restore` with `-e etcd_restore=survivors`": again,
+            "with `-e etcd_restore=latest`": lambda _scene: {"operation": RESTORE, "allow_data_loss": True},
         },
     ),
     "quorum-lost/nothing-left": Case(
         lambda: Scene().wipe(1, 2, 3),
         {
-            "Restore the missing disks and run again": every(
+            "restore the missing disks and run again": every(
                 lambda scene: restored(scene, 1), lambda scene: restored(scene, 2)
             ),
-            "run quorum.etcd.restore with -e etcd_restore=latest": again,
+            "run `quorum.etcd.restore` with `-e etcd_restore=latest`": again,
         },
     ),
     "data-of-another-member/listed": Case(
-        lambda: Scene().down(2).change(2, "data", member_id="abc"), {"-e etcd_replace_members=etcd2": again}
+        lambda: Scene().down(2).change(2, "data", member_id="abc"), {"`-e etcd_replace_members=etcd2`": again}
     ),
     "data-of-another-member/newer": Case(
         lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f", former_ids=(OWN_ID,), last_term=5),
-        {"-e etcd_replace_members=etcd2": again, "start its other members": reset},
+        {"`-e etcd_replace_members=etcd2`": again, "start its other members": reset},
     ),
     "data-of-another-member/unlisted": Case(
         lambda: (
             Scene().more(4).change(4, "files", environment={}).change(4, "data", state="initialised", member_id="abc")
         ),
-        {"-e etcd_replace_members=etcd4": again},
+        {"`-e etcd_replace_members=etcd4`": again},
     ),
     "member-was-removed": Case(
-        lambda: Scene().more(4).change(4, "files", environment={}), {"-e etcd_replace_members=etcd4": again}
+        lambda: Scene().more(4).change(4, "files", environment={}), {"`-e etcd_replace_members=etcd4`": again}
     ),
     "data-copied/replaceable": Case(
-        lambda: Scene().down(2).change(2, data=Scene().observed["etcd1"].data), {"-e etcd_replace_members=etcd2": again}
+        lambda: Scene().down(2).change(2, data=Scene().observed["etcd1"].data),
+        {"`-e etcd_replace_members=etcd2`": again},
     ),
     "data-copied/unknown": Case(
         copied,
         {
-            "-e etcd_replace_members=etcd2 if that is etcd2": again,
-            "-e etcd_replace_members=etcd1 if it is etcd1": again,
+            "`-e etcd_replace_members=etcd2` if that is `etcd2`": again,
+            "`-e etcd_replace_members=etcd1` if it is `etcd1`": again,
         },
     ),
     "member-data-damaged/member": Case(
-        lambda: damaged(Scene(), RECOVERABLE, 2), {"run quorum.etcd.site -e etcd_replace_members=etcd2": again}
+        lambda: damaged(Scene(), RECOVERABLE, 2), {"run `quorum.etcd.site` `-e etcd_replace_members=etcd2`": again}
     ),
     "quorum-lost/damaged": Case(
-        lambda: damaged(Scene(1), RECOVERABLE, 1), {"run quorum.etcd.restore -e etcd_restore=survivors": again}
+        lambda: damaged(Scene(1), RECOVERABLE, 1), {"run `quorum.etcd.restore` `-e etcd_restore=survivors`": again}
     ),
     "quorum-lost/gone": Case(
         lambda: damaged(Scene(1), GONE, 1),
-        {"run quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true": again},
+        {"run `quorum.etcd.restore` `-e etcd_restore=latest` `-e etcd_allow_data_loss=true`": again},
     ),
     "data-unreadable/quorum": Case(
         lambda: Scene().down(1, 2, 3).change(2, "data", problem="broken", member_id=""),
-        {"run with become: true": reset, "run quorum.etcd.restore -e etcd_restore=survivors": again},
+        {"run with `become: true`": reset, "run `quorum.etcd.restore` `-e etcd_restore=survivors`": again},
     ),
     "data-unreadable/member": Case(
         lambda: Scene().down(2).change(2, "data", problem="broken", member_id=""),
-        {"run with become: true": reset, "-e etcd_replace_members=etcd2": again},
+        {"run with `become: true`": reset, "`-e etcd_replace_members=etcd2`": again},
     ),
     "data-dir-changed": Case(
         lambda: (
@@ -835,8 +841,8 @@ CASES: dict[str, Case] = {
             .change(2, "data", moves=(DataMove("/a", "/b", problem="full"),))
         ),
         {
-            "Fix that problem": shows(2, "data", moves=(DataMove("/a", "/b"),)),
-            "set etcd_data_dir of etcd2 to /var/lib/etcd": every(desired(2), shows(2, "data", moves=())),
+            "fix that problem": shows(2, "data", moves=(DataMove("/a", "/b"),)),
+            "set `etcd_data_dir` of `etcd2` to `/var/lib/etcd`": every(desired(2), shows(2, "data", moves=())),
         },
     ),
     "wal-dir-changed": Case(
@@ -846,14 +852,14 @@ CASES: dict[str, Case] = {
             .change(2, "data", moves=(DataMove("/a", "/b", problem="full"),))
         ),
         {
-            "Fix that problem": shows(2, "data", moves=(DataMove("/a", "/b"),)),
-            "set wal-dir in the etcd_settings of etcd2 back": every(desired(2), shows(2, "data", moves=())),
+            "fix that problem": shows(2, "data", moves=(DataMove("/a", "/b"),)),
+            "set `wal-dir` in the `etcd_settings` of `etcd2` back": every(desired(2), shows(2, "data", moves=())),
         },
     ),
     "first-start-differs": Case(
         joining_elsewhere,
         {
-            "Set the hosts, etcd_address, etcd_peer_port and etcd_bootstrap_token back": desired(2),
+            "set the hosts, `etcd_address`, `etcd_peer_port` and `etcd_bootstrap_token` back": desired(2),
             "move their data directories aside": lambda scene: blank(scene, 1),
         },
     ),
@@ -861,12 +867,12 @@ CASES: dict[str, Case] = {
     "unmanaged-member-down/unlisted": Case(
         lambda: Scene().more(4).change(4, "data", state="initialised", member_id="abc"),
         {
-            "choose another etcd_data_dir": lambda scene: blank(scene, 4),
+            "choose another `etcd_data_dir`": lambda scene: blank(scene, 4),
             "stop its server and move the directory aside": lambda scene: blank(scene, 4),
         },
     ),
     "adoption-differs": Case(
-        lambda: unmanaged(Scene()).set_desired(2, name="other"), {"Set etcd_name to etcd2.": desired(2)}
+        lambda: unmanaged(Scene()).set_desired(2, name="other"), {"set `etcd_name` to `etcd2`": desired(2)}
     ),
     "clients-would-be-cut-off/containers": Case(
         lambda: with_container_client("172.18.0.2"),
@@ -884,24 +890,24 @@ CASES: dict[str, Case] = {
     ),
     "config-dir-taken": Case(
         lambda: unmanaged(Scene()).change(2, "files", unmanaged=True),
-        {"Set etcd_config_dir to another directory": shows(2, "files", unmanaged=False)},
+        {"set `etcd_config_dir` to another directory": shows(2, "files", unmanaged=False)},
     ),
     "local-cluster-in-use": Case(
         lambda: packaged(Scene(formed=False), 1, unused=False),
         {
             "stop and disable it": lambda scene: blank(scene, 1),
-            "set etcd_address to localhost and etcd_data_dir to /var/lib/etcd/default": alone,
+            "set `etcd_address` to `localhost` and `etcd_data_dir` to `/var/lib/etcd/default`": alone,
         },
     ),
     "adoption-before-upgrade": Case(
         lambda: shows(0, "data", v2_index=9)(unmanaged(Scene()).set_desired(0, version="3.7.3")),
-        {"set etcd_version to a release of 3.6": desired(0, version="3.6.16")},
+        {"set `etcd_version` to a release of `3.6`": desired(0, version="3.6.16")},
     ),
     # --- members that join, move or leave
     "quorum-would-be-lost": Case(
         lambda: Scene(4).down(4).change(4, "service", away=2e9),
         {
-            "Repair the other members first": shows(4, "service", away=0.0),
+            "repair the other members first": shows(4, "service", away=0.0),
             "name fewer members": lambda _scene: {"remove": ("etcd1",)},
         },
         {"remove": ("etcd1", "etcd2")},
@@ -909,180 +915,177 @@ CASES: dict[str, Case] = {
     "last-voter": Case(
         lambda: Scene(1),
         {
-            "Add other members first": lambda scene: scene.more(2) and {},
-            "use quorum.etcd.destroy": lambda _scene: {"destroy": ("etcd",)},
+            "add other members first": lambda scene: scene.more(2) and {},
+            "use `quorum.etcd.destroy`": lambda _scene: {"destroy": ("etcd",)},
         },
         {"remove": ("etcd1",)},
     ),
     "members-down": Case(
         with_stranger,
         {
-            "Start them first": lambda scene: scene.members(*scene.listed[:-1]) and {},
-            "or name them in etcd_replace_members or etcd_remove_members": lambda _scene: {"remove": ("ff",)},
+            "start them first": lambda scene: scene.members(*scene.listed[:-1]) and {},
+            "name them in `etcd_replace_members` or `etcd_remove_members`": lambda _scene: {"remove": ("ff",)},
         },
     ),
     "learner-in-the-way": Case(
-        lambda: Scene().members(*Scene().listed, UNSTARTED).more(4), {"-e etcd_remove_members=ff": again}
+        lambda: Scene().members(*Scene().listed, UNSTARTED).more(4), {"`-e etcd_remove_members=ff`": again}
     ),
     "learner-limit-unknown": Case(
-        lambda: second_side(Scene()).leave_out(3), {"Make its host available": lambda scene: scene.absent.clear()}
+        lambda: second_side(Scene()).leave_out(3), {"make its host available": lambda scene: scene.absent.clear()}
     ),
     "datacenter-not-ready/members": Case(
-        lambda: changing_sides().down(5), {"Run quorum.etcd.site": site_before_change}, {"operation": SWITCHOVER}
+        lambda: changing_sides().down(5), {"run `quorum.etcd.site`": site_before_change}, {"operation": SWITCHOVER}
     ),
     "datacenter-not-ready/no-quorum": Case(
         lambda: changing_sides().down(1, 2),
         {
-            "Run quorum.etcd.site": site_before_change,
-            "quorum.etcd.failover with -e etcd_failover_to=": lambda _scene: FAILOVER,
+            "run `quorum.etcd.site`": site_before_change,
+            "`quorum.etcd.failover` with `-e etcd_failover_to=`": lambda _scene: FAILOVER,
         },
         {"operation": SWITCHOVER},
     ),
     "datacenter-not-ready/version": Case(
         lambda: at_version(changing_sides(), 2, "3.6.3"),
-        {"Set etcd_version to 3.6.4 or newer": lambda scene: at_version(scene, 2, "3.6.16")},
+        {"set `etcd_version` to `3.6.4` or newer": lambda scene: at_version(scene, 2, "3.6.16")},
         {"operation": SWITCHOVER},
     ),
     "lost-members-unfenced": Case(
         after_failover,
         {
-            "Bring the lost hosts back and run quorum.etcd.site without this change": lambda _scene: {"remove": ()},
-            "-e etcd_remove_members=etcd1,fra1": again,
+            "bring the lost hosts back and run `quorum.etcd.site` without this change": lambda _scene: {"remove": ()},
+            "`-e etcd_remove_members=etcd1,fra1`": again,
         },
         {"datacenter": "ams", "remove": ("etcd1",)},
     ),
     "datacenter-not-lost/quorum": Case(
         changing_sides,
         {
-            "Run quorum.etcd.switchover": lambda _scene: {"operation": SWITCHOVER, "switchover_to": "ams"},
+            "run `quorum.etcd.switchover`": lambda _scene: {"operation": SWITCHOVER, "switchover_to": "ams"},
             "stop the members of the other data center": lambda scene: scene.down(1, 2, 3) and {},
         },
         FAILOVER,
     ),
     "datacenter-not-lost/excluded": Case(
         lambda: changing_sides().down(1, 2, 3).leave_out(3, "was excluded from this run"),
-        {"Run without --limit": lambda scene: scene.absent.clear()},
+        {"run without `--limit`": lambda scene: scene.absent.clear()},
         FAILOVER,
     ),
     "peer-url-taken/move": Case(
         lambda: moving(Scene()),
-        {"Move one of the two members to an unused address first": desired(1, peer_urls=(ELSEWHERE,))},
+        {"move one of the two members to an unused address first": desired(1, peer_urls=(ELSEWHERE,))},
     ),
     "peer-url-taken/join": Case(
         taking_over,
         {
             "run without the new host first": lambda scene: {"again": bool(scene.desired.pop())},
-            "remove it with etcd_remove_members": lambda _scene: {"remove": ("old",)},
+            "remove it with `etcd_remove_members`": lambda _scene: {"remove": ("old",)},
             "give the new host a different address": desired(4, peer_urls=("http://10.9.9.4:2380",)),
         },
     ),
     "join-version-differs/cluster": Case(
         lambda: newer(4, "3.5.35"),
-        {"Set its etcd_version to a release of 3.6": lambda scene: newer(4, "3.6.16", scene)},
+        {"set its `etcd_version` to a release of `3.6`": lambda scene: newer(4, "3.6.16", scene)},
     ),
     "join-version-differs/log": Case(
-        lambda: newer(4, "3.7.3"), {"Set its etcd_version to a release of 3.6": lambda scene: newer(4, "3.6.16", scene)}
+        lambda: newer(4, "3.7.3"),
+        {"set its `etcd_version` to a release of `3.6`": lambda scene: newer(4, "3.6.16", scene)},
     ),
     "peers-would-lose-tls/moving": Case(
         lambda: with_tls(Scene(), 1, 2, 3, settings=TRUST),
-        {
-            "First set peer-trusted-ca-file, peer-cert-file and peer-key-file on all members, keep http": desired(
-                0, settings=TRUST
-            )
-        },
+        {"set `peer-trusted-ca-file`, `peer-cert-file` and `peer-key-file` first": desired(0, settings=TRUST)},
     ),
     "peers-would-lose-tls/losing": Case(
         trusting,
-        {"Set peer-trusted-ca-file, peer-cert-file and peer-key-file as they were": desired(0, settings=TRUST)},
+        {"set `peer-trusted-ca-file`, `peer-cert-file` and `peer-key-file` as they were": desired(0, settings=TRUST)},
     ),
     "authority-replaced/restart": Case(
         lambda: Scene().change(1, untrusted={"etcd2": "no", "etcd3": "no"}),
-        {"Restore the previous certificates": shows(1, untrusted={})},
+        {"restore the previous certificates": shows(1, untrusted={})},
     ),
     "authority-replaced/loaded": Case(
         lambda: denying(Scene()).change(2, "process", outdated=("/etc/pki/ca.pem",)),
-        {"Restore the previous certificates": reset},
+        {"restore the previous certificates": reset},
     ),
     "member-cannot-be-spared/others-down": Case(
         lambda: Scene().set_desired(1, settings=CHANGED).down(3).change(3, "service", away=2e9),
         {
-            "Repair the other members first": shows(3, "service", away=0.0),
-            "set etcd_allow_downtime to true": again,
+            "repair the other members first": shows(3, "service", away=0.0),
+            "set `etcd_allow_downtime` to true": again,
         },
     ),
     "member-cannot-be-spared/too-few": Case(
-        lambda: Scene(2).set_desired(0, settings=CHANGED), {"Set etcd_allow_downtime to true": again}
+        lambda: Scene(2).set_desired(0, settings=CHANGED), {"set `etcd_allow_downtime` to true": again}
     ),
     "member-cannot-be-spared/reboot": Case(
         lambda: rebooting(down={"etcd3"}, need={}, selected="etcd1"),
         {
-            "Run quorum.etcd.site to repair the other members": sets(down=set()),
-            "set etcd_allow_downtime to true": again,
+            "run `quorum.etcd.site` to repair the other members": sets(down=set()),
+            "set `etcd_allow_downtime` to true": again,
         },
     ),
     # --- versions
     "minor-version-skipped/up": Case(
         lambda: shows(0, "data", v2_index=0)(Scene(version="3.5.35").set_desired(0, version="3.7.3")),
-        {"first set etcd_version to a release of 3.6": desired(0, version="3.6.16")},
+        {"first set `etcd_version` to a release of `3.6`": desired(0, version="3.6.16")},
     ),
     "minor-version-skipped/down": Case(
         lambda: mixed("3.7.3", "3.7.3", "3.7.3", desired="3.5.35", cluster="3.7.0"),
         {
-            "set etcd_version to a release of 3.7": desired(0, version="3.7.3"),
-            "first set etcd_version to a release of 3.6": lambda scene: (
+            "set `etcd_version` to a release of `3.7`": desired(0, version="3.7.3"),
+            "first set `etcd_version` to a release of `3.6`": lambda scene: (
                 scene.set_desired(0, version="3.6.16") and {"allow_downgrade": True}
             ),
         },
     ),
     "member-not-upgraded": Case(
         lambda: Steps(4, version="3.4.45").leave_out(4),
-        {"Bring it back": sets(absent=[]), "-e etcd_remove_members=etcd4": again},
+        {"bring it back": sets(absent=[]), "`-e etcd_remove_members=etcd4`": again},
     ),
     "release-too-old": Case(
         lambda: Scene(version="3.5.18").set_desired(0, version="3.6.16"),
-        {"First upgrade to 3.5.26 or a newer release of 3.5": desired(0, version="3.5.35")},
+        {"first upgrade to `3.5.26` or a newer release of `3.5`": desired(0, version="3.5.35")},
     ),
     "downgrade-not-allowed": Case(
         lambda: mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0"),
         {
-            "set etcd_allow_downgrade to true": again,
-            "set etcd_version to a release of 3.7": desired(0, version="3.7.3"),
+            "set `etcd_allow_downgrade` to true": again,
+            "set `etcd_version` to a release of `3.7`": desired(0, version="3.7.3"),
         },
     ),
     "downgrade-not-supported": Case(
         lambda: mixed("3.5.35", "3.5.35", "3.5.35", desired="3.4.23", cluster="3.5.0"),
         {
-            "set etcd_version to a release of 3.5": desired(0, version="3.5.35"),
-            "set etcd_version to 3.4.32 or newer": desired(0, version="3.4.45"),
+            "set `etcd_version` to a release of `3.5`": desired(0, version="3.5.35"),
+            "set `etcd_version` to `3.4.32` or newer": desired(0, version="3.4.45"),
         },
         {"allow_downgrade": True},
     ),
     "downgrade-needs-quorum": Case(
         lambda: Scene().down(1, 2, 3).set_desired(0, version="3.5.35"),
-        {"set etcd_version to a release of 3.6": desired(0, version="3.6.16")},
+        {"set `etcd_version` to a release of `3.6`": desired(0, version="3.6.16")},
     ),
     "downgrade-needs-member": Case(
         lambda: mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0").change(2, process=None, local=None),
-        {"set its etcd_version to a release of 3.7 first": desired(2, version="3.7.3")},
+        {"set its `etcd_version` to a release of `3.7` first": desired(2, version="3.7.3")},
         {"allow_downgrade": True},
     ),
     "snapshot-needs-quorum": Case(
         lambda: shows(0, "data", v2_index=9)(Scene().down(1, 2, 3).set_desired(0, version="3.7.3")),
-        {"set etcd_version of etcd1 to a release of 3.6": desired(0, version="3.6.16")},
+        {"set `etcd_version` of `etcd1` to a release of `3.6`": desired(0, version="3.6.16")},
     ),
     "address-before-upgrade": Case(
         lambda: readdressed("3.7.3"),
-        {"set etcd_version to a release of 3.6": lambda scene: readdressed("3.6.16", scene)},
+        {"set `etcd_version` to a release of `3.6`": lambda scene: readdressed("3.6.16", scene)},
     ),
     "log-not-checked": Case(
         lambda: shows(0, "data", v2_index=None)(Scene(version="3.5.35").set_desired(0, version="3.6.16")),
-        {"Pass the desired version to the module quorum.etcd.server_info": shows(0, "data", v2_index=0)},
+        {"pass the desired version to the module `quorum.etcd.server_info`": shows(0, "data", v2_index=0)},
     ),
     "v2-data-left/keys": Case(
         lambda: shows(0, "data", v2_index=9, v2_keys=True)(Scene(version="3.5.35").set_desired(0, version="3.6.16")),
         {
-            "Stay on 3.5 for now": desired(0, version="3.5.35"),
-            "set v2-deprecation to write-only-skip-check": desired(
+            "stay on `3.5` for now": desired(0, version="3.5.35"),
+            "set `v2-deprecation` to `write-only-skip-check`": desired(
                 0, version="3.6.16", settings={"ETCD_V2_DEPRECATION": "write-only-skip-check"}
             ),
             "delete them": shows(0, "data", v2_keys=False),
@@ -1091,14 +1094,14 @@ CASES: dict[str, Case] = {
     "v2-data-left/writes": Case(
         lambda: shows(0, "data", v2_index=9, v2_writes=True)(Scene(version="3.5.35").set_desired(0, version="3.6.16")),
         {
-            "Stay on 3.5 for now": desired(0, version="3.5.35"),
+            "stay on `3.5` for now": desired(0, version="3.5.35"),
             "so that the WAL has no v2 requests left": shows(0, "data", v2_writes=False),
         },
     ),
     "v2-api-enabled": Case(
         lambda: with_process(Scene(version="3.5.35"), 1, 2, 3, ETCD_ENABLE_V2="true").set_desired(0, version="3.6.16"),
         {
-            "First set etcd_version to 3.5.35, take enable-v2 out of etcd_settings, and run": desired(
+            "first set `etcd_version` to `3.5.35`, take `enable-v2` out of `etcd_settings`, and run": desired(
                 0, version="3.5.35"
             )
         },
@@ -1106,8 +1109,8 @@ CASES: dict[str, Case] = {
     "upgrade-with-authentication": Case(
         lambda: Scene(version="3.4.45").set_desired(0, version="3.5.35"),
         {
-            "First run with the previous etcd_version": desired(0, version="3.4.45"),
-            "-e etcd_auth=false": lambda _scene: {"users": False},
+            "first run with the previous `etcd_version`": desired(0, version="3.4.45"),
+            "`-e etcd_auth=false`": lambda _scene: {"users": False},
         },
         {"users": True},
     ),
@@ -1231,35 +1234,36 @@ DIFFERENCES: dict[str, Case] = {
 # What is not refused, and printed with an advice.
 NOTES: dict[str, Case] = {
     "a member without a host": Case(
-        lambda: Scene().members(*Scene().listed, OLD), {"-e etcd_remove_members=old": again}
+        lambda: Scene().members(*Scene().listed, OLD), {"`-e etcd_remove_members=old`": again}
     ),
     "a dead member that others rely on": Case(
         lambda: Scene().leave_out(3).set_desired(1, settings=CHANGED),
-        {"-e etcd_allow_downtime=true: it is then removed first": again},
+        {"`-e etcd_allow_downtime=true`": again},
         {"remove": ("etcd3",)},
     ),
     "a member that has its data": Case(
         Scene,
-        {"stop etcd there and move the directory aside": lambda scene: scene.wipe(2)},
+        {"stop the server, and run mv `/var/lib/etcd/member`": lambda scene: scene.wipe(2)},
         {"replace": ("etcd2",)},
     ),
     "a corrupt member": Case(
         lambda: with_alarm("CORRUPT"),
         {
-            "Stop its service and move its data directory aside, run with -e etcd_replace_members=NAME": (
+            "move the data aside, and run with `-e etcd_replace_members=NAME`": (
                 lambda scene: {"replace": ("etcd2",), "again": bool(scene.wipe(2))}
             ),
         },
     ),
     "a learner whose promotion would be forgotten": Case(
         lambda: mixed("3.5.10", "3.5.10", "3.5.10", desired="3.5.10", cluster="3.5.0").relist(2, is_learner=True),
-        {"-e etcd_replace_members=etcd2": again},
+        {"`-e etcd_replace_members=etcd2`": again},
     ),
 }
 
 
 def typed(words: str) -> Options:
-    """What the planner gets if a person types the command and options in these words."""
+    """Return the options that the planner gets if the user types the command and the options in these words."""
+    words = words.replace("`", "")
     playbook = re.search(r"quorum\.etcd\.(site|restore|destroy)", words)
     operations = {"site": CONVERGE, "restore": RESTORE, "destroy": DESTROY}
     found: Options = {"operation": operations[playbook[1]]} if playbook else {}
@@ -1273,13 +1277,9 @@ def typed(words: str) -> Options:
     return found
 
 
-def is_case(refusal: Refusal, name: str) -> bool:
-    """Whether a refusal has the texts of this case."""
-    code, _slash, case = name.partition("/")
-    entry = texts()[code][case] if case else texts()[code]
-    parts = (re.sub(r"\\\{\w+\\\}", ".*", re.escape(entry[key])) for key in ("reason", "remedy"))
-    found = zip(parts, (refusal.reason, refusal.remedy))
-    return refusal.code == code and all(re.fullmatch(pattern, text, re.DOTALL) for pattern, text in found)
+def terms_of(way: str) -> list[str]:
+    """Return the commands, variables and values in the description of a way."""
+    return re.findall(r"`([^`]+)`", way)
 
 
 WAYS = [(name, words) for name, case in CASES.items() for words in case.ways]
@@ -1289,15 +1289,15 @@ WAYS = [(name, words) for name, case in CASES.items() for words in case.ways]
 def test_a_remedy_leads_to_a_plan(name: str, words: str) -> None:
     case = CASES[name]
     scene = case.state()
-    refusals = [refusal for refusal in scene.refused(**case.options).refusals if is_case(refusal, name)]
+    refusals = [refusal for refusal in scene.refused(**case.options).refusals if name in cases_of(refusal)]
     assert refusals, "it is refused for another reason"
-    assert words in refusals[0].remedy
+    assert [term for term in terms_of(words) if term not in refusals[0].remedy] == []
     options = {**case.options, **typed(words)}
     done = case.ways[words](scene)
     scene.plan(**{**options, **(done if isinstance(done, dict) else {})})
 
 
-def test_the_option_to_replace_a_member_keeps_those_that_are_named() -> None:
+def test_the_option_to_replace_a_member_keeps_the_names_already_given() -> None:
     """Otherwise each of two members without data is refused in turn, with the option for that member alone."""
     scene = Scene(5).down(4, 5).wipe(4, 5)
     options = typed(scene.refused().refusals[0].remedy)
@@ -1306,15 +1306,8 @@ def test_the_option_to_replace_a_member_keeps_those_that_are_named() -> None:
     assert scene.plan(**options).turns
 
 
-def test_a_standby_without_its_configuration_is_not_to_be_promoted() -> None:
-    scene = bare(Scene().down(3), 3).relist(3, is_learner=True)
-    scene.desired[2] = dataclasses.replace(scene.desired[2], stands_by=True)
-    steps = [step for turn in scene.plan().turns for step in turn.steps]
-    assert [(step.host, step.promote) for step in steps] == [("etcd3", False)]
-
-
 @pytest.mark.parametrize("name", DIFFERENCES)
-def test_what_keeps_a_member_from_being_adopted(name: str) -> None:
+def test_the_remedy_for_an_obstacle_to_an_adoption_leads_to_a_plan(name: str) -> None:
     case = DIFFERENCES[name]
     for words, follow in case.ways.items():
         scene = case.state()
@@ -1323,16 +1316,21 @@ def test_what_keeps_a_member_from_being_adopted(name: str) -> None:
         scene.plan()
 
 
+def has_advice(made: Plan, way: str) -> bool:
+    """Return whether a warning or a note of the plan has the commands, variables and values of a way."""
+    return any(all(term in text for term in terms_of(way)) for text in (*made.warnings, *made.notes))
+
+
 @pytest.mark.parametrize("name", NOTES)
-def test_the_advice_of_a_note(name: str) -> None:
+def test_a_note_disappears_once_its_advice_is_followed(name: str) -> None:
     case = NOTES[name]
     for words, follow in case.ways.items():
         scene = case.state()
         made = scene.plan(**case.options)
-        assert words in "\n".join((*made.warnings, *made.notes))
+        assert has_advice(made, words)
         done = follow(scene)
         after = scene.plan(**{**case.options, **typed(words), **(done if isinstance(done, dict) else {})})
-        assert words not in "\n".join((*after.warnings, *after.notes))
+        assert not has_advice(after, words)
 
 
 def test_every_refusal_has_its_remedy_tried() -> None:

@@ -18,11 +18,10 @@ def test_a_member_moves_in_its_own_turn() -> None:
     assert (step.action, step.move, step.wait_for_quorum) == ("restart", True, True)
 
 
-def test_a_member_that_runs_at_its_new_address_is_only_listed_there() -> None:
+def test_a_member_that_runs_at_its_new_address_only_gets_new_peer_urls() -> None:
     made = Scene().relist(2, peer_urls=("http://10.0.0.7:2380",)).plan()
     step = step_of(made, "etcd2")
-    assert (step.action, step.move, step.reason) == ("sync_files", True, "is listed with different peer URLs")
-    assert made.turns[0].reason == "one member at a time"
+    assert (step.action, step.move, step.wait_for_quorum) == ("sync_files", True, False)
 
 
 def test_a_stopped_member_moves_before_it_starts() -> None:
@@ -31,7 +30,7 @@ def test_a_stopped_member_moves_before_it_starts() -> None:
 
 
 def test_an_interrupted_move_is_finished_by_a_restart() -> None:
-    """A run was killed in between."""
+    """A run was killed after it had updated the member list."""
     step = step_of(moved(Scene()).relist(2, peer_urls=("http://10.0.0.7:2380",)).plan(), "etcd2")
     assert (step.action, step.move) == ("restart", False)
 
@@ -44,7 +43,7 @@ def move_to(scene: Scene, places: t.Mapping[int, int]) -> Scene:
     return scene
 
 
-def test_a_member_takes_anothers_address_after_it_has_moved() -> None:
+def test_a_member_moves_to_an_address_after_its_holder_has_left_it() -> None:
     scene = Scene()
     first, second = (number for number in (1, 2, 3) if number != scene.leader)
     made = move_to(scene, {first: second, second: 7}).plan()
@@ -56,7 +55,7 @@ def test_a_leader_whose_address_is_needed_does_not_come_last() -> None:
     other = 1 + scene.leader % 3
     made = move_to(scene, {scene.leader: 7, other: scene.leader}).plan()
     assert order(made) == [host_name(scene.leader), host_name(other)]
-    assert not [step for turn in made.turns for step in turn.steps if "comes last" in step.reason]
+    assert not [step for turn in made.turns for step in turn.steps if "leader" in step.reason]
 
 
 @pytest.mark.parametrize("down", [(), (3,)])
@@ -69,7 +68,7 @@ def test_swapped_addresses_are_refused_without_restarts() -> None:
     assert scene.refusal() == {"peer-url-taken": ["etcd1"]}
 
 
-def test_the_address_of_an_unknown_member_is_taken() -> None:
+def test_a_move_to_the_address_of_a_member_outside_the_inventory_is_refused() -> None:
     scene = Scene()
     scene.members(*scene.listed, Member("ff", "old", (peer_url(9),), ("http://10.0.0.9:2379",)))
     assert move_to(scene, {1: 9}).refusal() == {"peer-url-taken": ["etcd1"]}

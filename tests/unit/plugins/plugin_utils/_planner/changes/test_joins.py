@@ -9,6 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     UNHEALTHY,
     Scene,
     actions,
@@ -36,7 +37,7 @@ def test_new_hosts_join_one_at_a_time(size: int) -> None:
 
 
 @pytest.mark.parametrize(("version", "add"), [("3.5.19", "voter"), ("3.4.23", "voter"), ("3.5.20", "learner")])
-def test_a_promotion_that_would_be_forgotten_is_avoided(version: str, add: str) -> None:
+def test_a_host_joins_as_a_voter_if_its_promotion_would_be_forgotten(version: str, add: str) -> None:
     step = step_of(Scene(3).set_desired(0, version=version).versions(version).more(4).plan(), "etcd4")
     assert (step.action, step.add, step.promote) == ("join", add, add == "learner")
 
@@ -71,14 +72,14 @@ def test_unmanaged_data_is_moved_aside_by_name() -> None:
 
 def test_joins_come_before_restarts_and_make_them_possible() -> None:
     """Two voters can spare neither; three can spare one."""
-    scene = Scene(2).more(3).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene(2).more(3).set_desired(0, settings=CHANGED)
     made = scene.plan()
     assert [sorted(turn.values()) for turn in actions(made)] == [["join"], ["restart"], ["restart"]]
     assert made.warnings == ()
 
 
 def test_a_learner_to_be_promoted_counts_as_voter() -> None:
-    scene = Scene(3).relist(3, is_learner=True).set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene(3).relist(3, is_learner=True).set_desired(1, settings=CHANGED)
     assert actions(scene.plan()) == [{"etcd3": "start"}, {"etcd1": "restart"}]
 
 
@@ -90,7 +91,7 @@ def test_unhealthy_members_come_before_joins() -> None:
     """etcd adds no member to three voters if one is down."""
     scene = Scene(3).more(4).change(2, local=UNHEALTHY)
     assert actions(scene.plan()) == [{"etcd2": "start"}, {"etcd4": "join"}]
-    scene.set_desired(2, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene.set_desired(2, settings=CHANGED)
     assert actions(scene.plan()) == [{"etcd2": "restart"}, {"etcd4": "join"}]
 
 
@@ -130,13 +131,13 @@ def test_new_members_are_voters_if_members_that_leave_forget_promotions(remove: 
     assert (step_of(made, "etcd4").add, step_of(made, "etcd4").promote) == ("voter", False)
 
 
-def test_a_member_may_join_with_the_next_minor_version_if_that_reads_all() -> None:
+def test_a_host_may_join_with_the_next_minor_version_if_that_can_read_the_log() -> None:
     scene = Scene(3, version="3.5.35").more(4)
     scene.desired[3] = make_desired(4, version="3.6.16")
     assert step_of(scene.plan(), "etcd4").action == "join"
 
 
-def test_with_a_limit_members_join_too() -> None:
+def test_a_host_joins_although_a_limit_excludes_a_member() -> None:
     made = Scene().more(4).leave_out(2, "was left out of this run").plan()
     assert actions(made) == [{"etcd4": "join"}]
 
@@ -146,3 +147,23 @@ def test_a_limit_to_a_new_host_does_not_bootstrap() -> None:
     for number in (1, 2, 3):
         scene.leave_out(number, "was left out of this run")
     assert scene.refusal() == {"hosts-missing": ["etcd1", "etcd2", "etcd3"]}
+
+
+def test_a_process_on_a_blank_host_is_removed_before_it_joins() -> None:
+    scene = Scene().more(4)
+    step = step_of(scene.change(4, process=scene.observed["etcd1"].process).plan(), "etcd4")
+    assert (step.action, step.decommission) == ("join", True)
+
+
+def test_a_stopped_member_that_moves_starts_before_others_join() -> None:
+    """etcd adds no member to three voters if one is down."""
+    scene = Scene().more(4).down(2).set_desired(2, peer_urls=("http://10.9.9.9:2380",))
+    assert actions(scene.plan()) == [{"etcd2": "start"}, {"etcd4": "join"}]
+
+
+def test_a_restart_after_the_wait_for_an_unhealthy_member_has_no_downtime_warning() -> None:
+    """With the unhealthy member first, the cluster can spare the other one."""
+    scene = Scene().more(4).change(1, local=UNHEALTHY).set_desired(2, settings=CHANGED)
+    made = scene.plan(allow_downtime=True)
+    assert actions(made) == [{"etcd1": "start"}, {"etcd4": "join"}, {"etcd2": "restart"}]
+    assert made.warnings == ()

@@ -9,38 +9,39 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     UNSTARTED,
     Scene,
     actions,
+    mixed,
     step_of,
     warned,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url
 
 
-@pytest.mark.parametrize(("running", "action"), [(True, "start"), (False, "start")])
-def test_a_learner_is_promoted_once_it_serves(running: bool, action: str) -> None:
-    scene = Scene()
-    scene.down(2) if not running else scene.observe()
-    step = step_of(scene.relist(2, is_learner=True).plan(), "etcd2")
-    assert (step.action, step.promote, step.wait_for_quorum) == (action, True, False)
+@pytest.mark.parametrize("down", [(), (2,)], ids=["running", "stopped"])
+def test_a_learner_is_promoted_once_it_serves(down: tuple[int, ...]) -> None:
+    step = step_of(Scene().down(*down).relist(2, is_learner=True).plan(), "etcd2")
+    assert (step.action, step.promote, step.wait_for_quorum) == ("start", True, False)
 
 
 def test_a_learner_with_different_settings_is_restarted_first() -> None:
-    scene = Scene().relist(2, is_learner=True).set_desired(2, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().relist(2, is_learner=True).set_desired(2, settings=CHANGED)
     step = step_of(scene.plan(), "etcd2")
     assert (step.action, step.promote, step.wait_for_quorum) == ("restart", True, True)
 
 
-def test_a_learner_stays_one_while_its_promotion_would_be_forgotten() -> None:
+def test_a_learner_is_not_promoted_while_its_promotion_would_be_forgotten() -> None:
     scene = Scene(4).set_desired(0, version="3.5.10").versions("3.5.10")
     for number in (1, 2, 3, 4):
         scene.change(number, "process", executable="/opt/etcd/3.5.10/etcd")
         scene.change(number, "files", release="/opt/etcd/3.5.10")
     made = scene.relist(2, is_learner=True).plan()
     assert made.kind == "nothing"
-    assert "etcd2 stays a learner" in warned(made)
-    # what would end that is not held up by it
+    assert warnings_with(made, "3.5.20", "-e etcd_replace_members=etcd2")
+    # The learner does not delay the upgrade that allows its promotion.
     upgraded = scene.set_desired(0, version="3.5.35").plan()
     assert [list(turn.values()) for turn in actions(upgraded)] == [["restart"]] * 4
     step = step_of(scene.set_desired(0, version="3.5.10").plan(replace=("etcd2",)), "etcd2")
@@ -84,3 +85,10 @@ def test_a_leftover_learner_only_blocks_joins() -> None:
         scene.change(number, "process", environment={**process.environment, "ETCD_MAX_LEARNERS": "2"})
         scene.set_desired(number, settings={"ETCD_MAX_LEARNERS": "2"})
     assert actions(scene.plan())[1:] == [{"etcd4": "join"}]
+
+
+def test_one_old_version_is_enough_for_a_promotion_to_be_forgotten() -> None:
+    scene = mixed("3.5.35", "3.5.35", "3.5.35", "3.5.10", desired="3.5.35", cluster="3.5.0").relist(2, is_learner=True)
+    made = scene.plan()
+    assert actions(made) == [{"etcd4": "restart"}]
+    assert "-e etcd_replace_members=etcd2" in warned(made)

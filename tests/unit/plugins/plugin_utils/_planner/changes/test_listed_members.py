@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     ELSEWHERE,
     OPTIONS,
     Scene,
@@ -28,13 +29,13 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, mak
 
 
 def test_a_member_that_is_down_is_started_before_anything_else() -> None:
-    scene = Scene().down(2).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().down(2).set_desired(0, settings=CHANGED)
     made = scene.plan()
     assert actions(made)[0] == {"etcd2": "start"}
     assert [list(turn.values()) for turn in actions(made)[1:]] == [["restart"], ["restart"]]
 
 
-def test_five_with_two_down() -> None:
+def test_two_stopped_members_of_five_start_in_one_turn() -> None:
     made = Scene(5).down(2, 4).plan()
     assert actions(made) == [{"etcd2": "start", "etcd4": "start"}]
 
@@ -54,10 +55,10 @@ def test_changed_files_are_synced_without_a_restart(part: str, change: dict[str,
     assert key in [one.key for one in made.turns[0].steps[0].changes]
 
 
-def test_a_formed_member_gets_its_guard() -> None:
+def test_a_member_that_has_joined_gets_the_rebootstrap_guard() -> None:
     made = Scene().change(2, "files", bootstrap={"ETCD_INITIAL_CLUSTER_STATE": "new"}).plan()
     assert actions(made) == [{"etcd2": "sync_files"}]
-    assert made.turns[0].steps[0].reason == "has joined"
+    assert step_of(made, "etcd2").changes == ()
 
 
 def test_leftovers_of_an_interrupted_turn_are_removed() -> None:
@@ -70,22 +71,22 @@ def test_a_member_that_has_not_formed_yet_is_waited_for() -> None:
     )
     made = scene.plan()
     assert actions(made) == [{"etcd2": "start"}]
-    assert "has not joined yet" in made.turns[0].steps[0].reason
+    assert "joined" in step_of(made, "etcd2").reason
 
 
 def test_an_unhealthy_member_is_waited_for() -> None:
     scene = Scene(5).change(2, local=ObservedEndpoint("http://10.0.0.2:2379", False, "RAFT NO LEADER."))
     made = scene.plan()
     assert actions(made) == [{"etcd2": "start"}]
-    assert "but unhealthy (RAFT NO LEADER)" in made.turns[0].steps[0].reason
+    assert "(RAFT NO LEADER)" in made.turns[0].steps[0].reason
     # Other members do not wait for it if quorum does not need it.
-    made = scene.set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"}).plan()
+    made = scene.set_desired(1, settings=CHANGED).plan()
     assert actions(made) == [{"etcd1": "restart"}, {"etcd2": "start"}]
 
 
 def test_an_unhealthy_member_is_waited_for_first_if_quorum_needs_it() -> None:
     scene = Scene().change(2, local=ObservedEndpoint("http://10.0.0.2:2379", False, "RAFT NO LEADER"))
-    made = scene.set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"}).plan()
+    made = scene.set_desired(1, settings=CHANGED).plan()
     assert actions(made) == [{"etcd2": "start"}, {"etcd1": "restart"}]
 
 
@@ -152,11 +153,6 @@ def test_an_undecided_cluster_version_is_that_of_the_members() -> None:
     assert scene.set_desired(3, version="3.5.35").refusal(replace=("etcd3",)) == {"join-version-differs": ["etcd3"]}
 
 
-def test_a_lost_voter_is_refused_unless_it_is_named() -> None:
-    scene = Scene()
-    assert scene.wipe(2).refusal() == {"member-data-lost": ["etcd2"]}
-
-
 def test_a_reinstalled_machine_is_a_lost_member() -> None:
     scene = Scene().wipe(2).change(2, "files", environment=None, unit=None, release=None)
     assert scene.refusal() == {"member-data-lost": ["etcd2"]}
@@ -173,13 +169,13 @@ def test_data_of_another_id_is_refused() -> None:
         ({"settings": {"ETCD_WAL_DIR": "/srv/wal"}}, "/var/lib/etcd/member/wal", "/srv/wal", "wal-dir-changed"),
     ],
 )
-def test_a_members_turn_moves_its_data_unless_something_is_in_the_way(
+def test_a_restart_moves_the_data_unless_the_move_has_a_problem(
     change: dict[str, t.Any], path: str, target: str, code: str
 ) -> None:
     scene = Scene().set_desired(2, **change).change(2, "data", moves=(DataMove(path, target, 5 << 20, copied=True),))
     step = step_of(scene.plan(), "etcd2")
     assert (step.action, step.wait_for_quorum) == ("restart", True)
-    assert f"; moves {path} to {target} (copies 5.0 MiB)" in step.reason
+    assert all(value in step.reason for value in (path, target, "5.0 MiB"))
     scene.change(2, "data", moves=(DataMove(path, target, problem="it is full"),))
     assert scene.refusal() == {code: ["etcd2"]}
 
@@ -187,3 +183,9 @@ def test_a_members_turn_moves_its_data_unless_something_is_in_the_way(
 def test_a_trailing_slash_does_not_change_a_directory() -> None:
     made = Scene().set_desired(2, data_dir="/var/lib/etcd/").plan()
     assert made.kind == "converge"
+
+
+def test_bootstrap_env_stays_until_the_member_has_formed() -> None:
+    """Without the file, a member that loses its data would look as if it had formed."""
+    scene = Scene().down(2).change(2, "files", bootstrap={"ETCD_INITIAL_CLUSTER_STATE": "existing"})
+    assert step_of(scene.plan(), "etcd2").bootstrap is None

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     OLD,
     OPTIONS,
     UNHEALTHY,
@@ -18,19 +19,21 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     Scene,
     actions,
     blank,
+    hosts_in,
     step_of,
     warned,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired
 
 
 def test_a_healthy_member_leaves_last() -> None:
-    scene = Scene(5).more(6).set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene(5).more(6).set_desired(1, settings=CHANGED)
     made = scene.plan(remove=("etcd2",))
     assert actions(made) == [{"etcd6": "join"}, {"etcd1": "restart"}, {"etcd2": "remove"}]
     step = step_of(made, "etcd2")
     assert (step.remove, step.decommission, step.add) == (scene.ids[2], True, "")
-    assert "etcd2 is still in the inventory" in warned(made)
+    assert warnings_with(made, "etcd2", "etcd_remove_members")
     assert "etcd2" not in step_of(made, "etcd1").transfer_to
 
 
@@ -42,14 +45,10 @@ def test_a_dead_member_leaves_before_others_join() -> None:
 
 
 def test_a_healthy_learner_leaves_first_and_is_not_called_dead() -> None:
-    for scene, reason in ((Scene(4), "a member is removed"), (Scene(4).down(4), "a dead member leaves")):
-        made = (
-            scene.relist(4, is_learner=True)
-            .set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"})
-            .plan(remove=("etcd4",))
-        )
+    for scene, is_dead in ((Scene(4), False), (Scene(4).down(4), True)):
+        made = scene.relist(4, is_learner=True).set_desired(1, settings=CHANGED).plan(remove=("etcd4",))
         assert actions(made) == [{"etcd4": "remove"}, {"etcd1": "restart"}]
-        assert made.turns[0].reason == reason
+        assert ("dead" in made.turns[0].reason) == is_dead
 
 
 def test_the_leader_may_leave() -> None:
@@ -59,7 +58,7 @@ def test_the_leader_may_leave() -> None:
 
 
 @pytest.mark.parametrize("name", ["old", "ee"])
-def test_a_member_without_host_is_removed_by_another(name: str) -> None:
+def test_a_member_without_a_host_is_removed_from_another_host(name: str) -> None:
     scene = Scene()
     scene.members(*scene.listed, OLD)
     made = scene.plan(remove=(name,))
@@ -71,13 +70,13 @@ def test_a_member_without_host_is_removed_by_another(name: str) -> None:
 
 def test_a_member_without_host_stays_while_quorum_needs_it() -> None:
     """It may be healthy: without it, two voters could spare neither."""
-    scene = Scene().leave_out(3).set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().leave_out(3).set_desired(1, settings=CHANGED)
     made = scene.plan(remove=("etcd3",))
     assert [list(turn.values()) for turn in actions(made)] == [["restart"], ["remove"]]
-    assert "rely on etcd3" in warned(made)
+    assert warnings_with(made, "etcd3", "-e etcd_allow_downtime=true")
     made = scene.plan(remove=("etcd3",), allow_downtime=True)
     assert [list(turn.values()) for turn in actions(made)] == [["remove"], ["restart"]]
-    assert "rely on etcd3" not in warned(made)
+    assert not warnings_with(made, "-e etcd_allow_downtime=true")
     scene = Scene(3).wipe(1).leave_out(3)
     made = scene.plan(replace=("etcd1",), remove=("etcd3",))
     assert [list(turn.values()) for turn in actions(made)] == [["join"], ["remove"]]
@@ -85,7 +84,7 @@ def test_a_member_without_host_stays_while_quorum_needs_it() -> None:
 
 def test_nothing_relies_on_a_member_that_does_not_answer_the_leader() -> None:
     """Its machine is gone, and the inventory has changed, too."""
-    scene = Scene().leave_out(3).set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().leave_out(3).set_desired(1, settings=CHANGED)
     for number in (1, 2):
         scene.change(number, "local", silent_peers=(scene.ids[3],))
     assert scene.refusal(remove=("etcd3",)) == {"member-cannot-be-spared": ["etcd1"]}
@@ -111,12 +110,12 @@ def test_members_that_never_started_leave_first() -> None:
     assert [step.remove for turn in made.turns for step in turn.steps] == ["ff", scene.ids[3]]
 
 
-def test_an_unreachable_member_is_removed_by_a_healthy_one() -> None:
+def test_an_unreachable_member_is_removed_from_a_healthy_host() -> None:
     scene = Scene(4).leave_out(4).change(1, local=UNHEALTHY)
     made = scene.plan(remove=("etcd4",))
     step = step_of(made, "etcd2")
     assert (step.remove, step.decommission) == (scene.ids[4], False)
-    assert "etcd4 is unreachable" in warned(made)
+    assert warnings_with(made, "etcd4", scene.absent[0].why)
 
 
 def test_a_host_may_remove_several_members() -> None:
@@ -127,13 +126,13 @@ def test_a_host_may_remove_several_members() -> None:
 
 
 def test_the_host_of_a_removed_member_is_decommissioned() -> None:
-    """A run was killed in between."""
+    """A run was killed after it had removed the member."""
     scene = Scene()
     scene.members(*(one for one in scene.listed if one.id != scene.ids[2])).change(2, process=None, local=None)
     made = scene.plan(remove=("etcd2",))
     step = step_of(made, "etcd2")
     assert (step.action, step.remove, step.decommission) == ("remove", "", True)
-    assert "etcd2 (etcd_remove_members) is not a member; the members are etcd1, etcd3" in made.notes
+    assert [hosts_in(note) for note in made.notes] == [["etcd2", "etcd1", "etcd3"]]
     assert scene.refusal() == {"data-of-another-member": ["etcd2"]}
     made = blank(scene, 2).plan(remove=("etcd2",))
     assert (made.kind, actions(made)) == ("nothing", [])
@@ -142,10 +141,9 @@ def test_the_host_of_a_removed_member_is_decommissioned() -> None:
 
 def test_an_unknown_name_is_noted() -> None:
     made = Scene().plan(remove=("etdc2",))
-    assert (made.kind, made.notes) == (
-        "nothing",
-        ("etdc2 (etcd_remove_members) is not a member; the members are etcd1, etcd2, etcd3",),
-    )
+    (note,) = made.notes
+    assert (made.kind, hosts_in(note)) == ("nothing", ["etcd1", "etcd2", "etcd3"])
+    assert "etdc2" in note
 
 
 @pytest.mark.parametrize("size", [1, 3])
@@ -165,7 +163,6 @@ def test_a_removal_must_not_cost_quorum() -> None:
     assert actions(scene.plan(remove=("etcd1",))) == [{"etcd2": "start"}, {"etcd1": "remove"}]
     assert actions(scene.plan(remove=("etcd2",))) == [{"etcd2": "remove"}]
     scene = Scene().wipe(2)
-    scene.observed["etcd2"] = dataclasses.replace(scene.observed["etcd2"])
     assert scene.refusal(remove=("etcd1",)) == {"member-data-lost": ["etcd2"]}
     scene = Scene(4)
     scene.change(3, local=UNHEALTHY).change(4, local=UNHEALTHY)
@@ -205,7 +202,7 @@ def by_position(gone: int, size: int = 4) -> Scene:
 
 
 @pytest.mark.parametrize("gone", [1, 2, 3, 4])
-def test_a_name_means_the_member_that_has_it_not_its_successor(gone: int) -> None:
+def test_a_name_to_remove_refers_to_the_member_that_has_it_now(gone: int) -> None:
     scene, name = by_position(gone), host_name(gone)
     made = scene.plan(remove=(name,))
     assert [(step.action, step.remove) for turn in made.turns for step in turn.steps] == [("remove", scene.ids[gone])]
@@ -214,11 +211,11 @@ def test_a_name_means_the_member_that_has_it_not_its_successor(gone: int) -> Non
     scene.members(*(member for member in scene.listed if member.name != name))
     again = scene.plan(remove=(name,))
     assert (again.kind, again.names) == ("nothing", made.names)
-    assert f"{name} (etcd_remove_members) is not a member" in again.notes[0]
+    assert hosts_in(again.notes[0])[0] == name
     assert len(scene.plan().turns) == 4 - gone
 
 
-def test_what_follows_from_a_name_is_kept_with_it() -> None:
+def test_a_postponed_rename_keeps_the_unit_that_contains_the_name() -> None:
     """A unit contains the name, and would otherwise be written in each run."""
     scene = by_position(1)
 
@@ -240,8 +237,8 @@ def test_members_keep_their_names_without_quorum_too() -> None:
 def test_a_name_that_two_hosts_exchange_is_refused_with_both() -> None:
     scene = Scene().set_desired(1, name="etcd2").set_desired(2, name="etcd1")
     assert scene.refusal(remove=("etcd1",)) == {"member-kept-and-removed": ["etcd1"]}
-    reason = str(scene.refused(remove=("etcd1",)))
-    assert "runs on etcd1, which stays in the cluster as etcd2, and etcd2 is to be named etcd1" in reason
+    (refusal,) = scene.refused(remove=("etcd1",)).refusals
+    assert refusal.reason.count("etcd2") == 2, "as the new name of etcd1, and as the host that gets the name etcd1"
 
 
 def test_a_name_that_a_new_host_is_to_get_is_refused() -> None:
@@ -269,10 +266,11 @@ def test_a_member_with_a_broken_disk_can_be_removed() -> None:
     assert step_of(scene.plan(remove=("etcd2",)), "etcd2").remove == scene.ids[2]
 
 
-def test_quorum_comes_before_named_members() -> None:
+def test_a_cold_start_postpones_removals_and_replacements() -> None:
     made = Scene().down(1, 2, 3).plan(remove=("etcd2",), replace=("etcd3",))
     assert made.kind == "cold-start"
-    assert "members are only removed or replaced once the cluster has quorum" in warned(made)
+    assert len(made.warnings) == 1
+    assert not Scene().down(1, 2, 3).plan().warnings
 
 
 def test_a_host_to_remove_is_left_out_of_a_bootstrap() -> None:

@@ -16,8 +16,10 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     Scene,
     actions,
     blank,
+    hosts_in,
+    mixed,
     step_of,
-    warned,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import Run, peer_url, run
 
@@ -35,7 +37,7 @@ def test_a_lost_member_is_replaced_by_name(new_address: bool) -> None:
 
 
 @pytest.mark.parametrize("damaged", [False, True])
-def test_of_two_runs_that_replace_a_member_only_one_does(damaged: bool) -> None:
+def test_only_the_first_of_two_concurrent_runs_replaces_a_member(damaged: bool) -> None:
     """Both have planned before either began. The second must not take the new member's data away."""
     scene, options = Scene(), dataclasses.replace(OPTIONS, replace=("etcd2",))
     scene = scene.down(2) if damaged else scene.wipe(2)
@@ -112,7 +114,7 @@ def test_a_member_with_its_data_is_not_replaced(down: bool) -> None:
     scene = Scene().down(2) if down else Scene()
     made = scene.plan(replace=("etcd2",))
     assert actions(made) == ([{"etcd2": "start"}] if down else [])
-    assert f"etcd2 (etcd_replace_members) has its data (member {scene.ids[2]})" in made.notes[0]
+    assert all(value in made.notes[0] for value in ("etcd2", "etcd_replace_members", scene.ids[2]))
     assert "mv /var/lib/etcd/member /var/lib/etcd/.aside-member" in made.notes[0]
 
 
@@ -179,4 +181,23 @@ def test_names_of_another_clusters_members_are_ignored() -> None:
 def test_an_unreachable_member_is_not_replaced() -> None:
     made = Scene().leave_out(2).plan(replace=("etcd2",))
     assert made.kind == "nothing"
-    assert "etcd2 (etcd_replace_members) is not replaced" in warned(made)
+    assert warnings_with(made, "etcd2", "etcd_replace_members", "etcd_remove_members")
+
+
+def test_a_waiting_voter_without_data_is_only_replaced_by_name() -> None:
+    """It may have voted; only a learner cannot have."""
+    scene = Scene().wipe(2).change(2, "files", bootstrap={})
+    assert scene.refusal() == {"member-data-lost": ["etcd2"]}
+
+
+def test_a_member_with_its_data_is_not_replaced_in_old_versions() -> None:
+    scene = mixed("3.5.10", "3.5.10", "3.5.10", desired="3.5.10", cluster="3.5.0")
+    made = scene.plan(replace=("etcd2",))
+    assert actions(made) == []
+    assert hosts_in(*made.notes) == ["etcd2"]
+
+
+@pytest.mark.parametrize("list_", ["replace", "remove"])
+def test_missing_permissions_do_not_remove_a_stopped_member(list_: str) -> None:
+    scene = Scene().down(2).change(2, "data", problem="denied", member_id="").change(2, "system", uid=1000)
+    assert scene.refusal(**{list_: ("etcd2",)}) == {"data-unreadable": ["etcd2"]}

@@ -10,7 +10,6 @@ import re
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
-    Alarm,
     Member,
     ObservedEndpoint,
     ObservedPath,
@@ -19,42 +18,47 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import find_file_changes, find_restart_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     Scene,
     actions,
     at_version,
+    order,
     step_of,
     warned,
+    warned_hosts,
+    warnings_with,
     with_tls,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, refusals_by_code
 
 
-def test_followers_first_and_the_leader_last() -> None:
-    scene = Scene().set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+def test_followers_restart_first_and_the_leader_last() -> None:
+    scene = Scene().set_desired(0, settings=CHANGED)
     made = scene.plan()
     assert made.kind == "converge"
-    order = [next(iter(turn)) for turn in actions(made)]
-    assert order == [host_name(n) for n in (1, 2, 3) if n != scene.leader] + [host_name(scene.leader)]
+    hosts = order(made)
+    assert hosts == [host_name(n) for n in (1, 2, 3) if n != scene.leader] + [host_name(scene.leader)]
     steps = [turn.steps[0] for turn in made.turns]
     assert all(step.action == "restart" and step.wait_for_quorum for step in steps)
-    assert [step.transfer_to for step in steps] == [(), (order[0],), (order[0], order[1])]
-    assert "is the leader, so it comes last" in steps[-1].reason
+    assert [step.transfer_to for step in steps] == [(), (hosts[0],), (hosts[0], hosts[1])]
+    assert ["leader" in step.reason for step in steps] == [False, False, True]
     assert [str(change) for change in steps[0].changes] == ["ETCD_SNAPSHOT_COUNT: (none) → 5"]
 
 
-def test_a_member_that_may_be_down_is_foreseen() -> None:
-    """Its machine cannot be reached, which says nothing about etcd. The gate decides."""
-    changed = {"ETCD_SNAPSHOT_COUNT": "5"}
-    made = Scene().set_desired(0, settings=changed).leave_out(3).plan()
-    assert len(made.turns) == 2
-    assert warned(made).count("if etcd3 is down, too, a restart would lose the quorum") == 1
-    assert "would lose the quorum" not in warned(Scene(5).set_desired(0, settings=changed).leave_out(3).plan())
-    excluded = Scene().set_desired(0, settings=changed).leave_out(3, "was excluded from this run")
-    assert "would lose the quorum" not in warned(excluded.plan())
+def test_a_restart_that_depends_on_an_unreachable_host_gets_a_warning() -> None:
+    """An unreachable machine may still run its member, so the quorum gate decides."""
+    option = "-e etcd_allow_downtime=true"
+    made = Scene().set_desired(0, settings=CHANGED).leave_out(3).plan()
+    assert sorted(order(made)) == ["etcd1", "etcd2"]
+    assert warned_hosts(made) == [["etcd3"], ["etcd3"]]
+    assert len(warnings_with(made, option)) == 1
+    assert option not in warned(Scene(5).set_desired(0, settings=CHANGED).leave_out(3).plan())
+    excluded = Scene().set_desired(0, settings=CHANGED).leave_out(3, "was excluded from this run")
+    assert option not in warned(excluded.plan())
 
 
 def test_the_latest_term_decides_who_leads() -> None:
-    scene = Scene().set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().set_desired(0, settings=CHANGED)
     stale = scene.leader % 3 + 1
     other = stale % 3 + 1
     if other == scene.leader:
@@ -71,7 +75,7 @@ def test_the_latest_term_decides_who_leads() -> None:
 
 
 def test_restarts_do_not_need_a_known_leader() -> None:
-    scene = Scene().set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().set_desired(0, settings=CHANGED)
     for number in (1, 2, 3):
         local = scene.observed[host_name(number)].local
         assert local is not None
@@ -82,7 +86,7 @@ def test_restarts_do_not_need_a_known_leader() -> None:
 
 
 def test_an_unhealthy_member_is_restarted_first() -> None:
-    scene = Scene().set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().set_desired(0, settings=CHANGED)
     unhealthy = scene.leader % 3 + 1
     scene.change(unhealthy, local=ObservedEndpoint("http://x", False, "no"))
     made = scene.plan()
@@ -90,40 +94,32 @@ def test_an_unhealthy_member_is_restarted_first() -> None:
     assert len(made.turns) == 3
 
 
-def test_restarting_the_unhealthy_member_makes_others_sparable() -> None:
-    scene = Scene().set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+def test_an_unhealthy_member_restarts_first_so_that_the_quorum_allows_other_restarts() -> None:
+    scene = Scene().set_desired(1, settings=CHANGED)
     gone = Member("ee", "old", ("http://10.0.0.9:2380",), ("http://10.0.0.9:2379",))
     scene.members(*scene.listed, gone)
-    scene.change(2, local=ObservedEndpoint("http://x", False, "no")).set_desired(
-        2, settings={"ETCD_SNAPSHOT_COUNT": "5"}
-    )
+    scene.change(2, local=ObservedEndpoint("http://x", False, "no")).set_desired(2, settings=CHANGED)
     made = scene.plan()
     # the unhealthy one first: then all four may be healthy, which the gate checks
     assert actions(made) == [{"etcd2": "restart"}, {"etcd1": "restart"}]
 
 
 def test_two_voters_restart_only_if_downtime_is_allowed() -> None:
-    scene = Scene(2).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene(2).set_desired(0, settings=CHANGED)
     assert scene.refusal() == {"member-cannot-be-spared": ["etcd1", "etcd2"]}
     made = scene.plan(allow_downtime=True)
     assert len(made.turns) == 2
-    assert warned(made).count("writes stop while") == 2
+    assert sorted(warned_hosts(made)) == [["etcd1"], ["etcd2"]]
 
 
 def test_a_single_voter_restarts_with_a_warning() -> None:
-    made = Scene(1).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"}).plan()
+    made = Scene(1).set_desired(0, settings=CHANGED).plan()
     assert actions(made) == [{"etcd1": "restart"}]
-    assert "writes stop while etcd1 restarts" in warned(made)
-
-
-def test_absent_members_are_left_to_the_gate() -> None:
-    made = Scene().leave_out(3).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"}).plan()
-    assert sorted(host for turn in actions(made) for host in turn) == ["etcd1", "etcd2"]
-    assert made.warnings[0] == "etcd3 is unreachable and is not changed"
+    assert warned_hosts(made) == [["etcd1"]]
 
 
 @pytest.mark.parametrize("release", ["/opt/etcd/3.6.14", "/opt/other/3.6.16"])
-def test_another_release_is_a_restart(release: str) -> None:
+def test_another_release_needs_a_restart(release: str) -> None:
     scene = Scene().change(1, "process", executable=f"{release}/etcd")
     made = scene.plan()
     assert actions(made) == [{"etcd1": "restart"}]
@@ -169,66 +165,6 @@ def test_a_drop_in_is_refused_only_if_the_server_starts() -> None:
     assert scene.change(1, "process", replaced=True).refusal() == {"drop-in-overrides-unit": ["etcd1"]}
 
 
-def alarmed(scene: Scene, *alarms: Alarm, size: int = 0) -> Scene:
-    """Let all members that answer report these alarms, with databases of ``size`` bytes."""
-    for number in range(1, len(scene.desired) + 1):
-        local = scene.observed[host_name(number)].local
-        if local is not None and local.status is not None:
-            status = dataclasses.replace(local.status, db_size=size)
-            scene.change(number, local=dataclasses.replace(local, alarms=alarms, status=status))
-    return scene
-
-
-FULL = 2 * 2**30 - 4096
-NO_SPACE = Alarm("dead", "NOSPACE")
-RAISED = {"ETCD_QUOTA_BACKEND_BYTES": str(4 * 2**30)}
-
-
-def test_alarms_that_stay_are_warned_of() -> None:
-    scene = Scene()
-    made = alarmed(scene, Alarm(scene.ids[2], "NOSPACE"), Alarm("dead", "CORRUPT")).plan()
-    assert made.kind == "nothing"
-    corrupt, no_space = made.warnings
-    assert corrupt.startswith("the alarm CORRUPT is raised for dead: etcd rejects all writes")
-    assert no_space == "the alarm NOSPACE is raised for etcd2: etcd rejects all writes"
-
-
-def test_without_space_the_alarm_stays() -> None:
-    made = alarmed(Scene(), NO_SPACE, size=FULL).plan()
-    assert made.kind == "nothing"
-    assert "until there is space on etcd1 (2.0 GiB of 2.0 GiB), etcd2" in made.warnings[0]
-    assert "raise quota-backend-bytes" in made.warnings[0]
-
-
-def test_a_raised_quota_disarms_the_alarm_after_the_last_restart() -> None:
-    scene = alarmed(Scene(), NO_SPACE, size=FULL)
-    raised = scene.set_desired(0, settings=RAISED).plan()
-    assert [(step.action, step.disarm) for turn in raised.turns for step in turn.steps] == [
-        ("restart", False),
-        ("restart", False),
-        ("restart", True),
-    ]
-    assert raised.warnings == ()
-    # One member that is left as it was would raise the alarm again.
-    scene = alarmed(Scene(), NO_SPACE, size=FULL)
-    made = scene.set_desired(1, settings=RAISED).plan()
-    assert actions(made) == [{"etcd1": "restart"}]
-    assert "until there is space on etcd2 (2.0 GiB of 2.0 GiB), etcd3" in made.warnings[0]
-
-
-def test_the_next_run_disarms_an_alarm_that_was_left() -> None:
-    """The same happens after a manual compaction and defragmentation."""
-    made = alarmed(Scene(), NO_SPACE, size=4096).plan()
-    assert [(step.action, step.disarm) for turn in made.turns for step in turn.steps] == [("sync_files", True)]
-
-
-@pytest.mark.parametrize("down", [True, False])
-def test_the_alarm_is_disarmed_before_a_wait(down: bool) -> None:
-    scene = alarmed(Scene().down(3) if down else Scene().change(3, "local", healthy=False), NO_SPACE)
-    steps = [(step.host, step.action, step.disarm) for turn in scene.plan().turns for step in turn.steps]
-    assert steps == [("etcd1", "sync_files", True), ("etcd3", "start", False)]
-
-
 AUTHORITY = "/etc/pki/ca.pem"
 REFUSAL = "https://etcd3:2380 has a certificate that is not trusted."
 
@@ -237,9 +173,7 @@ def test_a_replaced_authority_needs_a_restart() -> None:
     """etcd reads it only when it starts."""
     made = Scene().change(2, "process", outdated=(AUTHORITY,)).plan()
     assert actions(made) == [{"etcd2": "restart"}]
-    assert [str(one) for one in made.turns[0].steps[0].changes] == [
-        f"{AUTHORITY}: loaded at start → changed since then"
-    ]
+    assert [change.key for change in step_of(made, "etcd2").changes] == [AUTHORITY]
 
 
 def test_no_member_restarts_that_others_would_reject() -> None:
@@ -324,7 +258,7 @@ def test_peers_keep_their_authority_while_any_uses_tls() -> None:
     )
 
 
-def test_a_replaced_program_is_a_restart() -> None:
+def test_a_replaced_binary_needs_a_restart() -> None:
     made = Scene().change(1, "process", replaced=True).plan()
     assert [str(one) for one in made.turns[0].steps[0].changes] == [
         "release: /opt/etcd/3.6.16 (replaced) → /opt/etcd/3.6.16"
@@ -341,15 +275,11 @@ def test_bootstrap_settings_need_no_restart() -> None:
     assert scene.plan().kind == "nothing"
 
 
-def test_a_blank_host_has_drift_but_nothing_pending() -> None:
+def test_a_blank_host_needs_all_files_but_no_restart() -> None:
     scene = Scene(formed=False)
     assert find_restart_changes(scene.desired[0], scene.observed["etcd1"]) == ()
-    assert [str(one) for one in find_file_changes(scene.desired[0], scene.observed["etcd1"])] == [
-        "etcd.env: (none) → written",
-        "unit: (none) → written",
-        "release: (none) → /opt/etcd/3.6.16",
-        "enabled: false → true",
-    ]
+    changes = find_file_changes(scene.desired[0], scene.observed["etcd1"])
+    assert [change.key for change in changes] == ["etcd.env", "unit", "release", "enabled"]
 
 
 def test_secrets_are_not_shown() -> None:
@@ -357,3 +287,22 @@ def test_secrets_are_not_shown() -> None:
     made = Scene().set_desired(0, settings=settings).plan()
     assert "s3cret" not in plan_text(made, made.warnings, diff=True)
     assert "s3cret" not in repr(made)
+
+
+def test_only_the_desired_release_must_have_the_desired_version() -> None:
+    scene = at_version(Scene().set_desired(0, managed_release=False), 2, "3.6.14")
+    scene.change(
+        2, releases=(ObservedRelease("/opt/etcd/3.6.14", "3.6.14"), ObservedRelease("/opt/etcd/3.6.16", "3.6.16"))
+    )
+    assert actions(scene.plan()) == [{"etcd2": "restart"}]
+
+
+def test_peers_with_auto_tls_can_switch_to_tls() -> None:
+    settings = {"ETCD_PEER_AUTO_TLS": "true"}
+    scene = Scene().run_with(settings, 1, 2, 3)
+    assert len(with_tls(scene, 1, 2, 3, settings=settings).plan().turns) == 3
+
+
+def test_a_managed_release_with_another_version_is_not_refused() -> None:
+    scene = at_version(Scene(), 2, "3.6.14").change(2, releases=(ObservedRelease("/opt/etcd/3.6.16", "3.6.14"),))
+    assert actions(scene.plan()) == [{"etcd2": "restart"}]

@@ -9,7 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedPolicy
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import CHANGED, Scene
 
 SHARED = ObservedPolicy({}, ("postgresql",))
 LOG = {"ETCD_WAL_DIR": "/data/etcd-wal"}
@@ -29,7 +29,9 @@ LOG = {"ETCD_WAL_DIR": "/data/etcd-wal"}
         ("/mnt/nfs/etcd", {}, True),  # no labels
     ],
 )
-def test_selinux_lets_systemd_run_programs_only(release: str, labels: dict[str, str], allowed: bool) -> None:
+def test_a_binary_needs_a_selinux_label_that_systemd_may_run(
+    release: str, labels: dict[str, str], allowed: bool
+) -> None:
     scene = Scene(formed=False).set_desired(2, release=release).change(2, policy=ObservedPolicy(labels))
     if allowed:
         scene.plan()
@@ -37,16 +39,16 @@ def test_selinux_lets_systemd_run_programs_only(release: str, labels: dict[str, 
         assert scene.refusal() == {"program-not-allowed": ["etcd2"]}
 
 
-def test_a_program_that_runs_may_run() -> None:
+def test_the_selinux_label_of_a_running_release_is_not_checked() -> None:
     denying = ObservedPolicy({"/opt/etcd": "var_t"})
     scene = Scene().change(2, policy=denying)
     assert not scene.plan().turns
-    scene.set_desired(2, settings={"ETCD_SNAPSHOT_COUNT": "5"}).plan()
+    scene.set_desired(2, settings=CHANGED).plan()
     scene.set_desired(2, version="3.6.17")
     assert scene.refusal() == {"program-not-allowed": ["etcd2"]}
 
 
-def test_a_container_takes_no_directory_from_others() -> None:
+def test_a_container_must_not_relabel_a_directory_of_other_services() -> None:
     """But a member that runs already, and that nothing would start, stays as it is."""
     podman: dict[str, t.Any] = {"deployment": "podman", "settings": LOG}
     assert Scene(formed=False).set_desired(2, **podman).change(2, policy=SHARED).refusal() == {

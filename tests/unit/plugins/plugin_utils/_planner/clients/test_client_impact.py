@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import pytest
@@ -32,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     SwitchoverOptions,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.clients import summarize_clients
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, hosts_in
 
 LISTEN = "ETCD_LISTEN_CLIENT_URLS"
 PLAIN = {LISTEN: "http://10.0.0.1:2379,http://127.0.0.1:2379"}
@@ -40,7 +41,7 @@ TLS = {LISTEN: "https://10.0.0.1:2379,https://127.0.0.1:2379"}
 JWT = {**PLAIN, "ETCD_AUTH_TOKEN": "jwt,sign-method=RS256"}
 LOCAL = ObservedClient("127.0.0.1", "127.0.0.1", 2379, local=True, unit="api.service")
 REMOTE = ObservedClient("10.9.0.1", "10.0.0.1", 2379, connections=3)
-BOTH = "Connected clients: api.service on etcd1; 10.9.0.1."
+BOTH = ["api.service", "10.9.0.1"]
 RESTART = Step("etcd1", "restart", "")
 
 
@@ -57,20 +58,29 @@ def warn(scene: Scene, step: Step = RESTART, kind: str = "converge", **circumsta
     return warn_of_affected_clients(plan, scene.desired, scene.observed, Circumstances(**circumstances))
 
 
+def clients_in(warning: str) -> list[str]:
+    """Return the clients that a warning names."""
+    return [client for client in BOTH if client in warning]
+
+
 @pytest.mark.parametrize(
-    ("before", "after", "expected"),
+    ("before", "after", "clients", "needs"),
     [
-        (PLAIN, {LISTEN: "http://10.0.0.1:2479,http://127.0.0.1:2479"}, f"is closed. {BOTH} They need http://"),
-        (PLAIN, {LISTEN: "http://10.0.0.1:2379"}, "is closed. Connected clients: api.service on etcd1. They"),
-        (PLAIN, {LISTEN: "http://10.0.0.7:2379,http://localhost:2379"}, "is closed. Connected clients: 10.9.0.1."),
-        (PLAIN, TLS, f"without TLS are no longer accepted. {BOTH}"),
-        (TLS, PLAIN, f"with TLS are no longer accepted. {BOTH}"),
-        (TLS, {**TLS, "ETCD_TRUSTED_CA_FILE": "/ca.crt"}, f"becomes mandatory. {BOTH}"),
+        (PLAIN, {LISTEN: "http://10.0.0.1:2479,http://127.0.0.1:2479"}, BOTH, {"http://10.0.0.2:2379"}),
+        (PLAIN, {LISTEN: "http://10.0.0.1:2379"}, ["api.service"], {"http://10.0.0.2:2379"}),
+        (PLAIN, {LISTEN: "http://10.0.0.7:2379,http://localhost:2379"}, ["10.9.0.1"], {"http://10.0.0.2:2379"}),
+        (PLAIN, TLS, BOTH, {"TLS", "certificate"}),
+        (TLS, PLAIN, BOTH, {"TLS", "http://10.0.0.2:2379"}),
+        (TLS, {**TLS, "ETCD_TRUSTED_CA_FILE": "/ca.crt"}, BOTH, {"certificate"}),
+        (TLS, {**TLS, "ETCD_CLIENT_CERT_AUTH": "true"}, BOTH, {"certificate"}),
     ],
 )
-def test_a_change_of_the_listeners(before: dict[str, str], after: dict[str, str], expected: str) -> None:
+def test_a_change_of_the_listeners_names_the_affected_clients_and_what_they_need(
+    before: dict[str, str], after: dict[str, str], clients: list[str], needs: set[str]
+) -> None:
     (warning,) = warn(make_scene(before, LOCAL, REMOTE).set_desired(1, settings=after))
-    assert expected in warning
+    assert clients_in(warning) == clients
+    assert {need for need in ("TLS", "certificate", "http://10.0.0.2:2379") if need in warning} == needs
     assert warn(make_scene(before).set_desired(1, settings=after)) == [], "without clients"
 
 
@@ -80,12 +90,14 @@ def test_a_restart_that_keeps_all_listeners_is_no_reason_to_warn(urls: str) -> N
 
 
 @pytest.mark.parametrize(
-    ("before", "after", "expected"),
-    [(PLAIN, PLAIN, ["a member forgets"]), (PLAIN, JWT, ["auth-token chang"]), (JWT, JWT, [])],
+    ("before", "after", "names_the_setting"), [(PLAIN, PLAIN, [False]), (PLAIN, JWT, [True]), (JWT, JWT, [])]
 )
-def test_tokens(before: dict[str, str], after: dict[str, str], expected: list[str]) -> None:
+def test_a_restart_that_invalidates_tokens_gets_a_warning(
+    before: dict[str, str], after: dict[str, str], names_the_setting: list[bool]
+) -> None:
+    """A server forgets simple tokens when it restarts. JWTs stay valid unless auth-token changes."""
     scene = make_scene(before, LOCAL).set_desired(1, settings=after)
-    assert [warning[:16] for warning in warn(scene, has_users=True)] == expected
+    assert ["auth-token" in warning for warning in warn(scene, has_users=True)] == names_the_setting
     assert warn(scene) == []
 
 
@@ -94,8 +106,9 @@ def test_a_change_of_users_affects_only_jwts() -> None:
         observed = make_scene(settings, LOCAL, REMOTE).observed
         return "".join(warn_of_changed_users(observed, name_no_addresses, enables_authentication=enables))
 
-    assert f"invalidates every JWT. {BOTH}" in warn_of_users(JWT)
-    assert f"Authentication is enabled. {BOTH}" in warn_of_users(PLAIN, enables=True)
+    assert clients_in(warn_of_users(JWT)) == BOTH
+    assert "JWT" in warn_of_users(JWT)
+    assert clients_in(warn_of_users(PLAIN, enables=True)) == BOTH
     assert warn_of_users(PLAIN) == ""
 
 
@@ -105,20 +118,24 @@ def test_a_change_of_users_affects_only_jwts() -> None:
 )
 def test_an_operation_on_the_cluster_affects_the_clients_of_every_member(kind: str, options: StepOptions) -> None:
     (warning,) = warn(make_scene(PLAIN, LOCAL, REMOTE), Step("etcd2", kind, "", options=options), kind)
-    assert BOTH in warning
+    assert clients_in(warning) == BOTH
+    assert ("http://10.0.0.3:2379" in warning) == (kind == SWITCHOVER)
 
 
-def test_a_new_ca_and_a_dropped_ca() -> None:
+def test_a_new_or_dropped_ca_affects_all_clients() -> None:
     scene = make_scene(TLS, LOCAL, REMOTE).set_desired(1, settings=TLS)
-    assert "they need /pki/ca.crt" in warn(scene, new_ca_path="/pki/ca.crt")[0]
-    assert f"stop trusting the CA old. {BOTH}" in warn(scene, dropped_ca="old")[0]
+    (new,) = warn(scene, new_ca_path="/pki/ca.crt")
+    assert ("/pki/ca.crt" in new, clients_in(new)) == (True, BOTH)
+    (dropped,) = warn(scene, dropped_ca="CA-2019")
+    assert ("CA-2019" in dropped, clients_in(dropped)) == (True, BOTH)
 
 
 def test_a_removed_member_names_the_remaining_urls_and_the_units_that_stay_stopped() -> None:
     scene = make_scene(PLAIN, REMOTE).change(1, "clients", dependents=("api.service",))
     clients, units = warn(scene, Step("etcd1", "remove", "", decommission=True))
-    assert clients.endswith("They need http://10.0.0.2:2379, http://10.0.0.3:2379")
-    assert units.endswith("api.service on etcd1. They stay stopped")
+    assert re.findall(r"http://[\d.:]+", clients) == ["http://10.0.0.2:2379", "http://10.0.0.3:2379"]
+    assert (clients_in(units), hosts_in(units)) == (["api.service"], ["etcd1"])
+    assert "stopped" in units
 
 
 @pytest.mark.parametrize(
@@ -130,7 +147,7 @@ def test_a_removed_member_names_the_remaining_urls_and_the_units_that_stay_stopp
         ("http://192.0.2.1:2379", False),
     ],
 )
-def test_an_advertised_url_without_a_listener(url: str, is_dead: bool) -> None:
+def test_an_advertised_url_without_a_listener_gets_a_warning(url: str, is_dead: bool) -> None:
     scene = make_scene(PLAIN).set_desired(1, client_urls=(url,), settings={LISTEN: "http://127.0.0.1:32769"})
     assert len(list(warn_of_dead_urls(scene.desired[:1], scene.observed))) == is_dead
 
@@ -149,9 +166,9 @@ def test_a_connection_from_another_members_host_is_named_by_its_process() -> Non
     assert summarize(scene) == "api.service on etcd1, etcd2; shop (5 connections)"
 
 
-def test_unknown_clients_are_not_absent() -> None:
+def test_hosts_whose_clients_are_unknown_are_named() -> None:
     scene = make_scene(PLAIN).change(2, clients=None)
-    assert summarize(scene, ["etcd4"]) == "none connected; unknown for etcd2, etcd4"
+    assert hosts_in(summarize(scene, ["etcd4"])) == ["etcd2", "etcd4"]
     assert summarize(Scene()) == ""
 
 
@@ -159,7 +176,7 @@ def test_many_clients_are_one_line() -> None:
     many = [dataclasses.replace(REMOTE, address=f"10.9.0.{number}", connections=1) for number in range(100, 0, -1)]
     line = summarize(make_scene(PLAIN, *many).change(1, "clients", unlisted=9900, unlisted_connections=9900))
     assert line.startswith("shop; 10.9.0.100; ")
-    assert line.endswith("; at least 9,994 more (10,000 connections)")
+    assert re.findall(r"\d+,\d{3}", line) == ["9,994", "10,000"]
     assert len(line) < 120
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The serving data center is lost, and comes back: the two never both serve for long, and never neither."""
+"""Test that exactly one data center serves after the primary data center is lost and has returned."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import dataclasses
 import itertools
 import os
 import random
+import re
 import typing as t
 
 import pytest
@@ -23,12 +24,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import SURVIVORS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OPTIONS as WITHOUT_DATACENTERS,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import step_of
 from ansible_collections.quorum.etcd.tests.unit.simulation import (
     Host,
     Run,
@@ -48,7 +49,7 @@ def _quick_restores(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lineage, "STEP", COARSE_STEP)
 
 
-class Two:
+class TwoDatacenters:
     """A cluster in two data centers, and what happens to them. ``fra`` serves at first."""
 
     def __init__(self) -> None:
@@ -142,16 +143,16 @@ class Two:
 
 
 @pytest.fixture(scope="module")
-def formed() -> Two:
-    return Two()
+def formed() -> TwoDatacenters:
+    return TwoDatacenters()
 
 
 @pytest.fixture
-def two(formed: Two) -> Two:
+def two(formed: TwoDatacenters) -> TwoDatacenters:
     return copy.deepcopy(formed)
 
 
-def test_the_other_data_center_takes_over_with_every_write(two: Two) -> None:
+def test_the_other_data_center_takes_over_with_every_write(two: TwoDatacenters) -> None:
     assert two.world.write()
     two.power_off("fra")
     assert two.serving() == []
@@ -165,7 +166,7 @@ def test_the_other_data_center_takes_over_with_every_write(two: Two) -> None:
     assert {host.aside for host in two.hosts("fra")} == {1}
 
 
-def test_who_ran_on_stops_once_the_others_are_seen(two: Two) -> None:
+def test_an_isolated_data_center_stops_once_it_sees_the_failover(two: TwoDatacenters) -> None:
     two.isolate("fra")
     assert two.fail_over("ams") == "restore"
     assert two.serving() == ["ams", "fra"], "no program can prevent that"
@@ -174,18 +175,19 @@ def test_who_ran_on_stops_once_the_others_are_seen(two: Two) -> None:
     two.let_out()
     two.world.look_around()
     assert two.serving() == ["ams"]
-    text = plan_text(Run(two.world, two.desired(), OPTIONS).plan())
-    assert text.count("; 0 raft entries that are newer than the restored data exist only in its previous data") == 3
+    made = Run(two.world, two.desired(), OPTIONS).plan()
+    counts = [re.findall(r" (\d+) ", step_of(made, host.name).reason) for host in two.hosts("fra")]
+    assert counts == [["0"]] * 3, "no raft entry exists only in the old data"
 
 
-def test_a_silent_data_center_keeps_nobody_from_starting(two: Two) -> None:
+def test_the_primary_data_center_starts_while_the_standbys_are_off(two: TwoDatacenters) -> None:
     two.power_off("ams")
     two.power_off("fra")
     two.power_on("fra")
     assert two.serving() == ["fra"]
 
 
-def test_a_cluster_that_serves_is_left_alone(two: Two) -> None:
+def test_no_failover_happens_while_the_cluster_serves(two: TwoDatacenters) -> None:
     assert two.fail_over("ams") == "refused"
     assert two.fail_over("fra") == "nothing"
     for host in two.hosts("fra"):
@@ -193,7 +195,7 @@ def test_a_cluster_that_serves_is_left_alone(two: Two) -> None:
     assert two.fail_over("ams") == "refused", "its learners have a leader, whom this run cannot stop"
 
 
-def test_what_can_be_reached_stops_first_and_has_its_say(two: Two) -> None:
+def test_a_reachable_member_of_the_lost_data_center_is_stopped_and_its_writes_are_kept(two: TwoDatacenters) -> None:
     """One member of the lost data center is left, and has a write that reached no learner."""
     last, *others = two.hosts("fra")
     for host in two.hosts("ams"):
@@ -211,7 +213,7 @@ def test_what_can_be_reached_stops_first_and_has_its_say(two: Two) -> None:
     assert all(host.data and written <= {entry.value for entry in host.data.log} for host in two.hosts("ams"))
 
 
-def test_a_killed_failover_is_run_again(two: Two) -> None:
+def test_a_killed_failover_is_run_again(two: TwoDatacenters) -> None:
     for budget in itertools.count():
         world = copy.deepcopy(two)
         assert world.world.write()
@@ -225,9 +227,9 @@ def test_a_killed_failover_is_run_again(two: Two) -> None:
             break
 
 
-@pytest.mark.parametrize("again", [Two.site, lambda two: two.fail_over("ams")])
-def test_the_lost_side_comes_back_before_a_killed_failover_is_run_again(
-    two: Two, again: t.Callable[[Two], str]
+@pytest.mark.parametrize("again", [TwoDatacenters.site, lambda two: two.fail_over("ams")])
+def test_one_data_center_serves_if_the_lost_members_return_during_a_failover(
+    two: TwoDatacenters, again: t.Callable[[TwoDatacenters], str]
 ) -> None:
     """Whatever the runs find, they finish it without further options."""
     for budget in itertools.count():
@@ -245,7 +247,7 @@ def test_the_lost_side_comes_back_before_a_killed_failover_is_run_again(
             break
 
 
-def test_what_was_written_after_a_killed_failover_is_newer_than_its_copies(two: Two) -> None:
+def test_a_repeated_failover_keeps_the_writes_since_the_interrupted_failover(two: TwoDatacenters) -> None:
     """The lost side comes back, serves, and is lost again but for one member."""
     two.power_off("fra")
     assert two.fail_over("ams", 12) == "killed"
@@ -262,7 +264,7 @@ def test_what_was_written_after_a_killed_failover_is_newer_than_its_copies(two: 
     assert all(host.data and written <= {entry.value for entry in host.data.log} for host in two.hosts("ams"))
 
 
-def test_the_last_of_two_failovers_counts(two: Two) -> None:
+def test_the_last_of_two_failovers_counts(two: TwoDatacenters) -> None:
     """In opposite directions, without a run for both data centers between them."""
     two.power_off("fra")
     assert two.fail_over("ams") == "restore"
@@ -279,7 +281,7 @@ def test_the_last_of_two_failovers_counts(two: Two) -> None:
     assert two.site() == "nothing"
 
 
-def test_who_comes_back_waits_for_a_cluster_that_it_does_not_know(two: Two) -> None:
+def test_returning_members_do_not_serve_next_to_a_restored_cluster(two: TwoDatacenters) -> None:
     two.power_off("fra")
     assert two.fail_over("ams") == "restore"
     two.power_off("ams")
@@ -293,7 +295,7 @@ def test_who_comes_back_waits_for_a_cluster_that_it_does_not_know(two: Two) -> N
     assert two.serving() == ["fra"]
 
 
-def test_data_of_a_newer_cluster_is_only_moved_aside_by_name(two: Two) -> None:
+def test_data_of_a_newer_cluster_is_only_moved_aside_by_name(two: TwoDatacenters) -> None:
     """The former data center serves again while the other one is away, whose first member comes back alone."""
     two.power_off("fra")
     assert two.fail_over("ams") == "restore"
@@ -312,7 +314,7 @@ def test_data_of_a_newer_cluster_is_only_moved_aside_by_name(two: Two) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(200 if "SOAK" in os.environ else 20))
-def test_never_both_and_never_neither(two: Two, seed: int) -> None:
+def test_exactly_one_data_center_serves_after_random_failures(two: TwoDatacenters, seed: int) -> None:
     """Whatever happens, and wherever runs are killed: once all is back, one data center serves, and has all that any
     run could know.
     """

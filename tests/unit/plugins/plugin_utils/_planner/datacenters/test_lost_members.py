@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 
 import pytest
 
@@ -20,10 +21,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import R
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     Scene,
     actions,
     at_version,
+    hosts_in,
     warned,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import peer_url
 
@@ -47,10 +51,10 @@ def test_lost_members_are_named_until_they_are_removed() -> None:
     plan = scene.plan(datacenter="ams")
     assert not plan.turns
     assert "-e etcd_remove_members=fra1" in warned(plan)
-    assert "fra1 did not rejoin" in status_of(scene)
+    assert "-e etcd_remove_members=fra1" in status_of(scene)
     assert [lost.label for lost in find_lost_members(scene.observed.values())] == ["fra1"]
     plan = scene.plan(datacenter="ams", remove=("fra1",))
-    assert "did not rejoin" not in warned(plan)
+    assert "fra1" not in warned(plan)
     assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
     assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
 
@@ -116,15 +120,17 @@ def test_the_last_address_that_the_lost_members_know_stays() -> None:
 
 def test_other_tls_files_cause_a_warning() -> None:
     scene = after_failover().set_desired(0, settings={"ETCD_PEER_TRUSTED_CA_FILE": "/new/ca.crt"})
-    assert "the TLS settings for peers change" in warned(scene.plan(datacenter="ams"))
+    assert warnings_with(scene.plan(datacenter="ams"), "TLS", "fra1")
+    assert not warnings_with(after_failover().set_desired(0, settings=CHANGED).plan(datacenter="ams"), "TLS")
 
 
 def test_a_watcher_is_repaired_without_a_restart() -> None:
     scene = after_failover().change(2, "fence", watcher="missing").change(3, "fence", watcher="failing")
     plan = scene.plan(datacenter="ams")
     assert actions(plan) == [{"etcd2": "sync_files"}]
-    assert "etcd3: fencing does not work" in warned(plan)
-    assert "etcd2: fencing does not work" in status_of(scene)
+    assert [hosts_in(warning) for warning in warnings_with(plan, "etcd-fence.service")] == [["etcd3"]]
+    assert "journalctl --unit=etcd-fence" in warned(plan)
+    assert re.search(r"etcd2: .*etcd-fence\.service.*quorum\.etcd\.site", status_of(scene))
 
 
 def test_a_problem_of_several_hosts_is_shown_once() -> None:
@@ -132,15 +138,15 @@ def test_a_problem_of_several_hosts_is_shown_once() -> None:
     for number in (1, 3):
         scene.change(number, "fence", problems=("it \x1b[2J fails",))
     for text in (warned(scene.plan(datacenter="ams")), status_of(scene)):
-        assert text.count("etcd1, etcd3: fencing is incomplete") == 1
+        assert [hosts_in(line) for line in text.splitlines() if "[2J" in line] == [["etcd1", "etcd3"]]
         assert "\x1b" not in text
 
 
 def test_a_release_that_fails_after_a_removal_causes_a_warning() -> None:
     scene = at_version(Scene(), 2, "3.6.3")
-    assert "before 3.6.4" not in warned(scene.plan())
-    assert "etcd2: etcd before 3.6.4" in warned(scene.plan(remove=("etcd3",)))
-    assert "etcd2: etcd before 3.6.4" in warned(scene.plan(replace_lost=True))
+    assert "3.6.4" not in warned(scene.plan())
+    for options in ({"remove": ("etcd3",)}, {"replace": ("etcd3",)}, {"replace_lost": True}, {"datacenter": "ams"}):
+        assert [hosts_in(warning) for warning in warnings_with(scene.plan(**options), "3.6.4")] == [["etcd2"]]
 
 
 def test_a_restore_follows_its_own_cluster_and_not_the_greatest_id() -> None:
@@ -156,7 +162,7 @@ def test_a_restore_follows_its_own_cluster_and_not_the_greatest_id() -> None:
     assert find_latest_id([seen, hosts[1]], [own]) == later
 
 
-def test_a_restore_without_any_member_does_not_search_for_a_token() -> None:
+def test_a_restore_that_removes_every_member_is_invalid() -> None:
     source = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db")
-    with pytest.raises(InvalidInput, match="names every member"):
+    with pytest.raises(InvalidInput, match="etcd_remove_members"):
         Scene().plan(operation=RESTORE, source=source, allow_data_loss=True, remove=("etcd1", "etcd2", "etcd3"))

@@ -23,7 +23,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import other_services
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     actions,
@@ -31,10 +30,10 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     blank,
     interrupted,
     step_of,
-    warned,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, other_url, refusals_by_code
 
 
 def unmanaged(scene: Scene) -> Scene:
@@ -60,7 +59,7 @@ def test_an_unmanaged_cluster_is_adopted_one_by_one() -> None:
     for number in (1, 2, 3):
         step = step_of(made, host_name(number))
         assert step.wait_for_quorum
-        assert "is adopted" in step.reason
+        assert "adopted" in step.reason
         assert step.changes == (Change("ETCD_QUOTA_BACKEND_BYTES", "8589934592", None),)
 
 
@@ -82,7 +81,7 @@ def test_an_unmanaged_cluster_is_adopted_one_by_one() -> None:
         ("ETCD_LOG_LEVEL", None, "debug", True),
     ],
 )
-def test_only_what_changes_in_effect_is_a_change(
+def test_an_adoption_lists_only_settings_whose_effective_value_changes(
     name: str, present: str | None, desired: str | None, differs: bool
 ) -> None:
     scene = unmanaged(Scene())
@@ -116,24 +115,28 @@ def test_a_cluster_that_differs_from_the_variables_is_not_adopted(
 
 
 @pytest.mark.parametrize(
-    ("present", "desired", "text"),
+    ("present", "desired", "is_exposed"),
     [
-        ("http://127.0.0.1:2379", "http://0.0.0.0:2379", "http://0.0.0.0:2379 (now reachable from other machines)"),
-        (None, "http://192.0.2.1:2379", "http://192.0.2.1:2379 (now reachable from other machines)"),
-        ("http://192.0.2.1:2379", "http://0.0.0.0:2379", "http://0.0.0.0:2379"),
-        ("http://0.0.0.0:2379", "http://127.0.0.1:2379", "http://127.0.0.1:2379"),
+        ("http://127.0.0.1:2379", "http://0.0.0.0:2379", True),
+        (None, "http://192.0.2.1:2379", True),
+        ("http://192.0.2.1:2379", "http://0.0.0.0:2379", False),
+        ("http://0.0.0.0:2379", "http://127.0.0.1:2379", False),
     ],
 )
-def test_a_server_that_other_machines_reach_after_the_adoption(present: str | None, desired: str, text: str) -> None:
+def test_an_adoption_says_if_a_server_becomes_reachable_from_other_machines(
+    present: str | None, desired: str, is_exposed: bool
+) -> None:
     scene = unmanaged(Scene()).set_desired(1, settings={"ETCD_LISTEN_CLIENT_URLS": desired})
     process = scene.observed["etcd1"].process
     assert process is not None
     settings = {} if present is None else {"ETCD_LISTEN_CLIENT_URLS": present}
     scene.change(1, process=dataclasses.replace(process, environment={"ETCD_NAME": "etcd1", **settings}))
-    assert [change.after for change in step_of(scene.plan(), "etcd1").changes] == [text]
+    (change,) = step_of(scene.plan(), "etcd1").changes
+    url, _space, remark = (change.after or "").partition(" ")
+    assert (url, bool(remark)) == (desired, is_exposed)
 
 
-def test_what_ends_with_the_former_unit_is_named() -> None:
+def test_an_adoption_lists_the_features_that_end_with_the_previous_unit() -> None:
     scene = unmanaged(Scene())
     process = scene.observed["etcd1"].process
     assert process is not None
@@ -144,17 +147,19 @@ def test_what_ends_with_the_former_unit_is_named() -> None:
         "network": ("web",),
     }
     scene.change(1, process=dataclasses.replace(process, surroundings=surroundings, proxy="http://web:3128"))
-    assert [str(change) for change in step_of(scene.plan(), "etcd1").changes[1:]] == [
-        "ExecStopPost: /bin/announce → is no longer run",
-        "StandardError: append:/var/log/kv.log → the journal; nothing more is written to this file",
-        "Nice: -5 → (none)",
-        "network: web → cannot reach it any more, because it only listens on the loopback address of the host",
-        "proxy: http://web:3128 → members reach each other directly",
+    changes = step_of(scene.plan(), "etcd1").changes[1:]
+    assert [(change.key, change.before, bool(change.after)) for change in changes] == [
+        ("ExecStopPost", "/bin/announce", True),
+        ("StandardError", "append:/var/log/kv.log", True),
+        ("Nice", "-5", False),
+        ("network", "web", True),
+        ("proxy", "http://web:3128", True),
     ]
+    assert "loopback" in str(changes[3])
     scene.set_desired(1, settings={"ETCD_LISTEN_CLIENT_URLS": "http://10.0.0.1:2379"})
-    assert "network: web → can only reach it at the address of the host" in map(
-        str, step_of(scene.plan(), "etcd1").changes
-    )
+    (network,) = [change for change in step_of(scene.plan(), "etcd1").changes if change.key == "network"]
+    assert network.after
+    assert "loopback" not in network.after
 
 
 @pytest.mark.parametrize("path", ["/var/lib/docker/volumes/kv/_data", "/root/kv"])
@@ -162,7 +167,7 @@ def test_data_that_cannot_stay_where_it_is_moves_in_the_adoption(path: str) -> N
     scene = unmanaged(Scene()).set_desired(2, data_dir="/var/lib/kv")
     move = DataMove(f"{path}/member/snap", "/var/lib/kv/member/snap")
     scene.change(2, "data", path=path, wal_path=f"{path}/member/wal", moves=(move,))
-    assert f"moves {path}/member/snap" in step_of(scene.plan(), "etcd2").reason
+    assert str(move) in step_of(scene.plan(), "etcd2").reason
     scene.change(2, "data", moves=(dataclasses.replace(move, problem="there is too little space"),))
     assert refusals_by_code(scene.refused()) == {"data-dir-changed": ["etcd2"]}
 
@@ -180,16 +185,16 @@ def test_the_certificates_of_an_unmanaged_member_are_named() -> None:
     assert "etcd_address" not in remedy
 
     scene = unmanaged(Scene()).set_desired(2, peer_urls=secure)
-    assert "Take the settings for TLS out" in scene.refused().remedy
+    assert re.findall(r"\betcd_\w+|TLS|cert-file", scene.refused().remedy)[:2] == ["TLS", "etcd_settings"]
 
 
-def test_a_member_in_a_container_names_what_has_run_it() -> None:
+def test_the_adoption_of_a_container_names_its_supervisor() -> None:
     scene = unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
     keeper = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
     scene.change(2, process=dataclasses.replace(process, keeper=keeper))
-    assert "is adopted from kubelet (/etc/kubernetes/manifests/etcd.yaml)" in step_of(scene.plan(), "etcd2").reason
+    assert str(keeper) in step_of(scene.plan(), "etcd2").reason
 
     keeper = dataclasses.replace(keeper, problem="the kubelet is down", remedy="Start it.")
     error = scene.change(2, process=dataclasses.replace(process, keeper=keeper)).refused()
@@ -197,7 +202,7 @@ def test_a_member_in_a_container_names_what_has_run_it() -> None:
     assert error.remedy == "Start it."
 
 
-def test_a_member_that_another_program_contains() -> None:
+def test_a_server_embedded_in_another_product_is_not_adopted() -> None:
     scene = unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
@@ -238,7 +243,7 @@ def test_hosts_with_the_unused_etcd_of_a_package_count_as_new() -> None:
         (True, True),
         (False, False),
     ]
-    assert "moved aside" in plan_text(made)
+    assert ["aside" in step.reason for step in made.turns[0].steps] == [True, True, False]
 
 
 def test_a_host_with_the_unused_etcd_of_a_package_joins() -> None:
@@ -265,7 +270,7 @@ def test_the_etcd_of_a_package_with_keys_is_never_moved_aside() -> None:
     assert packaged(Scene(formed=False), 1, unused=False).refusal() == {"local-cluster-in-use": ["etcd1"]}
 
 
-def test_a_proxy_needs_the_port_that_the_etcd_of_a_package_has() -> None:
+def test_the_unused_etcd_of_a_package_is_removed_from_a_proxy_host() -> None:
     made = packaged(Scene(formed=False), 3).plan(size=2)
     assert made.proxies == ("etcd3",)
     assert actions(made) == [{"etcd3": "remove"}, {"etcd1": "bootstrap", "etcd2": "bootstrap"}]
@@ -305,8 +310,8 @@ def test_a_reinstalled_machine_with_its_data_is_started(deployment: str) -> None
     made = scene.plan()
     step = made.turns[0].steps[0]
     assert (step.host, step.action, step.member_id, step.decommission) == ("etcd1", "start", scene.ids[1], False)
-    assert step.reason == "is down, and its configuration is missing"
-    assert "make sure that nothing else starts it" in warned(made)
+    assert "configuration" in step.reason
+    assert warnings_with(made, "etcd1", scene.ids[1])
 
 
 def test_a_reinstalled_machine_starts_with_the_clusters_version() -> None:
@@ -319,19 +324,19 @@ def test_unlisted_data_is_not_started(data: dict[str, str]) -> None:
     assert bare(Scene().down(1), 1).change(1, "data", **data).refusal() == {"unmanaged-member-down": ["etcd1"]}
 
 
-def test_a_container_that_may_start_again_beside_the_new_unit() -> None:
+def test_a_stopped_container_is_only_adopted_if_its_supervisor_can_be_disabled() -> None:
     """It fails at the moment, or was stopped by hand."""
     keeper = Supervisor("docker", "etcd1", restarts="always")
     scene = unmanaged(Scene().down(2)).change(2, "service", keeper=keeper)
     assert step_of(scene.plan(), "etcd2").action == "start"
-    assert "make sure that nothing else starts it" not in warned(scene.plan())
+    assert not warnings_with(scene.plan(), scene.ids[2]), "the plan itself stops the container"
     scene.change(2, "service", keeper=dataclasses.replace(keeper, problem="it cannot", remedy="Disable it."))
     assert scene.refusal() == {"adoption-differs": ["etcd2"]}
     scene = unmanaged(Scene().down(1, 2, 3)).change(2, "service", keeper=keeper)
     assert "docker start etcd1" in scene.refused().remedy
 
 
-def test_a_pod_that_runs_the_member_again() -> None:
+def test_a_pod_that_runs_the_member_again_is_adopted_again() -> None:
     """The kubelet was faster at boot."""
     scene = Scene()
     process = scene.observed["etcd2"].process
@@ -340,7 +345,7 @@ def test_a_pod_that_runs_the_member_again() -> None:
     words = ("--name", "etcd2")
     contained = dataclasses.replace(process, keeper=keeper, executable="container:/etcd", arguments=words)
     step = step_of(scene.change(2, process=contained).plan(), "etcd2")
-    assert step.reason.startswith("is adopted again from kubelet (/etc/kubernetes/manifests/etcd.yaml)")
+    assert (step.action, str(keeper) in step.reason) == ("restart", True)
     assert step.changes == ()
 
 
@@ -376,6 +381,32 @@ def test_another_cluster_is_not_adopted() -> None:
 
 def test_unreadable_data_is_refused() -> None:
     for scene in (Scene(), Scene().down(1, 2, 3), interrupted(2)):
-        assert scene.change(
-            2, "data", problem="/var/lib/etcd/member/wal cannot be read: Permission denied."
-        ).refusal() == {"data-unreadable": ["etcd2"]}
+        scene.change(2, "data", problem="Permission denied.")
+        assert scene.refusal() == {"data-unreadable": ["etcd2"]}
+
+
+def test_a_reinstalled_machine_may_have_another_uid() -> None:
+    scene = bare(Scene().down(1), 1).set_desired(0, user="etcd")
+    scene.change(1, directories=(ObservedPath("/var/lib/etcd", "997", "997", "0700"),))
+    assert actions(scene.plan())[0] == {"etcd1": "start"}
+
+
+def test_a_reinstalled_machine_is_not_downgraded() -> None:
+    assert bare(Scene().down(1), 1).set_desired(1, version="3.5.35").refusal() == {"adoption-differs": ["etcd1"]}
+
+
+def test_a_reinstalled_machine_with_its_data_starts_at_a_new_address() -> None:
+    """Its address is another one, too."""
+    scene = Scene().down(2).change(2, "files", environment=None, unit=None, release=None)
+    scene.set_desired(2, peer_urls=(other_url(2),), client_urls=("http://10.0.1.2:2379",))
+    assert scene.refusal() == {"adoption-differs": ["etcd2", "etcd2"]}
+    scene.change(2, "system", addresses=("10.0.1.2",))
+    step = step_of(scene.plan(), "etcd2")
+    assert (step.action, step.move, step.remove) == ("start", True, "")
+
+
+def test_a_standby_without_its_configuration_is_not_to_be_promoted() -> None:
+    scene = bare(Scene().down(3), 3).relist(3, is_learner=True)
+    scene.desired[2] = dataclasses.replace(scene.desired[2], stands_by=True)
+    steps = [step for turn in scene.plan().turns for step in turn.steps]
+    assert [(step.host, step.promote) for step in steps] == [("etcd3", False)]

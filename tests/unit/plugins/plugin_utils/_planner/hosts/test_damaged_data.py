@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, step_of
 
 RECOVERABLE = ObservedSalvage("db is truncated", "WAL", term=2, index=100, entries=100)
 GONE = ObservedSalvage("db is truncated", loss="the WAL does not reach back to the first write")
@@ -34,3 +34,10 @@ def test_a_damaged_majority_is_not_started_and_not_replaced() -> None:
 def test_the_only_member_is_not_told_to_rely_on_other_members() -> None:
     for salvage in (RECOVERABLE, GONE):
         assert "etcd_replace_members" not in damaged(Scene(1), salvage, 1).refused().remedy
+
+
+def test_damaged_data_is_replaced_by_name() -> None:
+    scene = Scene().down(2).change(2, "data", damage="tocommit(81) is out of range [")
+    assert step_of(scene.plan(), "etcd2").action == "start"
+    step = step_of(scene.plan(replace=("etcd2",)), "etcd2")
+    assert (step.action, step.remove, step.decommission) == ("join", scene.ids[2], True)

@@ -11,7 +11,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     Scene,
     actions,
     step_of,
-    warned,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
@@ -88,13 +88,12 @@ def test_a_member_whose_status_failed_is_in_no_other_cluster() -> None:
     assert scene.change(2, local=dataclasses.replace(local, status=None)).plan().kind == "nothing"
 
 
-def test_extras_are_left_alone() -> None:
+def test_a_member_outside_the_inventory_stays_and_gets_a_warning() -> None:
     scene = Scene()
     extra = Member("ee", "old", ("http://10.0.0.9:2380",), ("http://10.0.0.9:2379",))
     made = scene.members(*scene.listed, extra).plan()
     assert made.kind == "nothing"
-    assert "member old (ee, http://10.0.0.9:2380) is listed and is not in the inventory" in warned(made)
-    assert "etcd_remove_members" in warned(made)
+    assert warnings_with(made, "ee", "http://10.0.0.9:2380", "-e etcd_remove_members=old")
     joins = [step for turn in scene.more(4).plan().turns for step in turn.steps if step.add]
     assert [step.strangers for step in joins] == [True]
     assert not Scene().more(4).plan().turns[-1].steps[0].strangers

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import pytest
@@ -18,7 +19,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     actions,
     bare,
     step_of,
-    warned,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
 
@@ -39,23 +40,23 @@ def parted(*, restored: bool = True, size: int = 3) -> Scene:
     return scene.change(1, local=dataclasses.replace(local, status=status, members=(member,)))
 
 
-def test_members_of_the_former_cluster_join_the_restored_one() -> None:
+def test_members_of_the_previous_cluster_join_the_restored_cluster() -> None:
     """They lived on, as nobody could reach them during the restore."""
     (refusal,) = parted().refused().details["refusals"]
     assert refusal["code"] == "clusters-mixed"
-    assert "-e etcd_replace_members=etcd2,etcd3 keeps the cluster of etcd1" in refusal["remedy"]
+    assert "-e etcd_replace_members=etcd2,etcd3" in refusal["remedy"]
     assert "etcd_replace_members=etcd1" not in refusal["remedy"]
     assert parted().refusal(replace=("etcd2",)) == {"clusters-mixed": ["etcd"]}
     made = parted().plan(replace=("etcd2", "etcd3"))
     assert (made.cluster_id, actions(made)) == (NEW, [{"etcd2": "join"}, {"etcd3": "join"}])
     step = step_of(made, "etcd2")
     assert (step.decommission, step.data_id, step.remove) == (True, parted().ids[2], "")
-    assert "etcd2, etcd3: writes that exist only in the other cluster" in warned(made)
+    assert warnings_with(made, "etcd2, etcd3", parted().observed["etcd2"].data.cluster_id)
 
 
 def test_either_cluster_can_be_kept() -> None:
     (refusal,) = parted(restored=False).refused().details["refusals"]
-    assert "=etcd2,etcd3 keeps the cluster of etcd1, and -e etcd_replace_members=etcd1 keeps" in refusal["remedy"]
+    assert re.findall(r"-e etcd_replace_members=(\S+)", refusal["remedy"]) == ["etcd2,etcd3", "etcd1"]
     made = parted(restored=False).plan(replace=("etcd1",))
     assert actions(made) == [{"etcd1": "join"}]
     everybody = tuple(map(host_name, (1, 2, 3)))
@@ -71,7 +72,7 @@ def test_without_quorum_the_named_members_wait() -> None:
     assert (made.kind, made.cluster_id, actions(made)) == ("cold-start", NEW, [{"etcd1": "start"}])
 
 
-def test_two_inventories_with_clusters_of_one_name() -> None:
+def test_two_clusters_with_one_name_are_not_destroyed_together() -> None:
     """One name in etcd_destroy must not end both."""
     destroy = {"operation": DESTROY, "destroy": ("etcd",)}
     assert parted(restored=False).refusal(**destroy) == {"clusters-mixed": ["etcd"]}
@@ -91,13 +92,13 @@ SNAPSHOT = Source("controller", "a snapshot", "/srv/etcd.db", time=1.0, revision
     ],
     ids=["backup", "usage", "keys", "restore"],
 )
-def test_an_operation_is_for_one_cluster(options: dict[str, t.Any]) -> None:
+def test_an_operation_is_refused_if_the_hosts_are_in_two_clusters(options: dict[str, t.Any]) -> None:
     """A backup of one of them would be reported as that of all, and a restore would end both."""
     assert parted(restored=False).refusal(**options) == {"clusters-mixed": ["etcd"]}
     assert Scene().plan(**options).turns
 
 
-def test_a_restore_ends_what_a_former_one_has_left() -> None:
+def test_a_restore_includes_the_members_that_missed_an_earlier_restore() -> None:
     assert parted().plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True).kind == RESTORE
 
 
@@ -112,14 +113,14 @@ def taken(size: int = 3) -> Scene:
     return scene
 
 
-def test_nobody_joins_the_cluster_of_another_inventory() -> None:
+def test_a_host_does_not_join_the_cluster_of_another_inventory() -> None:
     assert taken().refusal() == {"cluster-of-others": ["etcd4"]}
     (refusal,) = taken().refused().details["refusals"]
     assert "-e etcd_remove_members=etcd1" in refusal["remedy"]
     assert actions(taken().plan(replace=("etcd4",))) == [{"etcd4": "join"}], "somebody has decided so"
 
 
-def test_parts_of_a_cluster_in_an_inventory() -> None:
+def test_an_inventory_may_have_only_a_part_of_a_cluster() -> None:
     one = taken()
     one.desired.pop()
     assert one.plan().kind == "nothing", "one inventory for each host"
@@ -131,7 +132,7 @@ def test_parts_of_a_cluster_in_an_inventory() -> None:
 
 
 @pytest.mark.parametrize("why", ["is unreachable", "is not in this run (--limit)"])
-def test_absent_hosts_are_in_the_inventory(why: str) -> None:
+def test_absent_hosts_do_not_count_as_members_of_another_inventory(why: str) -> None:
     scene = Scene().more(4)
     for number in (2, 3):
         scene.leave_out(number, why)

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 
 import pytest
 
@@ -44,11 +45,11 @@ def restored_on_each(newest: int = 1) -> Scene:
 def test_the_remedy_keeps_the_highest_revision() -> None:
     error = restored_on_each(newest=2).refused()
     assert [refusal.code for refusal in error.refusals] == ["clusters-mixed"]
-    assert "etcd1 at revision 5; etcd2 at revision 9; etcd3 at revision 5" in str(error)
+    assert re.findall(r"etcd\d|\d+", error.refusals[0].reason) == ["etcd1", "5", "etcd2", "9", "etcd3", "5"]
     assert "-e etcd_replace_members=etcd1,etcd3:" in error.remedy
 
 
-def test_no_backup_is_taken_of_an_arbitrary_one() -> None:
+def test_no_backup_is_taken_of_a_split_cluster() -> None:
     assert restored_on_each().refusal(operation=BACKUP) == {"clusters-mixed": ["etcd"]}
 
 
@@ -75,11 +76,11 @@ def test_a_run_that_was_interrupted_after_one_join_is_repeated() -> None:
     )
     serves(scene, 2, DEFAULT_MEMBER, (kept, joined), DEFAULT_CLUSTER)
     serves(scene, 3, "b3", (kept, joined), DEFAULT_CLUSTER)
-    assert "etcd1 at revision 9; etcd2, etcd3 at revision 5" in str(scene.refused())
+    assert re.findall(r"etcd\d|\d+", scene.refused().refusals[0].reason) == ["etcd1", "9", "etcd2", "etcd3", "5"]
     assert actions(scene.plan(replace=("etcd1",))) == [{"etcd1": "remove"}, {"etcd1": "join"}]
 
 
-def test_a_member_that_was_forced_into_a_new_cluster_beside_the_others() -> None:
+def test_a_member_that_was_forced_into_a_new_cluster_rejoins_by_name() -> None:
     """``--force-new-cluster`` keeps the IDs, and the others still list the member."""
     scene = Scene()
     members = {member.name: member for member in scene.listed}
@@ -93,7 +94,7 @@ def test_a_member_that_was_forced_into_a_new_cluster_beside_the_others() -> None
     assert made.turns[1].steps[0].remove == scene.ids[3]
 
 
-def test_a_cluster_that_has_grown_from_the_default_configuration_is_one() -> None:
+def test_a_cluster_that_has_grown_from_the_default_configuration_is_not_split() -> None:
     scene = Scene()
     for number in (1, 2, 3):
         serves(scene, number, scene.ids[number], scene.listed, DEFAULT_CLUSTER)

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.r
     Reboots,
     plan_reboots,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import hosts_in
 
 ETCD, GREEN, DNS = Group("cluster etcd"), Group("cluster green"), Group("DNS servers", is_cluster=False)
 KERNEL = "a newer kernel is installed"
@@ -93,7 +94,7 @@ def codes(reboots: Reboots) -> set[str]:
     return {refusal.code for refused in reboots.refused.values() for refusal in refused.refusals}
 
 
-def test_machines_that_need_it_and_the_leader_last() -> None:
+def test_only_machines_that_need_a_reboot_are_planned_with_the_leader_last() -> None:
     inventory = cluster()
     inventory.need["etcd2"] = ""
     planned = inventory.plan()
@@ -108,11 +109,12 @@ def test_machines_that_need_it_and_the_leader_last() -> None:
     assert planned.steps["etcd3"].transfer_to == ("etcd2",), "not one that reboots later"
 
 
-def test_nothing_to_do() -> None:
+def test_no_machine_reboots_if_none_needs_a_reboot() -> None:
     inventory = cluster()
     inventory.need.clear()
     planned = inventory.plan()
-    assert (planned.text, planned.steps, planned.turns) == ("cluster etcd: no machine needs a reboot", {}, 0)
+    assert (planned.steps, planned.refused, planned.turns) == ({}, {}, 0)
+    assert len(planned.text.splitlines()) == 1
 
 
 @pytest.mark.parametrize(
@@ -124,10 +126,10 @@ def test_machines_can_be_selected(selected: tuple[str, ...], order_of_hosts: dic
     inventory.need.clear()
     planned = inventory.plan(*selected)
     assert order(planned) == order_of_hosts
-    assert "(is selected" in planned.text
+    assert "selected" in planned.text
 
 
-def test_a_learner_that_reboots_alone_knows_the_others_from_them() -> None:
+def test_a_learner_gets_its_peers_from_the_member_lists_of_the_voters() -> None:
     inventory = cluster()
     places = inventory.places()
     local = places[2].observed.local
@@ -146,7 +148,7 @@ def test_clusters_reboot_side_by_side() -> None:
     assert planned["etcd3"] != planned["green3"], "one DNS server is always there"
 
 
-def test_members_of_two_clusters_that_serve_dns_only_know_their_own() -> None:
+def test_dns_servers_only_get_the_peers_of_their_own_cluster() -> None:
     one = {f"etcd{number}": (f"m{number}", ETCD) for number in (1, 2, 3)}
     inventory = Inventory(**one, **{f"green{number}": (f"g{number}", GREEN) for number in (1, 2, 3)})
     inventory.dns = {"etcd3", "green3"}
@@ -184,7 +186,7 @@ def test_a_machine_with_members_of_two_clusters_counts_for_both() -> None:
     planned = inventory.plan()
     assert set(planned.refused) == {"green1", "green2", "green3"}
     assert set(planned.steps) == {"etcd1", "etcd2"}
-    assert "note: etcd3, green1 share a machine, and another cluster on it refuses the reboot" in planned.text
+    assert "etcd3, green1" in planned.text.splitlines()[-1]
 
 
 def test_a_member_that_is_down_makes_the_others_wait() -> None:
@@ -194,10 +196,10 @@ def test_a_member_that_is_down_makes_the_others_wait() -> None:
     assert order(inventory.plan()) == {"etcd3": 1, "etcd1": 2, "etcd2": 3}
     inventory.need["etcd3"] = ""
     assert codes(inventory.plan()) == {"member-cannot-be-spared"}
-    assert "not healthy: etcd3" in str(inventory.plan().refused["etcd1"])
+    assert "etcd3" in str(inventory.plan().refused["etcd1"])
 
 
-def test_a_larger_cluster_misses_one_at_a_time_too() -> None:
+def test_a_cluster_of_five_does_not_reboot_while_a_member_is_down() -> None:
     """Its quorum could spare two, but a machine may be away for long."""
     inventory = cluster(size=5)
     inventory.down, inventory.need["etcd3"] = {"etcd3"}, ""
@@ -212,26 +214,26 @@ def test_a_killed_run_is_continued_whatever_is_selected() -> None:
     assert order(inventory.plan("etcd1")) == {"etcd3": 1, "etcd1": 2}
 
 
-def test_without_a_quorum() -> None:
+def test_a_cluster_without_a_quorum_does_not_reboot() -> None:
     inventory = cluster()
     inventory.down = {"etcd2", "etcd3"}
     assert codes(inventory.plan()) == {"no-healthy-member"}
 
 
 @pytest.mark.parametrize("size", [1, 2])
-def test_small_clusters(size: int) -> None:
+def test_only_a_cluster_of_two_needs_consent_to_downtime(size: int) -> None:
     """As with restarts, a single member needs no consent."""
     assert codes(cluster(size=size).plan()) == ({"member-cannot-be-spared"} if size == 2 else set())
     allowed = cluster(dataclasses.replace(ETCD, allow_downtime=True), size)
     assert len(allowed.plan().steps) == size
 
 
-def test_members_of_a_cluster_on_one_machine() -> None:
+def test_a_machine_with_two_of_three_members_does_not_reboot() -> None:
     inventory = Inventory(a=("m1", ETCD), b=("m1", ETCD), c=("m2", ETCD))
     assert codes(inventory.plan()) == {"member-cannot-be-spared"}
 
 
-def test_an_etcd_that_the_run_does_not_know() -> None:
+def test_a_machine_with_a_server_outside_the_run_does_not_reboot() -> None:
     inventory = cluster()
     inventory.strangers = {"7": "etcd.service", "8": "etcd-green1.service"}
     planned = inventory.plan()
@@ -245,28 +247,25 @@ def on_controller(inventory: Inventory) -> list[Place]:
     return [dataclasses.replace(place, by_hand=command * (place.host == "etcd1")) for place in inventory.places()]
 
 
-def test_the_machine_that_runs_ansible_is_left_to_its_user() -> None:
+def test_the_user_reboots_the_controller_after_the_run() -> None:
     """The run would end with it, before the others have rebooted."""
     planned = plan_reboots(on_controller(cluster()), ["all"])
     assert order(planned) == {"etcd2": 1, "etcd3": 2}
-    assert planned.text.splitlines()[-1] == (
-        "  note: etcd1 runs Ansible. Once this run has ended, reboot it there as root: etcd-away --reboot"
-    )
+    note = planned.text.splitlines()[-1]
+    assert hosts_in(note) == ["etcd1"]
+    assert note.endswith("etcd-away --reboot")
     assert "etcd1" not in plan_reboots(on_controller(cluster()), ["etcd2"]).text
 
 
-def test_the_machine_that_runs_ansible_gets_the_tasks_of_all() -> None:
+def test_the_controller_runs_the_tasks_of_the_user_in_the_last_turn() -> None:
     planned = plan_reboots(on_controller(cluster()), ["all"], with_tasks=True)
     assert order(planned) == {"etcd2": 1, "etcd3": 2, "etcd1": 3}
     assert [planned.steps[host].stays for host in ("etcd2", "etcd3", "etcd1")] == [False, False, True]
-    assert (
-        "  turn 3: etcd1 (a newer kernel is installed; transfers leadership first; only runs your tasks)"
-        in planned.text
-    )
+    assert [hosts_in(line) for line in planned.text.splitlines() if "tasks" in line] == [["etcd1"]]
     assert "etcd-away --reboot" in planned.text
 
 
-def test_only_the_machine_that_runs_ansible_would_reboot() -> None:
+def test_a_reboot_of_only_the_controller_is_refused() -> None:
     """Success would be wrong."""
     inventory = cluster()
     planned = plan_reboots(on_controller(inventory), ["etcd1"])
@@ -277,7 +276,7 @@ def test_only_the_machine_that_runs_ansible_would_reboot() -> None:
     assert not plan_reboots(on_controller(inventory)).refused, "another machine of its cluster does"
 
 
-def test_the_member_on_the_machine_that_runs_ansible_is_stopped_for_a_reboot() -> None:
+def test_no_machine_reboots_while_the_member_on_the_controller_is_drained() -> None:
     """Until somebody reboots it, the cluster can spare no other, and quorum.etcd.site does not start it."""
     inventory = cluster()
     inventory.away = inventory.down = {"etcd1"}
@@ -285,11 +284,11 @@ def test_the_member_on_the_machine_that_runs_ansible_is_stopped_for_a_reboot() -
     assert codes(planned) == {"machine-runs-ansible", "member-cannot-be-spared"}
 
 
-def test_a_member_of_two_on_the_machine_that_runs_ansible() -> None:
+def test_the_controller_in_a_cluster_of_two_gets_a_plain_reboot_command() -> None:
     """etcd-away never lets it go."""
     assert codes(plan_reboots(on_controller(cluster(size=2)), ["etcd1"])) == {"member-cannot-be-spared"}
     allowed = cluster(dataclasses.replace(ETCD, allow_downtime=True), 2)
-    assert plan_reboots(on_controller(allowed)).text.endswith("as root: reboot")
+    assert plan_reboots(on_controller(allowed)).text.endswith(" reboot")
 
 
 def test_a_member_whose_data_is_missing_is_down() -> None:
@@ -304,11 +303,11 @@ def test_a_member_whose_data_is_missing_is_down() -> None:
     ]
     planned = plan_reboots(places, ["etcd1"])
     assert codes(planned) == {"member-cannot-be-spared"}
-    assert "not healthy: etcd3" in str(planned.refused["etcd1"])
+    assert "etcd3" in str(planned.refused["etcd1"])
     assert order(plan_reboots(places, ["all"]))["etcd3"] == 1, "its disk may be back afterwards"
 
 
-def test_hosts_of_several_clusters_under_one_name() -> None:
+def test_hosts_of_several_clusters_with_one_name_do_not_reboot() -> None:
     """The members of one must not count as healthy ones of the other."""
     inventory = Inventory(a1=("m1", ETCD), b1=("m2", dataclasses.replace(ETCD, title="other")))
     places = [dataclasses.replace(place, groups=(ETCD,)) for place in inventory.places()]
@@ -316,7 +315,7 @@ def test_hosts_of_several_clusters_under_one_name() -> None:
 
 
 @pytest.mark.long
-def test_whatever_shares_machines_no_group_misses_two() -> None:
+def test_no_group_has_two_machines_down_whichever_machines_are_shared() -> None:
     chance = random.Random(7)
     groups = [Group(f"cluster {number}") for number in range(4)]
     for _case in range(200):

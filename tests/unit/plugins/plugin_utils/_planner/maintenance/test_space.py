@@ -10,7 +10,14 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, bare, warned
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
+    Scene,
+    actions,
+    bare,
+    warned,
+    warnings_with,
+)
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 GIB = 2**30
@@ -48,19 +55,19 @@ def test_a_quota_below_the_database_is_refused(quota: str, refused: bool) -> Non
         assert scene.plan().kind == "converge"
 
 
-def test_one_member_is_enough_to_end_all_writes() -> None:
+def test_a_small_quota_on_a_single_member_is_refused() -> None:
     scene = grown(4 * GIB).set_desired(0, settings={QUOTA: str(8 * GIB)}).set_desired(2, settings={QUOTA: str(GIB)})
     assert scene.refusal() == {"quota-exceeded": ["etcd2"]}
 
 
-def test_a_new_member_gets_the_whole_database() -> None:
+def test_a_new_member_needs_a_quota_for_the_whole_database() -> None:
     kept = {QUOTA: str(8 * GIB)}
     scene = grown(4 * GIB).set_desired(0, settings=kept).more(4)
     assert scene.refusal() == {"quota-exceeded": ["etcd4"]}
     assert {"etcd4": "join"} in actions(scene.set_desired(4, settings=kept).plan())
 
 
-def test_members_that_are_down_have_databases_too() -> None:
+def test_the_quota_is_checked_in_a_cold_start() -> None:
     """A cold start with a default ends all writes, and one with the former quota is no worse than before."""
     scene = Scene().down(1, 2, 3)
     for number in (1, 2, 3):
@@ -84,14 +91,15 @@ def test_a_member_is_not_adopted_without_its_quota() -> None:
 
 def test_a_full_cluster_can_still_be_changed() -> None:
     """Its quota is no news, and a lost member must be replaced all the same."""
-    scene = grown(2 * GIB, quota=0).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = grown(2 * GIB, quota=0).set_desired(0, settings=CHANGED)
     made = scene.plan()
     assert len(made.turns) == 3
-    assert "etcd will soon reject all writes, unless there is space on etcd1 (2.0 GiB of 2.0 GiB)" in warned(made)
+    assert warnings_with(made, "etcd1", "2.0 GiB", "quota-backend-bytes")
+    assert "NOSPACE" not in warned(made)
     assert {"etcd4": "join"} in actions(scene.more(4).plan())
 
 
-def test_how_a_full_cluster_gets_space() -> None:
+def test_a_higher_quota_or_a_smaller_database_ends_the_warning() -> None:
     def without_space(size: int, quota: int) -> dict[str, object]:
         made = grown(size, quota=quota, members=1).set_desired(0, settings={QUOTA: str(quota)}).plan()
         _before, warned_of, remedy = warned(made).partition("unless there is ")

@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs that change the minor version end with a backup."""
+"""Test which member takes a snapshot, for a backup and after a change of the minor version."""
 
 from __future__ import annotations
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupDestination, BackupOptions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, mixed, order
 
@@ -39,7 +40,7 @@ def test_a_run_that_was_killed_before_its_backup_is_completed() -> None:
 
 
 @pytest.mark.parametrize("versions", [("3.7.3", "3.6.16", "3.7.3"), ("3.7.3", "3.6.16", "")])
-def test_after_a_downgrade_each_member_needs_one(versions: tuple[str, ...]) -> None:
+def test_after_a_downgrade_each_host_with_a_newer_backup_takes_a_snapshot(versions: tuple[str, ...]) -> None:
     scene = mixed("3.6.16", "3.6.16", "3.6.16", desired="3.6.16", cluster="3.6.0")
     made = backed_up(scene, *versions).plan()
     assert order(made) == [f"etcd{number}" for number, version in enumerate(versions, start=1) if version == "3.7.3"]
@@ -50,3 +51,9 @@ def test_a_host_whose_backup_directory_does_not_answer_takes_no_snapshot() -> No
     (usual,) = order(scene.plan(operation="backup"))
     scene.change(int(usual[-1]), backup=ObservedBackup(problem="It did not answer."))
     assert order(scene.plan(operation="backup")) != [usual]
+
+
+def test_a_follower_takes_the_backup() -> None:
+    scene = Scene()
+    (turn,) = scene.plan(operation=BACKUP).turns
+    assert turn.steps[0].host != f"etcd{scene.leader}"

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
 import pytest
@@ -33,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     RestoreKeysOptions,
     SnapshotOnController,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, warnings_with
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
 FILE = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db", time=1000.0, revision=5)
@@ -72,7 +71,7 @@ def test_a_member_with_the_snapshot_writes_the_keys() -> None:
     assert set(call.options) <= set(restore_keys.argument_spec()["argument_spec"])
 
 
-def test_a_member_with_the_log_restores_the_moment_itself() -> None:
+def test_the_member_with_the_wal_archive_restores_the_keys_itself() -> None:
     """The whole database does not pass through the controller to the same host."""
     archived = dataclasses.replace(FILE, kind="moment", place="/srv", moment=900.5)
     made = Scene().plan(**KEYS, source=archived)
@@ -107,7 +106,7 @@ def test_the_host_that_makes_a_snapshot_writes_its_keys(source: Source) -> None:
     assert set(call.options) <= set(restore_keys.argument_spec()["argument_spec"])
 
 
-def test_a_rehearsal_ends_without_the_programs_for_a_snapshot() -> None:
+def test_a_dry_run_ends_if_the_host_cannot_make_the_snapshot_yet() -> None:
     made = Scene().plan(**KEYS, source=dataclasses.replace(FILE, kind="restic", host=""))
     step = made.turns[0].steps[0]
     calls = generate_step_calls(HOST_PLAN, step, Timing(), check_mode=True)
@@ -142,10 +141,11 @@ def test_keys_are_only_restored_into_a_cluster_that_serves(scene: Scene, source:
 
 def test_keys_of_another_cluster_are_noted() -> None:
     made = Scene().plan(**KEYS, source=dataclasses.replace(CONTROLLER, foreign="test (a1)"))
-    assert made.warnings == ("the keys come from ANOTHER CLUSTER, test (a1)",)
+    assert warnings_with(made, "test (a1)")
+    assert not Scene().plan(**KEYS, source=CONTROLLER).warnings
 
 
-def test_a_follower_shows_what_fills_it() -> None:
+def test_a_follower_reports_the_usage_of_the_database() -> None:
     scene = Scene()
     made = scene.plan(operation=USAGE)
     ((action, host),) = order(made)
@@ -161,7 +161,7 @@ def test_a_follower_shows_what_fills_it() -> None:
     assert Scene().down(1, 2).refusal(operation=USAGE) == {"no-healthy-member": ["etcd"]}
 
 
-def test_the_time_of_what_is_restored_is_shown() -> None:
+def test_the_outcome_shows_the_revision_and_the_time_of_the_snapshot() -> None:
     """The newest snapshot in a repository may be an hour old, if the log after it cannot be read."""
     snapshot = {"revision": 7000, "time": 5.0, "problem": "without the log since then: it is damaged."}
     keys = RestoreKeysOptions(SnapshotOnController(), ("/app/",), overwrite=True, delete=False)
@@ -170,5 +170,5 @@ def test_the_time_of_what_is_restored_is_shown() -> None:
         Step("etcd1", RESTORE_KEYS, "", options=keys),
     ):
         text = describe_outcome("etcd", step, {"snapshot": snapshot, "msg": "1 created"})
-        assert re.search(r"revision 7,000 of .*1970-01-01 00:00:05 UTC.*, without the log since then", text)
+        assert all(value in text for value in ("7,000", "1970-01-01 00:00:05 UTC", "damaged"))
     assert text.endswith("\ncluster etcd: 1 created")

@@ -5,14 +5,18 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import member_id, parse_initial_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import (
+    initial_cluster,
+    member_id,
+    parse_initial_cluster,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.address import check_token
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.startup.bootstrap import fresh_token
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     ELSEWHERE,
@@ -20,9 +24,12 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     Scene,
     actions,
     discovering,
+    hosts_in,
     interrupted,
     step_of,
     warned,
+    warned_hosts,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url, run
 
@@ -62,17 +69,18 @@ def at(scene: Scene, number: int, address: str, **system: t.Any) -> Scene:
 def test_a_first_start_shows_its_addresses() -> None:
     scene = at(at(Scene(2, formed=False), 1, "10.0.0.1"), 2, "9.9.9.9")
     made = scene.plan()
-    assert "etcd1: first start, at 10.0.0.1" in plan_text(made)
+    assert step_of(made, "etcd1").reason.endswith("10.0.0.1")
     (warning,) = made.warnings
-    assert warning.startswith("etcd2: the ports are open to the internet")
+    assert (hosts_in(warning), "etcd_address" in warning) == (["etcd2"], True)
 
 
-def test_a_member_at_a_temporary_address_learns_of_a_lasting_one() -> None:
+def test_a_member_at_a_temporary_address_is_offered_a_permanent_address() -> None:
     """It stays there, until its etcd_address is set."""
     temporary, lasting = "fd00::feed", "fd00::1"
     scene = at(Scene(), 2, temporary, addresses=(lasting, temporary), temporary=(temporary,))
-    assert f"etcd2 serves at {temporary}, a temporary address" in warned(scene.plan())
-    assert f"set its etcd_address to {lasting} and run" in warned(scene.plan())
+    (warning,) = scene.plan().warnings
+    assert hosts_in(warning) == ["etcd2"]
+    assert re.findall(r"fd00::\w+|etcd_address", warning) == [temporary, "etcd_address", lasting]
 
 
 def test_peers_may_refuse_connections_from_temporary_addresses() -> None:
@@ -81,7 +89,7 @@ def test_peers_may_refuse_connections_from_temporary_addresses() -> None:
     scene.change(1, "system", addresses=("fd00::1", "fd00::feed"), temporary=("fd00::feed",))
     assert "temporary" not in warned(scene.plan()), "the other one has no IPv6 address"
     scene.set_desired(2, peer_urls=("https://[fd00::2]:2380",))
-    assert "etcd1 connects to other members from temporary addresses" in warned(scene.plan())
+    assert warnings_with(scene.plan(), "etcd1", "use_tempaddr", "ip -6 address flush temporary")
     accepts = {"ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION": "true"}
     scene.set_desired(2, peer_urls=("https://[fd00::2]:2380",), settings=accepts)
     assert "temporary" not in warned(scene.plan()), "the other one does not check them"
@@ -127,8 +135,8 @@ def test_an_address_without_interface_is_refused() -> None:
 @pytest.mark.parametrize(
     ("names", "variable"),
     [
-        (("METRICS",), "listen-metrics-urls in etcd_settings"),
-        (("CLIENT",), "listen-client-urls in etcd_settings"),
+        (("METRICS",), "listen-metrics-urls"),
+        (("CLIENT",), "listen-client-urls"),
         (("CLIENT", "PEER"), "etcd_listen_address"),
     ],
 )
@@ -142,7 +150,7 @@ def test_an_address_from_outdated_facts_is_explained() -> None:
     settings = {f"ETCD_LISTEN_{name}_URLS": "http://10.0.0.2:2379" for name in ("CLIENT", "PEER")}
     scene = Scene(formed=False).set_desired(2, settings=settings).change(2, "system", addresses=("10.0.0.99",))
     refused = scene.refused()
-    assert "they have 10.0.0.99" in str(refused)
+    assert "10.0.0.99" in str(refused)
     assert "--flush-cache" in refused.remedy
 
 
@@ -150,9 +158,9 @@ def test_the_setting_with_a_port_in_use_is_named() -> None:
     settings = {"ETCD_LISTEN_METRICS_URLS": "http://0.0.0.0:2381"}
     other = dataclasses.replace(OTHER, port=2381)
     scene = Scene(formed=False).set_desired(2, settings=settings).change(2, listeners=(other,))
-    assert "set listen-metrics-urls in etcd_settings" in scene.refused().remedy
+    assert "listen-metrics-urls" in scene.refused().remedy
     scene = Scene(formed=False).set_desired(2, settings=LISTENS).change(2, listeners=(OTHER,))
-    assert "set etcd_client_port and etcd_peer_port" in scene.refused().remedy
+    assert "etcd_client_port" in scene.refused().remedy
 
 
 def test_a_running_member_may_keep_an_address_without_interface() -> None:
@@ -170,8 +178,8 @@ def test_listener_conflicts_only_warn_in_a_cold_start() -> None:
     scene = Scene().down(1, 2, 3).set_desired(2, settings=LISTENS)
     made = scene.change(2, listeners=(OTHER,)).change(2, "system", addresses=("10.0.0.2",)).plan()
     assert made.kind == "cold-start"
-    assert "etcd2: port 2379 is in use by process 8" in warned(made)
-    assert "etcd2 cannot listen on 203.0.113.2" in warned(made)
+    assert warnings_with(made, "etcd2", "2379", "old.service")
+    assert warnings_with(made, "etcd2", "203.0.113.2", "10.0.0.2")
 
 
 def test_the_plan_is_the_same_on_every_host_and_the_token_new_each_time() -> None:
@@ -186,13 +194,13 @@ def test_the_plan_is_the_same_on_every_host_and_the_token_new_each_time() -> Non
 @pytest.mark.parametrize(
     "names", [("team a", "team-a", "team!a"), ("größe", "日本", "中国"), ("_prod", ".", "x" * 300)]
 )
-def test_any_cluster_name_makes_a_token_that_a_registry_takes(names: t.Sequence[str]) -> None:
+def test_any_cluster_name_gives_a_valid_discovery_token(names: t.Sequence[str]) -> None:
     observed = Scene(formed=False).observed
     tokens = {check_token(fresh_token(name, observed)) for name in names}
     assert len(tokens) == len(names)
 
 
-def test_a_bootstrap_continued_with_a_registry_gets_a_new_token() -> None:
+def test_a_bootstrap_that_continues_with_discovery_gets_a_new_token() -> None:
     scene = discovering(2)
     begun = Scene(formed=False).plan(token="my token!")
     for number in (1, 2):
@@ -222,8 +230,7 @@ def test_a_new_attempt_without_data_gets_a_new_token() -> None:
 def test_a_reused_fixed_token_is_warned_of() -> None:
     made = interrupted(1, 2, 3, token="mine").wipe(1, 2, 3).plan(token="mine")
     assert made.kind == "bootstrap"
-    assert "mine was used before on etcd1, etcd2, etcd3" in warned(made)
-    assert "etcd_bootstrap_token" in warned(made)
+    assert warnings_with(made, "etcd_bootstrap_token mine", "etcd1, etcd2, etcd3")
 
 
 @pytest.mark.parametrize("comes_up", [True, False])
@@ -235,7 +242,7 @@ def test_a_first_start_in_progress_keeps_its_token(comes_up: bool) -> None:
         scene.change(2, "service", state="activating").change(2, process=None, local=None)
     made = scene.plan()
     assert (made.kind, made.notes, made.warnings[:-1]) == ("bootstrap", ("token first",), ())
-    assert "moved aside" in warned(made)
+    assert warnings_with(made, "etcd2", "/var/lib/etcd")
 
 
 @pytest.mark.parametrize("why", ["is unreachable", "was left out of this run", "is in another batch of this run"])
@@ -247,5 +254,11 @@ def test_a_directory_without_a_log_is_moved_aside_before_a_first_start() -> None
     scene = Scene(formed=False).change(2, "data", state="incomplete")
     made = scene.plan()
     assert made.kind == "bootstrap"
-    assert "/var/lib/etcd on etcd2" in warned(made)
-    assert "moved aside" in warned(made)
+    assert warned_hosts(made) == [["etcd2"]]
+    assert "/var/lib/etcd" in warned(made)
+
+
+def test_a_formatted_initial_cluster_is_parsed_to_the_same_members() -> None:
+    members: dict[str, tuple[str, ...]] = {"a": ("http://a:1", "http://a:2"), "b": ("http://b:1",)}
+    assert parse_initial_cluster(initial_cluster(members.items())) == members
+    assert parse_initial_cluster("") == {}

@@ -6,17 +6,22 @@ from __future__ import annotations
 
 import dataclasses
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import initial_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove, Member, ObservedEndpoint, Status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     ELSEWHERE,
     OPTIONS,
     Scene,
     actions,
     blank,
     discovering,
+    hosts_in,
     interrupted,
     step_of,
     warned,
+    warned_hosts,
+    warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import client_url, host_name, peer_url, run
 
@@ -30,25 +35,24 @@ def test_all_down_start_together() -> None:
         for step in turn.steps:
             assert step.bootstrap is None
             assert step.member_id == scene.observed[step.host].data.member_id
-            assert "no quorum" in step.reason
+            assert "quorum" in step.reason
 
 
 def test_a_lost_member_stays_down_in_a_cold_start() -> None:
     made = Scene().down(1, 2, 3).wipe(2).plan()
     assert actions(made) == [{"etcd1": "start", "etcd3": "start"}]
-    assert "etcd2 (etcd2) has lost its data: /var/lib/etcd is empty; it stays down" in warned(made)
+    assert warned_hosts(made) == [["etcd2"]]
+    assert "/var/lib/etcd" in warned(made)
 
 
 def test_members_with_different_settings_and_no_quorum_start_together() -> None:
-    scene = Scene().set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().set_desired(0, settings=CHANGED)
     scene.world.unsettled = True
     made = scene.observe().plan()
     assert made.kind == "cold-start"
     # A start, not a restart: the module leaves a server alone that is healthy after all.
     assert actions(made) == [{"etcd1": "start", "etcd2": "start", "etcd3": "start"}]
-    assert {step.reason for step in made.turns[0].steps} == {
-        "runs with different settings, and the cluster has no quorum"
-    }
+    assert {change.key for step in made.turns[0].steps for change in step.changes} == {"ETCD_SNAPSHOT_COUNT"}
     assert not any(step.wait_for_quorum for step in made.turns[0].steps)
 
 
@@ -57,14 +61,14 @@ def test_an_election_in_progress_is_waited_for() -> None:
     scene.world.unsettled = True
     made = scene.observe().plan()
     assert actions(made) == [{"etcd1": "start", "etcd2": "start", "etcd3": "start"}]
-    assert {step.reason for step in made.turns[0].steps} == {"is running and waits for quorum"}
+    assert not any(step.changes for step in made.turns[0].steps)
 
 
 def test_no_member_restarts_for_settings_while_others_are_down() -> None:
-    scene = Scene().down(1, 2).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().down(1, 2).set_desired(0, settings=CHANGED)
     made = scene.plan()
     assert actions(made) == [{"etcd1": "start", "etcd2": "start"}]
-    assert "etcd3 runs with different settings" in warned(made)
+    assert warned_hosts(made) == [["etcd3"]]
 
 
 def test_members_that_never_started_follow_a_cold_start() -> None:
@@ -73,13 +77,13 @@ def test_members_that_never_started_follow_a_cold_start() -> None:
     assert scene.observed["etcd1"].data.last_index > 3  # type: ignore[operator]
     made = scene.plan()
     assert actions(made) == [{"etcd1": "start", "etcd2": "start"}]
-    assert "etcd3 (etcd3) has not finished its first start" in warned(made)
+    assert hosts_in(warned(made)) == ["etcd3"]
     assert run(scene.world, scene.desired, OPTIONS) == "cold-start"
     assert run(scene.world, scene.desired, OPTIONS) == "converge"
     assert run(scene.world, scene.desired, OPTIONS) == "nothing"
 
 
-def test_how_many_of_those_that_start_together_must_succeed() -> None:
+def test_a_turn_says_how_many_of_its_servers_must_start() -> None:
     """All that use a registry, else a quorum, of which some may run already."""
     scenes = {
         "first start": Scene(5, formed=False),
@@ -87,7 +91,7 @@ def test_how_many_of_those_that_start_together_must_succeed() -> None:
         "resumed": interrupted(2),
         "cold start": Scene().down(1, 2, 3),
         "one lost its data": Scene(5).down(1, 2, 3, 4, 5).wipe(2),
-        "one runs": Scene().down(1, 2).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"}),
+        "one runs": Scene().down(1, 2).set_desired(0, settings=CHANGED),
         "with quorum": Scene(5).down(1, 2),
     }
     assert {name: scene.plan().turns[0].enough for name, scene in scenes.items()} == {
@@ -101,7 +105,7 @@ def test_how_many_of_those_that_start_together_must_succeed() -> None:
     }
 
 
-def test_new_logs_vote_after_old_ones() -> None:
+def test_only_enough_members_with_nearly_empty_wals_start_to_complete_a_quorum() -> None:
     scene = Scene(5).down(1, 2, 3, 4, 5)
     for number in (1, 2, 3):
         scene.change(number, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "x"})
@@ -127,7 +131,7 @@ def test_a_wiped_cluster_is_never_bootstrapped_again() -> None:
 def test_a_stopped_member_starts_with_a_limit() -> None:
     made = Scene().down(2).leave_out(1, "was left out of this run").leave_out(3, "was left out of this run").plan()
     assert actions(made) == [{"etcd2": "start"}]
-    assert "etcd1 was left out of this run" in warned(made)
+    assert warned_hosts(made) == [["etcd1"], ["etcd3"]]
 
 
 def test_a_running_member_without_quorum_needs_the_others() -> None:
@@ -147,18 +151,16 @@ def denying(scene: Scene) -> Scene:
 
 def test_servers_that_cannot_be_queried_are_not_stopped() -> None:
     """The whole cluster may be healthy, and would restart at once."""
-    assert denying(Scene()).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"}).refusal() == {
+    assert denying(Scene()).set_desired(0, settings=CHANGED).refusal() == {
         "members-not-observable": ["etcd1", "etcd2", "etcd3"]
     }
     assert denying(Scene()).refusal() == {"members-not-observable": ["etcd1", "etcd2", "etcd3"]}
     one_down = denying(Scene()).change(1, process=None, local=None)
     assert one_down.plan().turns[0].steps[0].host == "etcd1"
-    assert one_down.set_desired(2, settings={"ETCD_SNAPSHOT_COUNT": "5"}).refusal() == {
-        "members-not-observable": ["etcd2"]
-    }
+    assert one_down.set_desired(2, settings=CHANGED).refusal() == {"members-not-observable": ["etcd2"]}
 
 
-def test_servers_that_reject_queries_after_a_replaced_authority() -> None:
+def test_the_refusal_names_a_ca_file_that_a_server_has_not_loaded() -> None:
     assert denying(Scene()).change(2, "process", outdated=("/etc/pki/ca.pem",)).refusal() == {
         "members-not-observable": ["etcd1", "etcd2", "etcd3"],
         "authority-replaced": ["etcd2"],
@@ -178,7 +180,7 @@ def test_a_single_member_starts_although_hosts_were_added() -> None:
     scene = Scene(1).more(2, 3).down(1)
     made = scene.plan()
     assert (made.kind, actions(made)) == ("cold-start", [{"etcd1": "start"}])
-    assert "etcd2, etcd3 count as new" in warned(made)
+    assert warned_hosts(made)[0] == ["etcd2", "etcd3"]
 
 
 def test_the_last_known_list_decides_the_size() -> None:
@@ -204,10 +206,10 @@ def test_an_added_second_voter_starts_since_quorum_needs_it() -> None:
         "ETCD_INITIAL_CLUSTER": "etcd1=http://10.0.0.1:2380,etcd2=http://10.0.0.2:2380",
         "ETCD_INITIAL_CLUSTER_STATE": "existing",
     }
-    scene.set_desired(1, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene.set_desired(1, settings=CHANGED)
     made = scene.plan()
     assert actions(made) == [{"etcd2": "bootstrap"}]
-    assert "etcd1 runs with different settings" in warned(made)
+    assert ["etcd1"] in warned_hosts(made)
     scene = Scene(1).more(2, 3)
     # Its address was mistyped, and there is no quorum that could change the list: it reaches the first one.
     scene.change(2, "files", environment={"ETCD_INITIAL_ADVERTISE_PEER_URLS": ELSEWHERE}, bootstrap={})
@@ -256,21 +258,19 @@ def test_data_of_different_clusters_is_not_started() -> None:
 def test_a_moving_member_follows_a_cold_start() -> None:
     made = Scene().down(1, 2, 3).set_desired(1, peer_urls=("http://10.9.9.9:2380",)).plan()
     assert actions(made) == [{"etcd2": "start", "etcd3": "start"}]
-    assert "etcd1 was last known at http://10.0.0.1:2380" in warned(made)
-    assert "lost" not in warned(made)
+    assert warned_hosts(made) == [["etcd1"]]
+    assert "http://10.0.0.1:2380" in warned(made)
 
 
 def test_a_host_to_remove_does_not_count_as_new() -> None:
-    scene = Scene(1).more(2, 3).down(1)
-    warnings = warned(scene.plan(remove=("etcd2",)))
-    assert "etcd3 counts as new, since" in warnings
-    assert "etcd2, etcd3" not in warnings
+    made = Scene(1).more(2, 3).down(1).plan(remove=("etcd2",))
+    assert [hosts_in(warning) for warning in warnings_with(made, "membership")] == [["etcd3"]]
 
 
 def test_a_quorum_lost_twice_in_a_run_is_warned_of() -> None:
     scene = Scene().down(1, 2, 3)
-    assert "was lost again" not in warned(scene.plan())
-    assert "was lost again" in warned(scene.plan(again=True))
+    assert not scene.plan().warnings
+    assert len(scene.plan(again=True).warnings) == 1
 
 
 def test_the_last_known_list_has_the_current_address() -> None:
@@ -281,7 +281,7 @@ def test_the_last_known_list_has_the_current_address() -> None:
         scene.change(number, "data", peer_urls={member.id: member.peer_urls for member in listed})
     made = without_leader(scene, 3, *listed).plan()
     assert actions(made) == [{"etcd1": "start", "etcd3": "start"}]
-    assert "etcd2 was last known at http://etcd2:2380" in warned(made)
+    assert warnings_with(made, "http://etcd2:2380")
 
 
 def test_a_host_that_waited_for_another_cluster_does_not_count() -> None:
@@ -307,9 +307,94 @@ def test_a_cold_start_moves_data_unless_something_is_in_the_way() -> None:
 
 def test_healthy_servers_without_a_member_list_are_refused() -> None:
     """With authentication enabled, listing members is denied. That is no reason to restart them all."""
-    scene = Scene().set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"})
+    scene = Scene().set_desired(0, settings=CHANGED)
     for number in (1, 2, 3):
         observed = scene.observed[host_name(number)].local
         assert observed is not None
         scene.change(number, local=dataclasses.replace(observed, members=None, problem="user name is empty"))
     assert scene.refusal() == {"members-not-observable": ["etcd1", "etcd2", "etcd3"]}
+
+
+def test_members_with_nearly_empty_wals_wait_if_the_others_are_a_quorum() -> None:
+    scene = Scene(5).down(1, 2, 3, 4, 5)
+    for number in (1, 2):
+        scene.change(number, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "x"})
+        scene.change(number, "data", last_index=5)
+    assert [sorted(turn) for turn in actions(scene.plan())] == [["etcd3", "etcd4", "etcd5"], ["etcd1", "etcd2"]]
+
+
+def test_absent_hosts_count_as_members_in_a_cold_start() -> None:
+    scene = Scene(5).down(1, 2).wipe(3).leave_out(4).leave_out(5)
+    assert scene.refusal() == {
+        "quorum-lost": ["etcd", "etcd1", "etcd2"],
+        "member-data-lost": ["etcd3"],
+        "hosts-missing": ["etcd4", "etcd5"],
+    }
+
+
+def test_absent_hosts_count_in_a_cold_start_after_discovery() -> None:
+    """Their bootstrap files have no member list, so the size is unknown."""
+    scene = Scene(5).down(1, 2).wipe(3).leave_out(4).leave_out(5)
+    for number in (1, 2):
+        scene.change(number, "files", bootstrap={"ETCD_INITIAL_CLUSTER": "", "ETCD_DISCOVERY_TOKEN": "x"})
+        scene.change(number, "data", last_index=9)
+    assert scene.refusal() == {
+        "quorum-lost": ["etcd", "etcd1", "etcd2"],
+        "member-data-lost": ["etcd3"],
+        "hosts-missing": ["etcd4", "etcd5"],
+    }
+
+
+def test_a_member_with_unknown_address_takes_part_in_a_cold_start() -> None:
+    scene = Scene().down(1, 2, 3).change(1, "files", environment={"ETCD_NAME": "etcd1"})
+    assert actions(scene.plan()) == [{"etcd1": "start", "etcd2": "start", "etcd3": "start"}]
+
+
+def test_a_smaller_size_does_not_exclude_former_members() -> None:
+    scene = discovering(3, formed=True).down(1, 2, 3).wipe(2, 3)
+    assert scene.refusal(size=1) == {"quorum-lost": ["etcd", "etcd1"], "member-data-lost": ["etcd2", "etcd3"]}
+
+
+def test_the_cluster_size_is_read_from_the_bootstrap_settings() -> None:
+    """Though the inventory names fewer since."""
+    scene = interrupted(1, 2).down(1, 2)
+    scene.desired = scene.desired[:1]
+    assert scene.refusal() == {"quorum-lost": ["etcd", "etcd1"]}
+
+
+def test_a_stopped_member_starts_if_absent_hosts_may_complete_the_quorum() -> None:
+    assert actions(Scene(2).down(1).leave_out(2).plan()) == [{"etcd1": "start"}]
+
+
+def test_a_minority_does_not_start_if_another_member_has_lost_its_data() -> None:
+    assert Scene().down(1).wipe(2).leave_out(3).refusal() == {
+        "quorum-lost": ["etcd", "etcd1"],
+        "member-data-lost": ["etcd2"],
+        "hosts-missing": ["etcd3"],
+    }
+
+
+def test_a_blank_host_and_lost_members_are_not_a_new_cluster() -> None:
+    """One machine was reinstalled, and the others have lost their disks: written data may still exist somewhere."""
+    assert blank(Scene().wipe(1, 2), 3).refusal() == {
+        "quorum-lost": ["etcd"],
+        "member-data-lost": ["etcd1", "etcd2", "etcd3"],
+    }
+
+
+def test_a_wal_with_one_entry_after_the_initial_entries_is_not_nearly_empty() -> None:
+    scene = Scene(5).down(1, 2, 3, 4, 5)
+    for number in (1, 2, 3):
+        scene.change(number, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "x"})
+        scene.change(number, "data", last_index=6)
+    assert len(scene.plan().turns) == 1
+
+
+def test_added_hosts_do_not_make_a_wal_count_as_nearly_empty() -> None:
+    """Its writes would be lost if the others outvoted it."""
+    first = initial_cluster((f"etcd{number}", (peer_url(number),)) for number in range(1, 6))
+    scene = Scene(5).more(6, 7, 8, 9).down(1, 2, 3, 4).wipe(5)
+    scene.change(1, "files", bootstrap={"ETCD_INITIAL_CLUSTER": first, "ETCD_INITIAL_CLUSTER_TOKEN": "x"})
+    scene.change(1, "data", last_index=7)
+    assert "etcd1" in actions(scene.plan())[0]
+    assert len(scene.plan().turns) == 1

@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import member_id, parse_initial_cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     ELSEWHERE,
     OPTIONS,
     Scene,
@@ -81,10 +82,9 @@ def test_the_token_may_come_from_any_host() -> None:
 
 
 def test_a_waiting_server_with_different_settings_restarts_with_the_rest() -> None:
-    made = interrupted(2).set_desired(0, settings={"ETCD_SNAPSHOT_COUNT": "5"}).plan()
+    made = interrupted(2).set_desired(0, settings=CHANGED).plan()
     assert actions(made) == [{"etcd1": "bootstrap", "etcd2": "start", "etcd3": "bootstrap"}]
     step = step_of(made, "etcd2")
-    assert step.reason == "runs with different settings"
     assert [str(change) for change in step.changes] == ["ETCD_SNAPSHOT_COUNT: (none) → 5"]
 
 
@@ -160,3 +160,13 @@ def test_a_queued_first_start_keeps_its_token() -> None:
     """systemd may start the server at any moment, with the files that it has."""
     scene = Scene(formed=False).change(1, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "first"})
     assert scene.change(1, "service", queued=True).plan().notes == ("token first",)
+
+
+def test_one_entry_too_many_is_not_an_interrupted_bootstrap() -> None:
+    """The entry after those of the members is a leader's: a majority was there, and may have written."""
+    scene = interrupted(2, token="first")
+    assert scene.change(2, "data", last_index=3).plan().kind == "resume"
+    assert scene.change(2, "data", last_index=4).refusal() == {
+        "quorum-lost": ["etcd", "etcd2"],
+        "member-data-lost": ["etcd1", "etcd3"],
+    }

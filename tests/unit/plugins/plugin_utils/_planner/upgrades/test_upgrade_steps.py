@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import random
+import re
 import typing as t
 
 import pytest
@@ -47,7 +48,9 @@ STEPS = ("3.5.35", "3.6.16", "3.7.3")
         ("3.5.35", "3.9.0", (), ["3.6.16", "3.7.3"]),
     ],
 )
-def test_the_way_to_a_version(oldest: str, desired: str, through: tuple[str, ...], versions: list[str]) -> None:
+def test_an_upgrade_goes_through_each_minor_version(
+    oldest: str, desired: str, through: tuple[str, ...], versions: list[str]
+) -> None:
     way = list_intermediate_versions(Version.parse(oldest), Version.parse(desired), map(Version.parse, through))
     assert list(map(str, way)) == versions
 
@@ -83,16 +86,16 @@ def test_every_step_is_planned_and_begins_with_a_snapshot() -> None:
         assert {action for turn in others for action in turn.values()} == {"restart"}
     assert made.turns[0].steps[0].options == BackupOptions(BackupDestination("/srv/backups", "/etc/etcd", "etcd"))
     lines = plan_text(made).splitlines()
-    assert lines[0] == "cluster etcd: converge, in three steps: 3.5.35, 3.6.16, 3.7.3"
+    assert lines[0].endswith("3.5.35, 3.6.16, 3.7.3")
     assert sum(line.startswith("  step 3, turn ") for line in lines) == 4
 
 
 def test_later_rounds_of_a_run_show_what_is_left() -> None:
     made = planned(Scene(version="3.5.35"), *STEPS[1:], again=True)
-    assert plan_text(made).splitlines()[0] == "cluster etcd: converge, the next step: 3.6.16, then 3.7.3"
+    assert re.findall(r"3[.\d]+", *made.notes) == ["3.6.16", "3.7.3"]
     assert made.later == ()
     last = planned(Scene(version="3.6.16"), *STEPS[2:], again=True)
-    assert plan_text(last).splitlines()[0] == "cluster etcd: converge, the last step: 3.7.3"
+    assert re.findall(r"3[.\d]+", *last.notes) == ["3.7.3"]
     assert [list(turn.values()) for turn in actions(last)] == [["backup"], ["restart"], ["restart"], ["restart"]]
 
 
@@ -130,7 +133,7 @@ def test_all_reasons_are_given_at_once() -> None:
     assert found == {"upgrade-with-authentication": ["etcd1", "etcd2", "etcd3"], "v2-data-left": ["etcd2"]}
 
 
-def test_a_release_that_is_too_old_for_the_next_step() -> None:
+def test_an_intermediate_release_that_is_too_old_for_the_next_step_is_refused() -> None:
     assert refused(Scene(version="3.4.45"), "3.5.1", "3.6.16") == {"release-too-old": ["etcd1", "etcd2", "etcd3"]}
 
 
@@ -160,7 +163,7 @@ def test_a_member_that_leaves_does_not_come_back() -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("size", [1, 3, pytest.param(5, marks=pytest.mark.long)])
-def test_a_run_that_is_killed_anywhere_goes_on(size: int) -> None:
+def test_an_upgrade_interrupted_anywhere_can_be_continued(size: int) -> None:
     """Each run finds the way anew, from what the members run by then."""
     for seed in range(30):
         chance = random.Random(seed)

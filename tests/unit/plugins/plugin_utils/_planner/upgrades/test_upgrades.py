@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Versions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OPTIONS,
     Scene,
@@ -40,7 +42,7 @@ def test_versions_are_refused_before_anything_happens(version: str, serving: str
         assert scene.set_desired(0, version=version).refusal() == {code: ["etcd1", "etcd2", "etcd3"]}
 
 
-def test_the_reason_has_both_versions() -> None:
+def test_the_reason_for_a_version_change_names_both_versions() -> None:
     scene = (
         Scene()
         .set_desired(1, version="3.6.17")
@@ -48,10 +50,10 @@ def test_the_reason_has_both_versions() -> None:
         .set_desired(3, settings={"ETCD_LOG_LEVEL": "debug"})
     )
     steps = [step for turn in scene.plan().turns for step in turn.steps]
-    assert {step.host: step.reason.partition(";")[0] for step in steps} == {
-        "etcd1": "is upgraded from 3.6.16 to 3.6.17",
-        "etcd2": "is downgraded from 3.6.16 to 3.6.11",
-        "etcd3": "runs with different settings",
+    assert {step.host: re.findall(r"\w+graded|3[.\d]+", step.reason) for step in steps} == {
+        "etcd1": ["upgraded", "3.6.16", "3.6.17"],
+        "etcd2": ["downgraded", "3.6.16", "3.6.11"],
+        "etcd3": [],
     }
 
 
@@ -62,7 +64,7 @@ def test_a_snapshot_comes_before_a_version_that_cannot_read_the_log(index: int) 
         scene.change(number, "data", v2_index=index)
     steps = [step for turn in scene.plan().turns for step in turn.steps]
     assert [(step.action, step.snapshot, step.wait_for_quorum) for step in steps] == [("restart", index, True)] * 3
-    assert ["takes a raft snapshot first" in step.reason for step in steps] == [bool(index)] * 3
+    assert ["snapshot" in step.reason for step in steps] == [bool(index)] * 3
 
 
 def test_a_stopped_member_takes_its_snapshot() -> None:
@@ -116,7 +118,7 @@ def test_an_unfinished_upgrade_continues_or_is_reverted() -> None:
     scene = mixed("3.7.3", "3.6.16", "3.6.16", desired="3.7.3", cluster="3.6.0")
     made = scene.plan()
     assert sorted(host for turn in actions(made) for host in turn) == ["etcd2", "etcd3"]
-    assert made.notes == ("members can be reverted to 3.6 until the last one runs 3.7",)
+    assert [re.findall(r"3\.\d", note) for note in made.notes] == [["3.6", "3.7"]]
     # and may be taken back until the last has followed: the cluster still is at 3.6
     made = scene.set_desired(0, version="3.6.16").plan()
     assert actions(made) == [{"etcd1": "restart"}]
@@ -128,19 +130,7 @@ def test_a_downgrade_is_refused_unless_it_is_allowed() -> None:
     assert scene.refusal() == {"downgrade-not-allowed": ["etcd1", "etcd2", "etcd3"]}
     steps = [step for turn in scene.plan(allow_downgrade=True).turns for step in turn.steps]
     assert [(step.action, step.downgrade, step.wait_for_quorum) for step in steps] == [("restart", "3.6", True)] * 3
-    assert "the cluster is downgraded to 3.6" in steps[0].reason
-
-
-@pytest.mark.parametrize("version", ["3.5.35", "3.6.16"])
-def test_an_inventory_from_before_an_upgrade(version: str) -> None:
-    """A colleague's checkout is old more often than somebody wants to go back. All that the message says helps."""
-    scene = mixed("3.7.3", "3.7.3", "3.7.3", desired=version, cluster="3.7.0")
-    remedy = scene.refused().remedy
-    assert remedy.startswith("If you did not intend a downgrade, your inventory is out of date: update it")
-    assert "set etcd_version to a release of 3.7. To downgrade," in remedy
-    assert scene.set_desired(0, version="3.7.3").plan().kind == "nothing"
-    # One minor version at a time, which a message about two of them says.
-    assert scene.set_desired(0, version="3.6.16").plan(allow_downgrade=True).turns
+    assert steps[0].reason.endswith(" 3.6")
 
 
 def test_a_downgrade_in_progress_continues() -> None:
@@ -160,7 +150,7 @@ def test_a_downgrade_that_is_no_longer_desired_is_cancelled() -> None:
     made = scene.plan()
     assert actions(made) == [{"etcd1": "restart"}]
     assert step_of(made, "etcd1").downgrade == "cancel"
-    assert "the downgrade to 3.6 is cancelled" in made.notes
+    assert any("cancelled" in note and "3.6" in note for note in made.notes)
     scene = mixed("3.7.3", "3.7.3", "3.7.3", desired="3.7.3", cluster="3.6.0", target="3.6.0")
     made = scene.plan()
     assert actions(made) == [{"etcd1": "sync_files"}]
@@ -182,8 +172,24 @@ def test_a_stopped_member_is_not_downgraded() -> None:
 @pytest.mark.parametrize(
     ("release", "expected"), [("/opt/etcd/3.6.14", "3.6.14"), ("/usr/bin", "3.4.23"), ("/nowhere", None), (None, None)]
 )
-def test_the_version_of_a_stopped_server(release: str | None, expected: str | None) -> None:
+def test_the_version_of_a_stopped_server_comes_from_its_release(release: str | None, expected: str | None) -> None:
     scene = Scene(1).down(1).change(1, "files", release=release)
     releases = (dataclasses.replace(scene.observed["etcd1"].releases[0], path="/usr/bin", version="3.4.23"),)
     found = dataclasses.replace(scene.observed["etcd1"], releases=releases).version
     assert (str(found) if found else None) == expected
+
+
+def test_a_stopped_member_cannot_skip_a_version() -> None:
+    scene = Scene(version="3.5.35").down(2).leave_out(1).leave_out(3).set_desired(2, version="3.7.3")
+    assert scene.refusal() == {"minor-version-skipped": ["etcd2"]}
+
+
+def test_a_lagging_member_does_not_decide_the_cluster_version() -> None:
+    """Otherwise it would look like an unfinished upgrade that may be reverted, and servers would stop that cannot
+    start again.
+    """
+    scene = mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0")
+    local = scene.observed["etcd2"].local
+    assert local is not None
+    scene.change(2, local=dataclasses.replace(local, versions=Versions("3.7.3", "3.6.0")))
+    assert scene.refusal() == {"downgrade-not-allowed": ["etcd1", "etcd2", "etcd3"]}

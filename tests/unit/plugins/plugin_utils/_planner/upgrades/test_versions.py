@@ -43,7 +43,7 @@ def go(before: str, after: str, cluster: str | None = None, target: str | None =
         ("3.5.35", "3.4.23", "3.4.0"),
     ],
 )
-def test_changes_without_preparation(before: str, after: str, cluster: str | None) -> None:
+def test_some_version_changes_need_no_preparation(before: str, after: str, cluster: str | None) -> None:
     assert go(before, after, cluster) == VersionPath()
 
 
@@ -65,7 +65,7 @@ def test_changes_without_preparation(before: str, after: str, cluster: str | Non
         ("3.6.16", "3.5.35", "3.6.0", "downgrade-not-allowed"),
     ],
 )
-def test_refused_changes(before: str, after: str, cluster: str | None, code: str) -> None:
+def test_unsupported_version_changes_are_refused(before: str, after: str, cluster: str | None, code: str) -> None:
     found = go(before, after, cluster, "3.6.0" if before == "3.6.16" and after < before else None)
     assert found.code.partition("/")[0] == code
 
@@ -85,7 +85,7 @@ def test_a_downgrade_to_3_4_needs_no_request() -> None:
     ("target", "allowed"), [(None, True), ("3.6.0", True), ("3.6.0", False)], ids=["allowed", "both", "begun"]
 )
 @pytest.mark.parametrize("cluster", ["3.7.0", "3.6.0"])
-def test_downgrades_within_the_supported_versions(cluster: str, target: str | None, *, allowed: bool) -> None:
+def test_a_downgrade_is_enabled_until_it_has_finished(cluster: str, target: str | None, *, allowed: bool) -> None:
     """Until the downgrade is finished, also if the cluster's version is lowered already: not every member may be
     ready."""
     expected = VersionPath() if target is None and cluster == "3.6.0" else VersionPath(downgrade="3.6")
@@ -102,7 +102,9 @@ def test_downgrades_within_the_supported_versions(cluster: str, target: str | No
         ("3.6.16", "3.6.17", None, VersionPath()),
     ],
 )
-def test_snapshot_before_an_upgrade(before: str, after: str, index: int | None, expected: VersionPath) -> None:
+def test_only_an_upgrade_to_3_7_needs_a_snapshot_of_v2_entries(
+    before: str, after: str, index: int | None, expected: VersionPath
+) -> None:
     assert go(before, after, "3.6.0", data=dataclasses.replace(DATA, v2_index=index)) == expected
 
 
@@ -115,7 +117,7 @@ def test_snapshot_before_an_upgrade(before: str, after: str, index: int | None, 
         ({"v2_keys": True}, "v2-data-left/keys"),
     ],
 )
-def test_logs_that_block_an_upgrade(data: dict[str, t.Any], code: str) -> None:
+def test_v2_data_or_an_unchecked_wal_blocks_an_upgrade_to_3_6(data: dict[str, t.Any], code: str) -> None:
     found = go("3.5.35", "3.6.16", "3.5.0", data=dataclasses.replace(DATA, **data))
     assert found.code == code
 

@@ -56,7 +56,7 @@ def scene() -> Scene:
     return Scene(3).more(*AMS)
 
 
-def test_the_first_start_is_that_of_one_data_center() -> None:
+def test_only_the_primary_data_center_takes_part_in_the_bootstrap() -> None:
     scene = Scene(6, formed=False)
     assert run(scene.world, desired(AMS), OPTIONS) == "bootstrap"
     assert roles(scene.world) == (set(FRA), set())
@@ -84,7 +84,7 @@ def test_learners_restart_first_and_never_lead(scene: Scene) -> None:
     assert not {"etcd4", "etcd5", "etcd6"} & {name for step in steps for name in step.transfer_to}
 
 
-def test_the_serving_members_start_without_the_others(scene: Scene) -> None:
+def test_a_cold_start_does_not_need_the_standbys(scene: Scene) -> None:
     assert run(scene.world, desired(AMS), OPTIONS) == "converge"
     scene.down(*FRA, *AMS)
     assert run(scene.world, desired(AMS), OPTIONS) == "cold-start"
@@ -92,7 +92,7 @@ def test_the_serving_members_start_without_the_others(scene: Scene) -> None:
     assert roles(scene.world) == (set(FRA), set(AMS))
 
 
-def test_a_change_of_sides_can_be_killed_anywhere(scene: Scene) -> None:
+def test_a_switchover_interrupted_anywhere_can_be_continued(scene: Scene) -> None:
     """The same command goes on. So does the way back, until the first member has left."""
     assert run(scene.world, desired(AMS), OPTIONS) == "converge"
     there = dataclasses.replace(OPTIONS, operation=SWITCHOVER, switchover_to="ams")
@@ -119,7 +119,7 @@ def test_a_change_of_sides_can_be_killed_anywhere(scene: Scene) -> None:
 
 
 @pytest.mark.parametrize("former", [False, True])
-def test_members_stand_by_wherever_the_run_that_adds_them_was_killed(scene: Scene, former: bool) -> None:
+def test_a_join_of_standbys_interrupted_anywhere_can_be_continued(scene: Scene, former: bool) -> None:
     """New ones, and those that have served."""
     serving, standing_by = (AMS, FRA) if former else (FRA, AMS)
     if former:
@@ -149,7 +149,7 @@ def test_learners_of_a_cluster_with_users_take_over(scene: Scene) -> None:
     assert scene.plan(operation=SWITCHOVER, switchover_to="ams").kind == SWITCHOVER
 
 
-def test_a_restore_is_that_of_the_serving_data_center(scene: Scene) -> None:
+def test_a_restore_leaves_out_the_standbys(scene: Scene) -> None:
     assert run(scene.world, desired(AMS), OPTIONS) == "converge"
     scene.observe()
     scene.desired = desired(AMS)

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     StartAfterReconnecting,
     StartWithoutWaiting,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, step_of
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.simulation import other_url, run
 
 
@@ -38,7 +38,7 @@ def reconnecting(plan: Plan) -> dict[str, t.Any]:
 
 
 @pytest.mark.parametrize("numbers", [(1, 2, 3), (1, 3)], ids=["all", "most"])
-def test_the_newest_log_reconnects_the_others(numbers: tuple[int, ...]) -> None:
+def test_the_member_with_the_newest_wal_reconnects_the_others(numbers: tuple[int, ...]) -> None:
     scene = moved(*numbers).change(1, "data", last_term=4, last_index=9).change(3, "data", last_term=3, last_index=80)
     scene.change(2, "data", last_term=4, last_index=12)
     plan = scene.plan()
@@ -48,22 +48,22 @@ def test_the_newest_log_reconnects_the_others(numbers: tuple[int, ...]) -> None:
     assert reconnecting(plan) == {"etcd2": urls}
 
 
-def test_a_quorum_at_known_addresses_starts_as_always() -> None:
+def test_a_quorum_at_its_listed_addresses_needs_no_reconnection() -> None:
     plan = moved(2).plan()
     assert [step.host for turn in plan.turns for step in turn.steps] == ["etcd1", "etcd3"]
     assert not reconnecting(plan)
 
 
-def test_a_cluster_of_two_needs_both() -> None:
+def test_a_cluster_of_two_is_reconnected_if_one_member_has_moved() -> None:
     plan = moved(1, size=2).plan()
     assert [[step.host for step in turn.steps] for turn in plan.turns] == [["etcd2"], ["etcd1"]]
 
 
-def test_a_single_member_needs_nobody() -> None:
+def test_a_single_member_needs_no_reconnection() -> None:
     assert not reconnecting(moved(1, size=1).plan())
 
 
-def test_the_log_shows_where_members_are_listed() -> None:
+def test_the_listed_addresses_are_read_from_the_newest_wal() -> None:
     """The files have the new addresses already, since a run was killed and all machines have rebooted."""
     scene = moved()
     former = {identifier: (other_url(number),) for number, identifier in scene.ids.items()}
@@ -71,13 +71,13 @@ def test_the_log_shows_where_members_are_listed() -> None:
     assert reconnecting(scene.change(2, "data", last_term=2, last_index=20, peer_urls=former).plan())
 
 
-def test_too_little_data_is_refused_as_always() -> None:
+def test_members_at_new_addresses_need_a_quorum_with_data() -> None:
     scene = moved(1, 2, 3).wipe(1, 2)
     assert "quorum-lost" in scene.refusal()
 
 
 @pytest.mark.long
-def test_a_run_killed_anywhere_is_run_again() -> None:
+def test_a_reconnection_interrupted_anywhere_can_be_continued() -> None:
     """The simulation verifies that no acknowledged write is lost."""
     killed = 0
     for effects in range(40):
@@ -95,23 +95,3 @@ def test_a_run_killed_anywhere_is_run_again() -> None:
         assert set(config.urls.values()) == {desired.peer_urls for desired in scene.desired}
         assert set(config.urls) == set(scene.ids.values())
     assert killed > 10
-
-
-# --- with quorum ----------------------------------------------------------------------------------------------------
-
-
-def test_damaged_data_is_replaced_by_name() -> None:
-    scene = Scene().down(2).change(2, "data", damage="tocommit(81) is out of range [")
-    assert step_of(scene.plan(), "etcd2").action == "start"
-    step = step_of(scene.plan(replace=("etcd2",)), "etcd2")
-    assert (step.action, step.remove, step.decommission) == ("join", scene.ids[2], True)
-
-
-def test_a_reinstalled_machine_with_its_data_moves() -> None:
-    """Its address is another one, too."""
-    scene = Scene().down(2).change(2, "files", environment=None, unit=None, release=None)
-    scene.set_desired(2, peer_urls=(other_url(2),), client_urls=("http://10.0.1.2:2379",))
-    assert scene.refusal() == {"adoption-differs": ["etcd2", "etcd2"]}
-    scene.change(2, "system", addresses=("10.0.1.2",))
-    step = step_of(scene.plan(), "etcd2")
-    assert (step.action, step.move, step.remove) == ("start", True, "")

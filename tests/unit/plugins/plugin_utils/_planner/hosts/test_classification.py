@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
         ({}, {}, "initialised", "waiting"),
     ],
 )
-def test_condition_of_a_host(
+def test_a_host_is_classified_by_its_files_and_its_data(
     environment: dict[str, str] | None, bootstrap: dict[str, str] | None, state: str, expected: str
 ) -> None:
     scene = Scene(1).change(1, "files", environment=environment, bootstrap=bootstrap).change(1, "data", state=state)

@@ -36,11 +36,11 @@ from .binaries import Binaries, failure_reason, isolate_network
 from .files import SnapshotError
 from .unprivileged import Shared, lend_directory, set_user_and_parent_death_signal, share_for_execution
 
-_POLL_SECONDS = 0.05
+_START_POLL_SECONDS = 0.05
 
 # The names of the Unix sockets. etcd 3.4 only accepts names that look like HOST:PORT.
 _CLIENT, _PEER = "client:0", "peer:0"
-_POLL_SECONDS = 1.0
+_ANSWER_POLL_SECONDS = 1.0  # how often the server is checked while a request waits for its answer
 _LOG, _SOCKETS = "log", "sockets"
 _CREDENTIALS = struct.Struct("iII")  # process, user and group at the other end of a socket
 _UNREACHABLE_PROXY = "http://127.0.0.1:0"  # a proxy that does not exist
@@ -144,7 +144,7 @@ class TemporaryServer:
         with contextlib.closing(_UnixConnection(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
             connection.request("GET", path, body)
             progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
-            while not select.select([connection.sock], [], [], _POLL_SECONDS)[0]:
+            while not select.select([connection.sock], [], [], _ANSWER_POLL_SECONDS)[0]:
                 self.verify_running(progress)
             return json.loads(connection.getresponse().read())
 
@@ -234,7 +234,7 @@ def run_temporary_server(
             try:
                 server = TemporaryServer(directory, process, log, os.geteuid() if owner is None else owner[0])
                 progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
-                for _attempt in attempts(math.inf, _POLL_SECONDS):
+                for _attempt in attempts(math.inf, _START_POLL_SECONDS):
                     if server.is_responding():
                         break
                     server.verify_running(progress)

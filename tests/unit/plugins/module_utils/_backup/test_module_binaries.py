@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspe
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
-def test_programs_that_are_not_installed(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_binaries_that_are_not_in_path_must_be_named(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     def programs(**options: t.Any) -> None:
         spec = ArgumentSpec({}, connection_spec(), backups_spec())
         found = module_binaries(ArgumentSpecValidator(**spec).validate(options).validated_parameters)

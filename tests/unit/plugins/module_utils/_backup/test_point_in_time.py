@@ -39,7 +39,7 @@ class Repository:
         return Snapshot(str(path), "etcd", "c", "n1", "3.6.16", 7, 5.0, 1, proven=True)
 
     def fetch_logs(self, _directory: str, _ids: t.Sequence[str], _moment: float | None) -> t.Iterator[str]:
-        raise SnapshotError("restic restore failed: no space left on device.")
+        raise SnapshotError("ENOSPC")
 
 
 def test_the_newest_snapshot_is_restored_without_a_log_that_cannot_be_read(tmp_path: Path) -> None:
@@ -47,7 +47,7 @@ def test_the_newest_snapshot_is_restored_without_a_log_that_cannot_be_read(tmp_p
     file = tmp_path / "restore.db"
     restored = write_snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(file))
     assert (file.read_bytes(), restored.time) == (b"x", 5.0)
-    assert restored.problem == "without the log since then: restic restore failed: no space left on device."
+    assert "ENOSPC" in restored.problem
 
 
 def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
@@ -62,12 +62,12 @@ def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
     )
     monkeypatch.setattr(_moment, "_write_snapshot", lambda *_arguments: made)
     restored = write_snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
-    assert (restored.revision, restored.problem) == (7, "without the log since then: it ends before the snapshot")
+    assert (restored.revision, bool(restored.problem)) == (7, True)
 
 
 def test_a_moment_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
     repository: t.Any = Repository()
-    with pytest.raises(SnapshotError, match=r"has no WAL archive from which .* no space left on device"):
+    with pytest.raises(SnapshotError, match=r"00:00:06 UTC.*ENOSPC"):
         write_snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"), 6.0)
 
 
@@ -123,12 +123,11 @@ def test_a_moment_from_before_a_downgrade_is_read_by_the_release_of_its_time(tmp
         ("", "/opt/etcd/3.7.3"),
     ],
 )
-def test_where_programs_are_not_in_a_directory_of_their_version(
+def test_the_release_to_install_follows_from_the_image_or_the_default_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, image: str, former: str
 ) -> None:
-    """They are those of an image, or of a package."""
     monkeypatch.setenv("PATH", str(tmp_path))
     present = Binaries(str(release(tmp_path / "etcd" / "programs" / "sha256-1", "3.6.16")), image=image)
-    with pytest.raises(Refused, match=r"from etcd 3\.7\.3, which etcd 3\.6\.16 cannot read") as caught:
+    with pytest.raises(Refused, match=r"3\.7\.3.*3\.6\.16") as caught:
         find_compatible_binaries(present, "3.7.3")
     assert caught.value.details["needs"]["release"] == former

@@ -200,7 +200,7 @@ def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
     assert stable_interpreter_path(str(tmp_path / "bin/python")) == str(tmp_path / "bin/python")
 
 
-def test_no_metrics_stay_behind(tmp_path: Path) -> None:
+def test_the_metrics_are_removed_with_the_schedule(tmp_path: Path) -> None:
     """They would say forever that the last backup is old."""
     schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
     config = {"cluster": "a", "metrics": str(tmp_path), "every": 60}
@@ -246,7 +246,7 @@ def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
     assert not schedule.exists
     assert schedule.remove() == []
     for check_mode in (True, False):
-        with pytest.raises(Refused, match=r"Another tool has written .*etcd-backup\.timer"):
+        with pytest.raises(Refused, match=r"/etcd-backup\.timer"):
             schedule.write(FILES, check_mode=check_mode)
     assert [path.read_text() for path in units.glob("etcd-backup.*")] == ["theirs"] * 2
     assert systemd.calls == []
@@ -271,7 +271,7 @@ def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
     )
 
 
-def test_another_tool_has_replaced_the_timer(tmp_path: Path) -> None:
+def test_a_timer_that_another_tool_has_replaced_is_not_removed(tmp_path: Path) -> None:
     """The files of the former one are all that is removed."""
     systemd = Systemd(tmp_path)
     (tmp_path / "etcd").mkdir()
@@ -280,7 +280,7 @@ def test_another_tool_has_replaced_the_timer(tmp_path: Path) -> None:
     timer = tmp_path / "etc/systemd/system/etcd-backup.timer"
     timer.write_text("theirs")
     systemd.calls.clear()
-    with pytest.raises(Refused, match=r"Another tool has written .*etcd-backup\.timer\."):
+    with pytest.raises(Refused, match=r"/etcd-backup\.timer\."):
         schedule.write({**FILES, "config": "d"}, check_mode=False)
     assert schedule.remove()
     assert (timer.read_text(), systemd.calls) == ("theirs", ["daemon-reload"])
@@ -302,7 +302,7 @@ def test_a_killed_removal_is_completed(tmp_path: Path, monkeypatch: pytest.Monke
         assert [path for path in tmp_path.rglob("*") if not path.is_dir()] == []
 
 
-def test_the_log_is_archived_as_long_as_that_is_desired(tmp_path: Path) -> None:
+def test_the_archiver_is_removed_when_it_is_no_longer_desired(tmp_path: Path) -> None:
     systemd = Systemd(tmp_path)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
     config = json.dumps({"cluster": "a", "metrics": str(tmp_path)})
@@ -317,7 +317,7 @@ def test_the_log_is_archived_as_long_as_that_is_desired(tmp_path: Path) -> None:
     assert not [path.name for path in tmp_path.rglob("*log*")]
 
 
-def test_a_unit_that_systemd_does_not_start(tmp_path: Path) -> None:
+def test_a_unit_that_systemd_does_not_start_is_an_error(tmp_path: Path) -> None:
     systemd, broken = Systemd(tmp_path), ["etcd-backup-log.service"]
 
     def run(args: list[str], **_more: t.Any) -> tuple[int, str, str]:
@@ -338,7 +338,7 @@ def test_a_unit_that_systemd_does_not_start(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("unit", ["etcd-backup.timer", "etcd-backup-log.service"])
-def test_what_somebody_has_stopped_is_started(tmp_path: Path, unit: str) -> None:
+def test_a_stopped_unit_is_started_again(tmp_path: Path, unit: str) -> None:
     systemd = Systemd(tmp_path)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
     files = {**FILES, "log_service": UNIT}

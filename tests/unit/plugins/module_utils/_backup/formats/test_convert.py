@@ -24,6 +24,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats import convert as conversion
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.convert import convert, open_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.recognize import needs_conversion
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.streams import UNPACK_IT
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DamagedBackup, SnapshotError
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
@@ -166,7 +167,7 @@ def test_an_unknown_format_is_not_called_damaged(converted: Convert, content: by
     assert not isinstance(raised.value, DamagedBackup)
 
 
-def test_the_remedies_for_files_without_a_backup(converted: Convert) -> None:
+def test_errors_for_files_without_a_backup_have_working_remedies(converted: Convert) -> None:
     def intact() -> bytes:
         return converted(SNAPSHOT)
 
@@ -203,7 +204,7 @@ def test_only_the_user_chooses_among_several_backups(converted: Convert) -> None
     )
 
 
-def test_a_zip_file_with_a_password_and_endless_nesting(converted: Convert) -> None:
+def test_an_encrypted_zip_file_and_endless_nesting_are_left_to_the_user(converted: Convert) -> None:
     protected = bytearray(zip_of({"etcd.db": SNAPSHOT}))
     protected[protected.index(b"PK\x01\x02") + 8] |= 1
     tried(
@@ -212,8 +213,11 @@ def test_a_zip_file_with_a_password_and_endless_nesting(converted: Convert) -> N
         lambda: converted(bytes(protected)),
         lambda: converted(SNAPSHOT),
     )
-    with pytest.raises(SnapshotError, match="cannot be unpacked"):
-        converted(functools.reduce(lambda content, _level: gzip.compress(content), range(20), SNAPSHOT))
+    packed_eight_times = functools.reduce(lambda content, _level: gzip.compress(content), range(8), SNAPSHOT)
+    assert converted(packed_eight_times) == SNAPSHOT
+    with pytest.raises(SnapshotError) as raised:
+        converted(gzip.compress(packed_eight_times))
+    assert raised.value.remedy == UNPACK_IT
 
 
 def test_names_and_links_in_an_archive_lead_nowhere(converted: Convert, tmp_path: Path) -> None:
@@ -279,7 +283,7 @@ def test_the_wal_of_a_data_directory_is_used_if_possible(converted: Convert, pac
 
 
 @pytest.mark.usefixtures("replay")
-def test_a_data_directory_without_a_database(converted: Convert) -> None:
+def test_a_data_directory_without_a_database_needs_a_usable_wal(converted: Convert) -> None:
     tried(
         "module_utils/_backup/formats/convert.py",
         "Use another backup.",

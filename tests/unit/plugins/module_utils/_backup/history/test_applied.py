@@ -46,7 +46,7 @@ def members(**urls: str) -> Membership:
     return Membership({int(name[1:]): frozenset([url]) for name, url in urls.items()})
 
 
-def test_changes_of_members_that_etcd_has_refused() -> None:
+def test_membership_changes_that_etcd_has_rejected_are_not_reported() -> None:
     requests = asked(
         (ADD, 1, "a"),  # it is there
         (ADD, 2, "a"),  # its URL is taken
@@ -61,7 +61,7 @@ def test_changes_of_members_that_etcd_has_refused() -> None:
     assert find_applied(requests, State(Access(), members(m1="a")), after) == {4: True, 6: True, 7: True}
 
 
-def test_a_second_learner_depends_on_a_setting() -> None:
+def test_the_addition_of_a_second_learner_is_uncertain() -> None:
     """If it was refused, it is not known what else was."""
     requests = asked((ADD_LEARNER, 2, "b"), (ADD_LEARNER, 3, "c"))
     before, both = members(m1="a"), members(m1="a", m2="b", m3="c")
@@ -91,7 +91,7 @@ def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
         {4: encode_message({1: 7, 2: b"PUT", 3: b"/0/members/d3d9/attributes", 4: b'{"name":"etcd2"}'})},
     ],
 )
-def test_the_log_knows_the_names_of_members_that_have_left(named: Fields) -> None:
+def test_member_names_are_decoded_from_the_wal(named: Fields) -> None:
     assert decode_member_name(decode_fields(encode_message(named))) == ("d3d9", "etcd2")
     assert decode_member_name(
         {4: encode_message({4: encode_message({1: b"/0/members/d3d9/attributes"}), 100: b"\x08\x01"})}

@@ -55,7 +55,7 @@ def users(database: StoredKeys, requests: t.Sequence[Request], *, accepted: bool
     ]
 
 
-def test_the_branch_that_ran_is_the_one_whose_changes_are_there() -> None:
+def test_either_branch_of_a_transaction_can_have_made_a_write() -> None:
     database = StoredKeys()
     database.put(b"/a", b"1")
     database.put(b"/a", b"2")
@@ -83,7 +83,7 @@ def test_a_deletion_without_keys_has_made_nothing() -> None:
     assert users(database, requests) == [["bob"], ["eve"]]
 
 
-def test_the_end_of_a_lease_is_not_roots_doing() -> None:
+def test_the_expiry_of_a_lease_is_not_attributed_to_root() -> None:
     database = StoredKeys()
     database.put(b"/lock", b"", lease=7)
     database.delete(b"/lock")
@@ -92,7 +92,7 @@ def test_the_end_of_a_lease_is_not_roots_doing() -> None:
     assert requests[1].ends_lease
 
 
-def test_a_value_or_lease_that_is_kept() -> None:
+def test_a_put_that_keeps_the_value_or_the_lease_is_matched() -> None:
     database = StoredKeys()
     database.put(b"/a", b"1", lease=7)
     database.put(b"/a", b"1")
@@ -144,7 +144,7 @@ def _simulated(seed: int) -> tuple[list[str], list[list[str]]]:
 
 
 @pytest.mark.long
-def test_the_one_who_has_made_a_change_is_always_among_those_who_can_have() -> None:
+def test_the_real_user_is_always_among_the_possible_users() -> None:
     uncertain = total = 0
     for seed in range(30):
         truth, found = _simulated(seed)

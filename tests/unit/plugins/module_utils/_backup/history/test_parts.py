@@ -55,11 +55,13 @@ def kept(tmp_path: Path) -> ClusterBackups:
         ("", None),  # one of several requests has made the change
     ],
 )
-def test_when_a_log_had_an_entry(kept: ClusterBackups, entry: str, moment: float | None) -> None:
+def test_an_entry_has_a_time_only_if_the_archiver_saw_it_arrive(
+    kept: ClusterBackups, entry: str, moment: float | None
+) -> None:
     assert find_entry_time(kept.chains, entry) == moment
 
 
-def test_the_end_of_the_log_is_a_gap(kept: ClusterBackups) -> None:
+def test_the_time_after_the_end_of_the_archive_is_a_gap(kept: ClusterBackups) -> None:
     assert choose_parts(kept.chains, (), 15.0, 60.0)[1] == [(40.0, 60.0)]
     assert choose_parts(kept.chains, (), 15.0, 40.5)[1] == []
     assert choose_parts((), (), 15.0, 60.0) == ([], [(15.0, 60.0)])
@@ -70,7 +72,7 @@ def test_a_query_can_begin_in_a_period_without_exact_times(kept: ClusterBackups)
     assert (part.replay.index, gaps) == (12, [])
 
 
-def test_logs_of_different_hosts_can_be_compared(kept: ClusterBackups) -> None:
+def test_coverage_has_the_covered_seconds_and_the_reached_position(kept: ClusterBackups) -> None:
     assert measure_coverage(kept, 20.0, 60.0) == {
         "seconds": 20,
         "cluster_id": "c1",

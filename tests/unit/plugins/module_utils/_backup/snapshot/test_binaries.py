@@ -19,10 +19,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 
 
-def test_the_connection_of_an_instance(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """As ``etcdctl.env`` has it, which is for shells."""
+def test_the_connection_of_an_instance_is_read_from_its_shell_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (tmp_path / "programs").mkdir()
     os.symlink(tmp_path / "programs", tmp_path / "release")
     text = 'export ETCDCTL_ENDPOINTS=https://n1:2379,https://n2:2379\nexport ETCDCTL_KEY="/a b"\n'
@@ -35,13 +37,13 @@ def test_the_connection_of_an_instance(tmp_path: Path, monkeypatch: pytest.Monke
     assert found.connection["ETCDCTL_CACERT"] == '/a $b`\\"c.crt'
     assert found.connection["NO_PROXY"] == "n1"
     assert found.connection["ETCDCTL_USER"] == "root"
-    with pytest.raises(SnapshotError, match="no installed instance"):
+    with pytest.raises(SnapshotError, match=r"/nowhere .* quorum\.etcd\.site"):
         instance_binaries(str(tmp_path / "nowhere"))
 
 
 @pytest.fixture
 def instance(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """One in a container. Podman has its image, and answers as ``podman`` does."""
+    """Return the configuration directory of an instance in a container, with a fake podman that has its image."""
     (tmp_path / "container.env").write_text("QUORUM_IMAGE_ID=sha256:new\n")
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     (tmp_path / "podman").write_text(
@@ -51,18 +53,16 @@ def instance(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def test_a_container_engine_that_hangs_ends_no_later_backups(instance: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The unit has no limit, as a large snapshot takes as long as it needs. So no further one would begin."""
-    (instance / "podman").write_text("#!/bin/sh\nexec sleep 30\n")
-    monkeypatch.setattr(binaries, "_ENGINE_STALL_SECONDS", 0.5)
-    began = time.monotonic()
-    with pytest.raises(SnapshotError, match=r"podman image made no progress for .* Check podman on this host"):
+@pytest.mark.usefixtures("quick_stall_checks")
+def test_a_container_engine_that_hangs_is_killed(instance: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The backup unit has no timeout, so no later backup would begin."""
+    write_script(instance / "podman", "exec sleep 30")
+    monkeypatch.setattr(binaries, "_ENGINE_STALL_SECONDS", 0.01)
+    with pytest.raises(SnapshotError, match=r"^podman image"):
         instance_binaries(str(instance))
-    assert time.monotonic() < began + 25
 
 
-def test_the_programs_of_former_images_are_removed(instance: Path) -> None:
-    """Once no backup or restore can be using them. Each upgrade left a copy."""
+def test_binaries_of_images_that_were_unused_for_a_day_are_removed(instance: Path) -> None:
     copies = instance / "programs"
     for name, age in (("sha256-old", 90_000), ("sha256-former", 3600)):
         (copies / name).mkdir(parents=True)
@@ -112,7 +112,7 @@ def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
         ("", "exit code 2."),
     ],
 )
-def test_the_reason_in_the_output_of_a_program(output: str, reason: str) -> None:
+def test_the_reason_for_a_failure_is_extracted_from_stderr(output: str, reason: str) -> None:
     assert failure_reason(output, 2) == reason
 
 
@@ -132,7 +132,7 @@ def test_root_runs_no_etcdctl_that_another_user_can_change(tmp_path: Path) -> No
     etcdctl.write_text(f"#!/bin/sh\ntouch {tmp_path}/ran; echo 1\n")
     etcdctl.chmod(0o755)
     os.chown(etcdctl, 65534, 0)
-    with pytest.raises(SnapshotError, match="etcdctl belongs to the user"):
+    with pytest.raises(SnapshotError, match=f"`chown root: {etcdctl}`"):
         Binaries(str(tmp_path)).run_etcdctl("member", "list")
     assert not (tmp_path / "ran").exists()
     os.chown(etcdctl, 0, 0)
@@ -175,9 +175,9 @@ def test_a_container_that_cannot_be_created_is_not_a_missing_image(
     monkeypatch.setenv("PATH", str(instance))
     working = (instance / "podman").read_text()
     (instance / "podman").write_text(
-        "#!/bin/sh\ncase $1 in image) echo null;; *) echo Error: no space left on device >&2; exit 125;; esac\n"
+        "#!/bin/sh\ncase $1 in image) echo null;; *) echo Error: ENOSPC >&2; exit 125;; esac\n"
     )
-    with pytest.raises(SnapshotError, match="podman create failed: no space left on device"):
+    with pytest.raises(SnapshotError, match=r"podman create.* ENOSPC"):
         instance_binaries(str(instance))
     (instance / "docker").write_text(working)
     (instance / "docker").chmod(0o755)

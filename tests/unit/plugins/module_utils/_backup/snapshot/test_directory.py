@@ -24,7 +24,7 @@ as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can create fil
 NOBODY = pwd.getpwnam("nobody").pw_uid
 
 
-def test_a_lock_on_the_directory_stops_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_lock_on_the_directory_itself_does_not_block_backups(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Any user who can read a directory can lock it."""
     monkeypatch.setattr(directory, "LOCK_TIMEOUT_SECONDS", 0.0)
     with file_lock(str(tmp_path)), directory.lock_backup_directory(str(tmp_path)):
@@ -48,9 +48,9 @@ def test_the_wait_for_the_lock_has_a_limit(tmp_path: Path, monkeypatch: pytest.M
         tried("module_utils/_backup/snapshot/directory.py", "Run again once it has ended.", lock, wait)
 
 
-def test_a_parent_that_all_users_can_write(tmp_path: Path) -> None:
+def test_no_directory_is_created_in_a_parent_that_all_users_can_write(tmp_path: Path) -> None:
     tmp_path.chmod(0o777)
-    with pytest.raises(SnapshotError, match="is writable by all users"):
+    with pytest.raises(SnapshotError, match=f"`chmod go-w {tmp_path}`"):
         directory.make_directory(str(tmp_path / "backups"))
     assert not list(tmp_path.iterdir())
 
@@ -61,7 +61,7 @@ def test_only_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -
     for path in paths:
         path.mkdir()
         os.chown(path, NOBODY, -1)
-    with pytest.raises(SnapshotError, match="belongs to the user nobody"):
+    with pytest.raises(SnapshotError, match=f"nobody.*`chown root: {paths[0]}`"):
         directory.make_directory(str(paths[0]), "etcd")
     assert directory.verify_directory(str(paths[0]), "nobody")
     assert paths[0].stat().st_uid == NOBODY
@@ -73,7 +73,7 @@ def test_only_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -
 @pytest.mark.parametrize(
     ("owner", "mode", "is_safe"), [(NOBODY, 0o755, True), (0, 0o1777, True), (NOBODY, 0o777, False), (1, 0o755, False)]
 )
-def test_a_share_that_maps_root_to_another_user(
+def test_a_share_that_maps_root_to_another_user_is_safe_if_only_that_user_can_write(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, owner: int, mode: int, is_safe: bool
 ) -> None:
     create = tempfile.TemporaryFile

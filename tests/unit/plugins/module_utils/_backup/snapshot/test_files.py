@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import LOCK, lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
-    SnapshotError,
+    DamagedBackup,
     list_local_snapshots,
     move_snapshot_into,
     prune,
@@ -56,8 +56,7 @@ def test_snapshots_that_are_always_far_apart_are_removed_in_time(tmp_path: Path)
     assert prune(str(tmp_path), taken[-1], 2 * DAY, 27 * DAY) == [snapshot.path for snapshot in taken[-2::-1]]
 
 
-def test_snapshots_from_before_a_cluster_was_renamed(tmp_path: Path) -> None:
-    """They are as old, and then go, too. A copy of the cluster with the same IDs still takes some."""
+def test_snapshots_from_before_a_rename_are_pruned_but_not_those_of_a_clone(tmp_path: Path) -> None:
     former = [write(tmp_path, day * DAY, cluster="former") for day in (2, 1)]
     old = write(tmp_path, 18.8 * DAY)
     kept = [write(tmp_path, 20 * DAY), write(tmp_path, 19.5 * DAY, cluster="copy"), write(tmp_path, 19.4 * DAY)]
@@ -67,7 +66,7 @@ def test_snapshots_from_before_a_cluster_was_renamed(tmp_path: Path) -> None:
     assert [snapshot.path for snapshot in list_local_snapshots(str(tmp_path))] == [snapshot.path for snapshot in kept]
 
 
-def test_a_file_without_its_description_does_not_count(tmp_path: Path) -> None:
+def test_a_file_whose_size_differs_from_its_description_is_not_listed(tmp_path: Path) -> None:
     snapshot = write(tmp_path, 1)
     with open(snapshot.path, "ab") as stream:
         stream.write(b"x")
@@ -75,7 +74,7 @@ def test_a_file_without_its_description_does_not_count(tmp_path: Path) -> None:
     assert not list_local_snapshots(str(tmp_path / "nowhere"))
 
 
-def test_what_the_first_release_has_stored_is_read(tmp_path: Path) -> None:
+def test_a_description_from_the_first_release_is_read(tmp_path: Path) -> None:
     description = {
         "path": "/var/backups/etcd/etcd-20261217T160000Z-etcd1.db",
         "cluster": "etcd",
@@ -118,19 +117,17 @@ def test_clusters_of_the_same_name_never_replace_each_others_snapshots(tmp_path:
     assert sorted(each.ids for each in list_local_snapshots(str(tmp_path))) == [("c1",), ("c2",)]
 
 
-@pytest.mark.parametrize("damage", [lambda data: data[:-1], lambda data: data + b"x", lambda data: b"X" + data[1:]])
-def test_damage_is_found(tmp_path: Path, damage: t.Callable[[bytes], bytes]) -> None:
+@pytest.mark.parametrize(
+    "damage",
+    [lambda data: data[:-1], lambda data: data + b"x", lambda data: b"X" + data[1:], lambda _data: b""],
+    ids=["shorter", "longer", "other byte", "empty"],
+)
+def test_a_changed_snapshot_fails_the_verification(tmp_path: Path, damage: t.Callable[[bytes], bytes]) -> None:
     snapshot = write(tmp_path, 1)
     verify(snapshot.path)
     Path(snapshot.path).write_bytes(damage(Path(snapshot.path).read_bytes()))
-    with pytest.raises(SnapshotError, match="is damaged"):
+    with pytest.raises(DamagedBackup):
         verify(snapshot.path)
-
-
-def test_an_empty_file_is_damaged(tmp_path: Path) -> None:
-    (tmp_path / "x").touch()
-    with pytest.raises(SnapshotError, match="is damaged"):
-        verify(str(tmp_path / "x"))
 
 
 def test_only_leftovers_of_killed_runs_are_removed(tmp_path: Path) -> None:

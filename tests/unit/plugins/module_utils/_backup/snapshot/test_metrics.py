@@ -39,7 +39,7 @@ def test_metrics_are_written_where_node_exporter_reads_them(tmp_path: Path) -> N
     )
 
 
-def test_node_exporter_finds_the_metrics_of_a_cluster_once(tmp_path: Path) -> None:
+def test_metrics_files_of_earlier_releases_are_replaced(tmp_path: Path) -> None:
     """Also after a member got another name, and after version 1.0.0, which named and escaped them in another way."""
     (tmp_path / "etcd_backup_B_ro_n0.prom").write_text('etcd_backup_revision{cluster="B\\u00fcro"} 5\n')
     (tmp_path / "etcd_backup_B_ro_n1.prom").write_text('etcd_backup_revision{cluster="B\u00e4ro"} 5\n')

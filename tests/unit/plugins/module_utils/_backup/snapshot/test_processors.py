@@ -9,7 +9,7 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes, cpu_times
 
 
-def test_the_times_of_all_threads(tmp_path: Path) -> None:
+def test_cpu_times_are_summed_over_all_threads(tmp_path: Path) -> None:
     for thread, text in {"7": "1500000000 250000000 9\n", "8": "500000000 1000000000 4\n"}.items():
         (tmp_path / "proc/7/task" / thread).mkdir(parents=True)
         (tmp_path / "proc/7/task" / thread / "schedstat").write_text(text)
@@ -18,6 +18,6 @@ def test_the_times_of_all_threads(tmp_path: Path) -> None:
     assert cpu_times(8, str(tmp_path)) == CpuTimes(0.0, 0.0)
 
 
-def test_the_time_between_two_readings() -> None:
+def test_cpu_times_between_two_readings_are_never_negative() -> None:
     assert CpuTimes(2.0, 1.25).since(CpuTimes(0.5, 1.0)) == CpuTimes(1.5, 0.25)
     assert CpuTimes(2.0, 1.25).since(CpuTimes(2.5, 1.5)) == CpuTimes(0.0, 0.0)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import time
+import re
 import typing as t
 from pathlib import Path
 
@@ -27,8 +27,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.store
     note_path,
     read_store_outcome,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 
 FIRST_ID, SECOND_ID = "a" * 64, "b" * 64
+MISSING = "no such file or directory."
+ACCEPT = "etcdctl del --prefix /quorum.etcd/repositories/"  # makes the cluster accept any repository
 
 
 class Etcd:
@@ -66,7 +69,7 @@ class Place:
 
     def identify(self) -> str:
         if not self.id:
-            raise RepositoryMissing("no such file or directory.")
+            raise RepositoryMissing(MISSING)
         return self.id
 
     def create(self) -> str:
@@ -115,16 +118,16 @@ def test_only_the_first_backup_creates_a_repository(members: list[Member]) -> No
         unmounted = Place("/mnt/nas")
         assert not member.store(unmounted)
         assert not unmounted.id
-        assert "not found at /mnt/nas: no such file or directory. Mount or restore" in member.noted.problem
+        assert re.search(f"/mnt/nas: {MISSING}.*restic init.*{ACCEPT}", member.noted.problem)
     assert first.store(share)
     assert not first.noted.problem
 
 
-def test_another_repository_is_not_the_clusters(members: list[Member]) -> None:
+def test_another_repository_at_the_same_location_is_rejected(members: list[Member]) -> None:
     """Such as one that was made below the mount point."""
     assert members[0].store(Place("/mnt/nas", FIRST_ID))
     assert not members[1].store(Place("/mnt/nas", SECOND_ID))
-    assert "another restic repository" in members[1].noted.problem
+    assert re.search(f"{SECOND_ID[:8]}.*{ACCEPT}", members[1].noted.problem)
     assert "restic init" not in members[1].noted.problem, "it fails where there is a repository"
     members[0].etcd.keys.clear()
     assert members[1].store(Place("/mnt/nas", SECOND_ID)), "on purpose"
@@ -144,7 +147,7 @@ def test_keys_of_clients_do_not_stop_the_first_backup(members: list[Member]) -> 
     assert members[0].store(Place("/mnt/nas"))
 
 
-def test_a_mistyped_place_is_not_a_new_one(members: list[Member]) -> None:
+def test_another_location_is_only_accepted_if_it_has_a_repository(members: list[Member]) -> None:
     first, second = members
     assert first.store(Place("s3:https://store/etcd"))
     assert not first.store(Place("s3:https://stroe/etcd"))
@@ -174,7 +177,8 @@ def test_no_host_creates_a_repository_while_the_cluster_has_one_elsewhere(
     mistyped = Place("sftp:store:/backup/etcd-prd")
     assert not other.store(mistyped)
     assert not mistyped.id
-    assert f"the cluster has one at another place ({right.id[:8]})" in other.noted.problem
+    assert re.search(f"etcd-prd.*{right.id[:8]}.*restic init", other.noted.problem)
+    assert ACCEPT not in other.noted.problem
     assert other.store(right)
 
 
@@ -183,11 +187,11 @@ def test_a_cluster_that_does_not_answer_may_have_a_repository(members: list[Memb
     nothing = Place("/mnt/nas")
     assert not members[0].store(nothing)
     assert not nothing.id
-    assert "not known whether the cluster has one" in members[0].noted.problem
+    assert members[0].noted.problem.endswith(MISSING), "no remedy is certain"
     assert members[0].store(Place("/mnt/nas", FIRST_ID))
 
 
-def test_a_run_says_what_backups_will_fail_with(
+def test_new_variables_are_tested_before_the_first_backup(
     members: list[Member], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A wrong password, and another place without a repository. Both were only seen at the next backup."""
@@ -210,18 +214,18 @@ def test_a_run_says_what_backups_will_fail_with(
     assert 'etcd_repository_failed{cluster="etcd"} 1' in member.metrics
     opened = 'echo \'{"id": "a"}\''
     read_only = f"[ \"$3\" = --no-lock ] || {{ echo 'Fatal: Access Denied' >&2; exit 1; }}; {opened}"
-    assert "cannot be written to: Access Denied" in problem(read_only)
+    assert "Access Denied" in problem(read_only)
     assert problem(read_only, check_mode=True) == "", "check mode writes no lock"
     assert problem(read_only.replace("Access Denied", "repository is already locked")) == ""
     assert problem(opened) == ""
     assert read_store_outcome(note_path(config["directory"], "etcd", "etcd")) == StoreOutcome()
     assert member.store(Place("/former", FIRST_ID))
-    assert "the cluster has one at another place" in problem(missing, check_mode=True)
+    assert FIRST_ID[:8] in problem(missing, check_mode=True)
     assert not read_store_outcome(note_path(config["directory"], "etcd", "etcd")).problem
     assert set((tmp_path / "calls").read_text().split()) == {"cat"}, "nothing was created"
 
 
-def test_a_new_repository_on_purpose(members: list[Member]) -> None:
+def test_an_emptied_repository_is_only_created_again_on_request(members: list[Member]) -> None:
     emptied = Place("/mnt/nas", FIRST_ID)
     assert all(member.store(emptied) for member in members)
     emptied.id = ""
@@ -230,12 +234,15 @@ def test_a_new_repository_on_purpose(members: list[Member]) -> None:
     assert all(member.store(emptied) for member in members)
 
 
-def test_when_the_last_copy_was_made(members: list[Member]) -> None:
+def test_the_note_and_the_metrics_have_the_last_success_and_the_last_failure(
+    members: list[Member], clock: FakeClock
+) -> None:
     (member, _other), share = members, Place("/mnt/nas", FIRST_ID)
     assert member.noted == StoreOutcome()
     assert member.store(share)
     moment = member.noted.time
-    assert time.time() - 60 < moment <= time.time()
+    assert moment == clock.now
+    clock.sleep(60)
     assert f'etcd_repository_stored_timestamp_seconds{{cluster="etcd"}} {moment:.0f}\n' in member.metrics
     assert 'etcd_repository_failed{cluster="etcd"} 0\n' in member.metrics
     share.id = SECOND_ID
@@ -253,5 +260,5 @@ def test_a_password_with_an_at_sign_is_masked_and_keeps_its_key(monkeypatch: pyt
     etcd.keys["/quorum.etcd/repositories/" + hashlib.sha256(b"rest:https://ss@host/").hexdigest()[:16]] = FIRST_ID
     repository = Restic("etcd", {"RESTIC_REPOSITORY": "rest:https://u:p@ss@host/"})
     monkeypatch.setattr(repository, "identify", lambda: SECOND_ID)
-    with pytest.raises(SnapshotError, match=r"^rest:https://host/ has another restic repository"):
+    with pytest.raises(SnapshotError, match=f"^rest:https://host/ .*{SECOND_ID[:8]}"):
         ensure_own_repository(repository, t.cast("Binaries", etcd), begun=True)

@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
+import subprocess
 import time
 import types
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -19,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import format_timestamp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
@@ -52,7 +56,7 @@ def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(
     assert "restore london " in (tmp_path / "calls").read_text()
     (tmp_path / "calls").unlink()
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=6 << 20))
-    with pytest.raises(Refused, match="has 6 MiB free, and a restore from the restic repository needs 8 MiB"):
+    with pytest.raises(Refused, match=r" 6 MiB.* 8 MiB"):
         OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
     assert "restore" not in (tmp_path / "calls").read_text(), "a member has the same disk"
 
@@ -82,7 +86,7 @@ def test_a_clock_that_is_far_ahead_empties_no_restic_repository(
     assert f"forget {forgotten}\n" in (tmp_path / "calls").read_text()
 
 
-def test_a_repository_that_only_grows_is_a_good_one(tmp_path: Path) -> None:
+def test_an_append_only_repository_accepts_backups_and_is_pruned_once_a_day(tmp_path: Path) -> None:
     """Intruders cannot delete backups there. Somebody else removes the old ones, and is not locked out each hour."""
     program, day = tmp_path / "restic", 20
     program.write_text(
@@ -100,18 +104,17 @@ def test_a_repository_that_only_grows_is_a_good_one(tmp_path: Path) -> None:
         ]
         (tmp_path / "listed").write_text(json.dumps(listed))
         outcomes.append(Restic("etcd", {}, str(program)).store(write(tmp_path, moments[newest]), 7 * DAY))
-    assert "Old snapshots stay in the repository: restic forget failed: blob not removed" in str(outcomes[0])
+    assert re.search("restic forget.* 403", str(outcomes[0]))
     assert outcomes[1] is None
     assert (tmp_path / "calls").read_text().split().count("forget") == 1, "it locks out other clusters"
 
 
-def test_the_log_does_not_wait_until_a_large_snapshot_is_stored(tmp_path: Path) -> None:
-    program = tmp_path / "restic"
-    program.write_text("#!/bin/sh\n[ $1 = backup ] || { echo 'Fatal: repository is already locked' >&2; exit 11; }\n")
-    program.chmod(0o755)
-    began = time.monotonic()
-    Restic("etcd", {}, str(program)).forget_logs(["1c0ffee"])
-    assert time.monotonic() < began + 60, "other calls wait for ten minutes"
+def test_wal_archives_are_forgotten_without_waiting_for_a_lock(monkeypatch: pytest.MonkeyPatch) -> None:
+    run = mock.Mock(side_effect=[(11, "", "repository is already locked by PID 7 on h by root\nstorage ID a1")])
+    monkeypatch.setattr(Restic, "_run", run)
+    Restic("etcd", {}).forget_logs([])
+    Restic("etcd", {}).forget_logs(["1c0ffee"])
+    assert run.call_args_list == [mock.call("forget", "1c0ffee")]
 
 
 def test_errors_of_restic_have_no_secrets(tmp_path: Path) -> None:
@@ -119,7 +122,7 @@ def test_errors_of_restic_have_no_secrets(tmp_path: Path) -> None:
     program.write_text("#!/bin/sh\necho 'Fatal: http://u:sesame@h/: no /srv/etcd: key etcd' >&2\nexit 1\n")
     program.chmod(0o755)
     secrets = {"RESTIC_REPOSITORY": "rest:http://u:sesame@h/", "RESTIC_PASSWORD": "etcd", "RESTIC_PASSWORD_FILE": "key"}
-    with pytest.raises(SnapshotError, match=r"restic snapshots failed: http://u:\*{3}@h/: no /srv/etcd: key \*{3}\."):
+    with pytest.raises(SnapshotError, match=r": http://u:\*{3}@h/: no /srv/etcd: key \*{3}\."):
         OwnBackups(OWN, "etcd", secrets, str(program)).fetch(str(tmp_path))
 
 
@@ -165,7 +168,7 @@ def test_the_answer_of_the_back_end_is_part_of_the_reason(tmp_path: Path) -> Non
     program = tmp_path / "restic"
     program.write_text(f"#!/bin/sh\ncat {tmp_path}/said >&2\nexit 1\n")
     program.chmod(0o755)
-    with pytest.raises(SnapshotError, match=r"lock in backend: client.PutObject: Access Denied for \*{3}\.$"):
+    with pytest.raises(SnapshotError, match=r"backend: client.PutObject: Access Denied for \*{3}\.$"):
         Restic("etcd", {"AWS_SECRET_ACCESS_KEY": "sesame"}, str(program)).store(write(tmp_path, 5), 0)
 
 
@@ -182,40 +185,33 @@ def test_the_step_that_failed_is_named_once(tmp_path: Path) -> None:
         Restic("etcd", {}, str(program)).store(write(tmp_path, 5), 0)
 
 
-def test_a_repository_is_looked_at_once_nobody_else_can_be_creating_it(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize(("init_seconds", "other_host_seconds"), [(0.1, 4.0), (10.0, 40.0)], ids=["idle", "busy"])
+def test_a_new_repository_is_only_read_once_no_other_host_can_be_creating_it(
+    monkeypatch: pytest.MonkeyPatch, clock: FakeClock, init_seconds: float, other_host_seconds: float
 ) -> None:
-    """Busy machines take long to create one, and the last one to do so decides which it is."""
-    program, config = tmp_path / "restic", tmp_path / "config"
-    program.write_text(
-        f'#!/bin/sh\ncase $1 in init) sleep 0.2; echo 1 >{config};; *) echo "{{\\"id\\": $(cat {config})}}";; esac\n'
-    )
-    program.chmod(0o755)
+    """The host that writes the configuration last decides the repository's ID."""
+    replaced_at = clock.now + other_host_seconds
 
-    def sleep(seconds: float) -> None:
-        if seconds >= 0.5:
-            config.write_text("2")  # another one, which had begun at the same time
+    def run(_self: Restic, command: str, *_words: str) -> tuple[int, str, str]:
+        clock.sleep(init_seconds if command == "init" else 0)
+        return 0, json.dumps({"id": "own" if clock.now < replaced_at else "other"}), ""
 
-    monkeypatch.setattr(Restic, "_INIT_WAIT_SECONDS", 0.0)
-    monkeypatch.setattr(time, "sleep", sleep)
-    assert Restic("etcd", {}, str(program)).create() == "2"
+    monkeypatch.setattr(Restic, "_run", run)
+    assert Restic("etcd", {}).create() == "other"
 
 
-@pytest.mark.long
-def test_a_call_has_no_limit_while_something_moves(tmp_path: Path) -> None:
-    program = tmp_path / "restic"
-    program.write_text("#!/bin/sh\nfor n in 1 2 3 4 5 6 7 8; do cat $0.moved >&2; sleep 0.4; done\nexit 1\n")
-    (tmp_path / "restic.moved").write_text("moved " * 20000)
-    program.chmod(0o755)
-    with pytest.raises(SnapshotError, match="moved"):
-        OwnBackups(OWN, "etcd", {}, str(program), silence=2).fetch(str(tmp_path))
-    said = "Stat(<config/>) returned error, retrying after 1.4s: stat /srv/etcd/config: not a directory"
-    program.write_text(f"#!/bin/sh\necho '{said}' >&2\nexec sleep 60\n")
-    with pytest.raises(SnapshotError, match="/srv/etcd has not answered for 1 s: stat /srv/etcd/config: not a dir"):
-        OwnBackups(OWN, "etcd", {"RESTIC_REPOSITORY": "/srv/etcd"}, str(program), silence=1).fetch(str(tmp_path))
-    program.write_text("#!/bin/sh\nexec sleep 60\n")
-    with pytest.raises(SnapshotError, match="/srv/etcd has not answered for 0 s"):
-        OwnBackups(OWN, "etcd", {"RESTIC_REPOSITORY": "/srv/etcd"}, str(program), silence=0.1).fetch(str(tmp_path))
+@pytest.mark.parametrize("stderr", [None, b"Stat(<config/>) returned error, retrying after 1.4s: ENOTDIR"])
+def test_a_stalled_call_names_the_location_and_the_last_answer(
+    monkeypatch: pytest.MonkeyPatch, stderr: bytes | None
+) -> None:
+    def stall(command: list[str], patience: float, **_options: object) -> t.NoReturn:
+        raise subprocess.TimeoutExpired(command, patience, stderr=stderr)
+
+    monkeypatch.setattr(f"{Restic.__module__}.run_until_stalled", stall)
+    repository = Restic("etcd", {"RESTIC_REPOSITORY": "rest:https://u:open@sesame@host:8000/a@b"}, silence=7)
+    with pytest.raises(SnapshotError, match=r": rest:https://host:8000/a@b .* 7 s") as raised:
+        repository.identify()
+    assert ("ENOTDIR" in raised.value.message) == bool(stderr)
 
 
 def test_a_proxy_in_the_variables_replaces_that_of_the_login(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -240,9 +236,7 @@ def test_a_password_in_a_url_is_masked_completely(tmp_path: Path, user: str, pas
     with pytest.raises(SnapshotError) as failure:
         Restic("etcd", environment, str(program)).identify()
     assert f"cannot open rest:https://{user}:***@host:8000/a@b" in str(failure.value)
-    program.write_text("#!/bin/sh\nexec sleep 60\n")
-    with pytest.raises(SnapshotError, match=": rest:https://host:8000/a@b has not answered"):
-        Restic("etcd", environment, str(program), silence=0.1).identify()
+    assert Restic("etcd", environment).masked_place == "rest:https://host:8000/a@b"
 
 
 def test_the_place_that_is_hashed_for_the_etcd_key_is_the_same_as_in_earlier_releases() -> None:

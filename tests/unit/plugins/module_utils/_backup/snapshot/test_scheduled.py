@@ -4,10 +4,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
+import subprocess
 import time
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -18,55 +21,64 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, FakePrograms, write
 
-STORE = """
-import os, sys, time
-with open("{enough}.stored", "a") as stream:
-    print(*sys.argv[3:], file=stream)
-for _look in range(600):
-    if os.path.exists("{enough}"):
-        break
-    time.sleep(0.1)
-sys.exit({code})
-"""
+
+class Uploads:
+    """Stands in for the child processes that upload snapshots. Each upload takes the next of ``seconds``."""
+
+    def __init__(self, clock: FakeClock) -> None:
+        self.seconds: list[float] = []
+        self.arguments: list[list[str]] = []
+        self.returncode = 0
+        self._clock = clock
+        self._end = 0.0
+
+    def start(self, command: list[str], **_options: object) -> t.ContextManager[Uploads]:
+        self.arguments.append(command[command.index("snapshot") + 2 :])
+        self._end = self._clock.now + (self.seconds.pop(0) if self.seconds else 0)
+        return contextlib.nullcontext(self)
+
+    def wait(self, timeout: float) -> None:
+        self._clock.sleep(min(timeout, self._end - self._clock.now))
+        if self._clock.now < self._end:
+            raise subprocess.TimeoutExpired("upload", timeout)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("stores", [True, False])
-def test_snapshots_do_not_wait_for_a_repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, stores: bool) -> None:
-    """Those of the next periods are taken while the first one is stored, also after one that fails. They are stored
-    afterwards, the newest first. The unit fails if a snapshot is not stored.
-    """
-    config = {"cluster": "etcd", "metrics": "", "directory": str(tmp_path), "every": 1, "offset": 0}
+@pytest.fixture
+def uploads(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clock: FakeClock) -> Uploads:
+    """Configure a snapshot every 100 seconds with a repository. The clock is at the start of a period."""
+    config = {"cluster": "etcd", "metrics": "", "directory": str(tmp_path), "every": 100, "offset": 0}
     (tmp_path / "backup.json").write_text(json.dumps(config))
-    storing, enough = tmp_path / "storing.py", tmp_path / "enough"
-    storing.write_text(STORE.format(enough=enough, code=int(not stores)))
-    taken: list[Snapshot] = []
-    problems = [SnapshotError("no quorum")]
-
-    def take_turn(*_arguments: object) -> Snapshot | None:
-        if enough.exists():
-            return None
-        if taken and problems:
-            raise problems.pop()
-        taken.append(write(tmp_path, len(taken)))
-        if len(taken) > 2:
-            enough.touch()
-        return taken[-1]
-
+    fake = Uploads(clock)
     monkeypatch.setenv("RESTIC_REPOSITORY_FILE", "/etc/place")
-    monkeypatch.setattr("sys.argv", [str(storing)])
+    monkeypatch.setattr(subprocess, "Popen", fake.start)
     monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
-    monkeypatch.setattr(scheduled, "take_snapshot_if_own_turn", take_turn)
-    if stores:
-        assert scheduled.main(str(tmp_path / "backup.json")).startswith(taken[0].path)
-        stored = Path(f"{enough}.stored").read_text().splitlines()
-        assert stored == [taken[0].path, taken[2].path, f"{taken[1].path} late"]
-    else:
-        with pytest.raises(SnapshotError, match=r"0.db is not stored in the repository. Neither are .*1.db, .*2.db"):
-            scheduled.main(str(tmp_path / "backup.json"))
-    assert enough.exists()
+    return fake
+
+
+def test_snapshots_are_taken_during_a_slow_upload_and_the_newest_is_stored_first(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], uploads: Uploads
+) -> None:
+    first, second, third = (write(tmp_path, moment) for moment in (1, 2, 3))
+    turns = [first, SnapshotError("no-quorum"), second, None, third]
+    monkeypatch.setattr(scheduled, "take_snapshot_if_own_turn", mock.Mock(side_effect=turns))
+    uploads.seconds = [450]
+    assert scheduled.main(str(tmp_path / "backup.json")).startswith(first.path)
+    assert uploads.arguments == [[first.path], [third.path], [second.path, "late"]]
+    failure, backlog = capsys.readouterr().err.splitlines()
+    assert (failure, backlog.split()[0]) == ("no-quorum", "2")
+
+
+def test_a_failed_upload_names_all_snapshots_that_are_not_stored(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, uploads: Uploads
+) -> None:
+    taken = [write(tmp_path, moment) for moment in (1, 2, 3)]
+    monkeypatch.setattr(scheduled, "take_snapshot_if_own_turn", mock.Mock(side_effect=taken))
+    uploads.seconds, uploads.returncode = [250], 1
+    with pytest.raises(SnapshotError, match=".*".join(snapshot.path for snapshot in taken)):
+        scheduled.main(str(tmp_path / "backup.json"))
 
 
 def test_a_late_snapshot_does_not_set_the_metrics_back(tmp_path: Path) -> None:
@@ -76,9 +88,9 @@ def test_a_late_snapshot_does_not_set_the_metrics_back(tmp_path: Path) -> None:
     assert '"c1"} 900' in (tmp_path / "etcd_backup_.prom").read_text()
 
 
-def test_slow_uploads_do_not_keep_an_old_schedule_running(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    config = {"cluster": "etcd", "metrics": "", "directory": str(tmp_path), "every": 0.02, "offset": 0}
-    (tmp_path / "backup.json").write_text(json.dumps(config))
+def test_slow_uploads_do_not_keep_an_old_schedule_running(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, uploads: Uploads
+) -> None:
     taken: list[Snapshot] = []
 
     def take_turn(*_arguments: object) -> Snapshot:
@@ -87,9 +99,7 @@ def test_slow_uploads_do_not_keep_an_old_schedule_running(tmp_path: Path, monkey
             (tmp_path / "backup.env").write_text("RESTIC_PASSWORD=new")
         return taken[-1]
 
-    monkeypatch.setenv("RESTIC_REPOSITORY", "/srv/etcd")
-    monkeypatch.setattr(scheduled, "host_tool_command", lambda *_words: ["sleep", "0.2"])
-    monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
+    uploads.seconds = [1000, 1000]
     monkeypatch.setattr(scheduled, "take_snapshot_if_own_turn", take_turn)
     scheduled.main(str(tmp_path / "backup.json"))
     assert len(taken) == 2
@@ -107,7 +117,7 @@ def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: p
 
     monkeypatch.setattr(scheduled, "take_verified_snapshot", take)
     config = {"cluster": "etcd", "metrics": "", "directory": str(tmp_path), "every": DAY}
-    with pytest.raises(SnapshotError, match="shorten etcd_backup_keep"):
+    with pytest.raises(SnapshotError, match="etcd_backup_keep"):
         scheduled.back_up({**config, "keep": 7 * DAY}, FakePrograms(1, {}), 1)
     assert len(list_local_snapshots(str(tmp_path))) == 5
     scheduled.back_up({**config, "keep": 2.5 * DAY}, FakePrograms(1, {}), 1)

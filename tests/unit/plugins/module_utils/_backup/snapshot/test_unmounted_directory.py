@@ -55,7 +55,9 @@ def test_backups_wait_for_their_share(tmp_path: Path, monkeypatch: pytest.Monkey
         pytest.param({"etc/fstab": SHARE, "proc/1/mounts": ""}, "", id="no mount table"),
     ],
 )
-def test_which_mount_points_count(files: dict[str, str], expected: str, tmp_path: Path) -> None:
+def test_only_a_configured_mount_point_above_the_directory_counts_as_unmounted(
+    files: dict[str, str], expected: str, tmp_path: Path
+) -> None:
     write_files(tmp_path, {"proc/1/mounts": ROOT_MOUNT, **files})
     assert unmounted_parent("/mnt/nas", root=str(tmp_path)) == expected
 

@@ -66,17 +66,19 @@ def test_a_temporary_server_runs_as_the_service_user(tmp_path: Path) -> None:
 @pytest.mark.parametrize("command", ['ln -s /dev/null "$5/link"', 'mkfifo "$5/pipe"', 'ln "$5/db" "$5/second"'])
 def test_root_takes_back_only_regular_files(tmp_path: Path, command: str) -> None:
     programs = make_programs(tmp_path, "etcdutl", f"{ETCDUTL}; {command}")
-    with pytest.raises(SnapshotError, match="cannot be used"):
+    with pytest.raises(SnapshotError, match="/output"):
         programs.restore(str(tmp_path / "snapshot"), str(tmp_path / "result"))
     assert not (tmp_path / "result").exists()
 
 
-def test_without_a_service_user_it_is_not_root_either(tmp_path: Path) -> None:
+def test_binaries_do_not_run_as_root_if_there_is_no_service_user(tmp_path: Path) -> None:
     for data_dir in ("", str(tmp_path), str(tmp_path / "missing")):
         assert 0 not in t.cast("unprivileged.Ids", unprivileged.find_owner(data_dir))
 
 
-def test_a_share_that_refuses_chown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_scratch_data_moves_to_a_local_disk_if_the_share_refuses_chown(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     share, abandoned = tmp_path / "share", tmp_path / "local" / "quorum-etcd-scratch-killed"
     share.mkdir()
     (abandoned / "data").mkdir(parents=True)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+import re
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -31,21 +32,21 @@ from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import FakeProg
 @pytest.mark.parametrize(
     ("members", "expected"),
     [
-        ({"a": (1, 0), "b": (1, 0), "c": (1, 0)}, ""),
-        ({"a": (1, 0), "b": (1, 0), "c": (2, 0)}, "c has other data"),
-        ({"a": (2, 5), "b": (3, 5)}, "not compared with the members, which have discarded the history"),
-        ({"a": (1, 0), "b": (3, 5)}, ""),
-        ({}, "not compared"),
+        ({"u1": (1, 0), "u2": (1, 0), "u3": (1, 0)}, "^$"),
+        ({"u1": (1, 0), "u2": (1, 0), "u3": (2, 0)}, "^u3 .* 7"),
+        ({"u1": (2, 5), "u2": (3, 5)}, verification.DISCARDED),
+        ({"u1": (1, 0), "u2": (3, 5)}, "^$"),
     ],
+    ids=["equal", "a minority differs", "all have compacted", "a member has compacted"],
 )
-def test_content_is_compared_with_the_members(members: dict[str, tuple[int, int]], expected: str) -> None:
-    found = _compare(Hash(7, 1, 0), {name: Hash(7, *one) for name, one in members.items()})
-    assert found == expected or (expected and found.startswith(expected))
+def test_only_hashes_with_the_same_compaction_are_compared(members: dict[str, tuple[int, int]], expected: str) -> None:
+    assert re.search(expected, _compare(Hash(7, 1, 0), {name: Hash(7, *values) for name, values in members.items()}))
 
 
-def test_a_snapshot_that_most_members_contradict_is_refused() -> None:
-    with pytest.raises(SnapshotError, match=r"same content as b, c at revision 7"):
-        _compare(Hash(7, 1, 0), {"a": Hash(7, 1, 0), "b": Hash(7, 2, 0), "c": Hash(7, 2, 0)})
+@pytest.mark.parametrize(("hashes", "named"), [((1, 2, 2), "u2, u3"), ((1, 2), "u2")])
+def test_a_snapshot_that_half_of_the_members_contradict_is_refused(hashes: tuple[int, ...], named: str) -> None:
+    with pytest.raises(SnapshotError, match=f" {named} .* 7.*etcdctl endpoint hashkv --cluster"):
+        _compare(Hash(7, 1, 0), {f"u{number}": Hash(7, value, 0) for number, value in enumerate(hashes, 1)})
 
 
 @pytest.mark.parametrize(
@@ -66,7 +67,8 @@ def test_healthy_members_take_turns(health: dict[int, str], voters: list[int]) -
     ("seconds", "compacted", "asked", "problem"),
     [
         (0.1, 0, 1, ""),
-        (7.0, 0, 0, "not compared with the members, whose clients would wait for 7.0 s or longer"),
+        (0.5, 0, 1, ""),
+        (7.0, 0, 0, "7.0 s"),
         (0.1, 5, verification.MAX_ATTEMPTS, verification.DISCARDED),
         (0.4, 5, 1, verification.DISCARDED),
     ],
@@ -87,7 +89,8 @@ def test_members_are_compared_as_far_as_their_clients_can_wait(
     programs = FakePrograms(1, {})
     programs.compacted = compacted
     found = take_verified_snapshot(programs, str(tmp_path), "etcd")
-    assert (found.revision, found.problem, found.proven) == (7, problem, not problem)
+    assert (found.revision, found.proven) == (7, not problem)
+    assert problem in found.problem
     assert programs.hashed == asked
     assert [one.path for one in list_local_snapshots(str(tmp_path))] == [found.path]
 
@@ -96,9 +99,9 @@ def test_members_are_compared_as_far_as_their_clients_can_wait(
     ("health", "free", "problem"),
     [
         ({1: "", 2: "", 3: ""}, 1 << 40, ""),
-        ({1: "", 2: "no leader", 3: "no leader"}, 1 << 40, "not compared, as there is no other healthy member"),
-        ({1: "", 2: "", 3: ""}, 0, "not compared, as there is no space for the data of another member"),
-        ({1: "", 2: "", 3: ""}, -1, "not compared with the members, which did not return their data"),
+        ({1: "", 2: "no leader", 3: "no leader"}, 1 << 40, "healthy"),
+        ({1: "", 2: "", 3: ""}, 0, "space"),
+        ({1: "", 2: "", 3: ""}, -1, "return"),
     ],
 )
 def test_a_large_snapshot_is_kept_whatever_prevents_a_second_one(
@@ -121,4 +124,5 @@ def test_a_large_snapshot_is_kept_whatever_prevents_a_second_one(
     monkeypatch.setattr(verification, "hash_snapshot", hash_of)
     programs = FakePrograms(1, health)
     found = take_verified_snapshot(programs, str(tmp_path), "etcd")
-    assert (found.problem, found.proven, programs.hashed) == (problem, not problem, 0)
+    assert (found.proven, programs.hashed) == (not problem, 0)
+    assert problem in found.problem

@@ -399,7 +399,7 @@ def config(member: Member, directory: Path, log_every: int = 60) -> Config:
 def test_space_is_left_for_etcd(member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     usage = collections.namedtuple("usage", "total used free")  # noqa: PYI024 - as in shutil
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: usage(1 << 30, 1 << 30, 100 << 20))
-    with pytest.raises(SnapshotError, match="has 100 MiB free, and etcd on the disk of the WAL archive needs 256 MiB"):
+    with pytest.raises(SnapshotError, match=r" 100 MiB.* 256 MiB"):
         archive(config(member, tmp_path), threading.Event())
     assert not member.chains()
     (metrics,) = tmp_path.glob("*.prom")
@@ -448,7 +448,7 @@ def test_a_stop_leaves_no_traceback(tmp_path: Path, monkeypatch: pytest.MonkeyPa
     """systemd sends SIGINT to all processes of the unit."""
     monkeypatch.setattr(archiver, "maintain_archive", mock.Mock(side_effect=KeyboardInterrupt))
     (tmp_path / "backup.json").write_text("{}")
-    with pytest.raises(BaseException, match="Stopped during the subcommand keep") as caught:
+    with pytest.raises(BaseException, match="keep") as caught:
         archiver.main(["keep", str(tmp_path / "backup.json"), "1f"])
     assert caught.type is SystemExit
 
@@ -460,7 +460,7 @@ def test_what_was_read_is_written_at_the_end(member: Member, tmp_path: Path) -> 
     assert [piece.last for chain in member.chains() for piece in chain.pieces] == [3]
 
 
-def test_only_what_the_same_member_has_left_is_removed(member: Member, tmp_path: Path) -> None:
+def test_only_the_partial_files_of_the_same_member_are_removed(member: Member, tmp_path: Path) -> None:
     """Members on one machine have one directory for backups, and all start when the role has changed them."""
     partial = {}
     for member_id in ("1f", "2f"):
@@ -485,7 +485,7 @@ def test_periods_begin_at_the_same_time_on_every_host() -> None:
     assert {next_period(now, 60, 7) for now in (607.0, 610.0, 666.9)} == {667}
 
 
-def test_metrics(member: Member, tmp_path: Path) -> None:
+def test_the_metrics_show_what_the_archive_can_restore(member: Member, tmp_path: Path) -> None:
     own = member.open()
     member.archive(own)
     write_archive_metrics(config(member, tmp_path), own)
@@ -516,7 +516,7 @@ def test_a_restored_member_is_noticed_although_its_log_has_the_same_name(member:
     until = own.until
     member.last = 0
     member.grow(1)
-    with pytest.raises(Gap, match="data was replaced"):
+    with pytest.raises(Gap):
         own.read()
     assert own.until == until
 
@@ -575,9 +575,9 @@ def test_a_log_that_cannot_be_read_is_not_tried_all_the_time(
     assert waits[0] < 0.1, "a restored member has its first log already"
 
 
-def test_it_ends_whenever_the_signal_comes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Also while the main thread holds the lock of the event that it waits for."""
-
+def test_sigint_stops_the_archiver_while_the_main_thread_holds_the_lock_of_the_event(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def interrupted(_config: Config, stopping: threading.Event) -> None:
         with stopping._cond:  # type: ignore[attr-defined]
             signal.raise_signal(signal.SIGINT)

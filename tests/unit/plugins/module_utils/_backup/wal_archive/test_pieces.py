@@ -87,12 +87,11 @@ def test_a_log_that_begins_with_the_cluster_needs_no_snapshot() -> None:
     assert outdated_pieces(whole, [snapshot(45.0)], 90000.0) == whole.pieces[:1]
 
 
-def test_spans_that_overlap_are_one() -> None:
+def test_spans_that_overlap_are_merged() -> None:
     assert merge_spans([(5, 9), (1, 3), (2, 4), (9, 11)]) == ((1, 4), (5, 11))
 
 
-def test_what_no_snapshot_needs_is_removed() -> None:
-    """And what is needed stays of use."""
+def test_only_pieces_that_no_snapshot_needs_are_outdated() -> None:
     assert outdated_pieces(chain(*LOG), [snapshot(12.0)], 55.0) == ()
     removed = outdated_pieces(chain(*LOG), [snapshot(45.0)], 55.0)
     assert removed == LOG[:1]
@@ -145,7 +144,7 @@ def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int]) -> No
         write_piece(directory, Piece("", number, until, last), content, b"x")
 
 
-def test_many_pieces_are_listed_quickly(tmp_path: Path) -> None:
+def test_listing_parses_each_hour_only_once(tmp_path: Path) -> None:
     """Every member does this once a minute, and has ten thousand after a week."""
     moments = [3600.0 * 500_000 + 30 * number for number in range(240)]
     for number, moment in enumerate(moments):
@@ -237,12 +236,12 @@ def test_a_host_with_a_damaged_piece_has_the_moments_around_it(tmp_path: Path) -
     assert restorable_spans(intact_chains(with_start, taken, 200.0), taken) == ((70.0, 120.0),)
 
 
-def test_damage_is_noticed(tmp_path: Path) -> None:
+def test_a_damaged_piece_cannot_be_read(tmp_path: Path) -> None:
     write(tmp_path, [0])
     path = Path(list_chains(str(tmp_path), CLUSTER)[0].pieces[0].path)
     assert (read_content(str(path)), read_piece(str(path))) == (CONTENT, (CONTENT, b"x"))
     whole = path.read_bytes()
     for damaged in (whole[:-9], whole[:-5] + b"x" + whole[-4:], b"", gzip.compress(b"{}\n")):
         path.write_bytes(damaged)
-        with pytest.raises(SnapshotError, match="is damaged"):
+        with pytest.raises(SnapshotError, match=path.name):
             read_piece(str(path))

@@ -71,5 +71,5 @@ def test_clusters_of_the_same_name_are_told_apart(tmp_path: Path) -> None:
         ("b", "a"), ("10.0.0.1:2380", "10.0.0.2:2380"), ("n1", "n2")
     )
     assert find_cluster_backups(str(tmp_path), "etcd", ["b"]) == main
-    with pytest.raises(SnapshotError, match="several clusters that are called etcd: e, b"):
+    with pytest.raises(SnapshotError, match=r": e, b\.$"):
         find_cluster_backups(str(tmp_path), "etcd", ())

@@ -34,7 +34,7 @@ def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int, int]) 
         write_piece(directory, Piece("", number, until, last), content, b"".join(records))
 
 
-def test_a_restored_cluster_counts_anew(tmp_path: Path) -> None:
+def test_the_state_comes_from_the_last_chain_that_had_begun(tmp_path: Path) -> None:
     log_of(tmp_path, "a", (60.0, 1, 900, 4))
     log_of(tmp_path, "b", (120.0, 3, 7, 1), (180.0, 8, 9, 2))
     both = list_chains(str(tmp_path), "etcd")

@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Provides the fakes that the tests of backups share."""
+
+from __future__ import annotations
+
+import shutil
+import time
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import progress
+from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, FakeDisk
+
+
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> FakeClock:
+    fake = FakeClock()
+    for name in ("time", "monotonic", "sleep"):
+        monkeypatch.setattr(time, name, getattr(fake, name))
+    return fake
+
+
+@pytest.fixture
+def disk(monkeypatch: pytest.MonkeyPatch) -> FakeDisk:
+    fake = FakeDisk()
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: fake)
+    return fake
+
+
+@pytest.fixture
+def restic(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> PlainRestic:
+    return PlainRestic(tmp_path / "repository", monkeypatch)
+
+
+@pytest.fixture
+def quick_stall_checks(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Check the progress of child processes a hundred times a second, instead of once."""
+    monkeypatch.setattr(progress, "_POLL_SECONDS", 0.01)

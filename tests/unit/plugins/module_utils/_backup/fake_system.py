@@ -1,0 +1,41 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Fakes the clock and the free disk space, and writes shell scripts that stand in for binaries."""
+
+from __future__ import annotations
+
+import dataclasses
+from pathlib import Path
+
+
+class FakeClock:
+    """A clock that only advances when the code under test sleeps."""
+
+    def __init__(self, now: float = 10_000.0) -> None:
+        self.now = now
+
+    def time(self) -> float:
+        return self.now
+
+    def monotonic(self) -> float:
+        return self.now
+
+    def sleep(self, seconds: float) -> None:
+        self.now += seconds
+
+
+@dataclasses.dataclass
+class FakeDisk:
+    """The result of ``shutil.disk_usage`` for every path."""
+
+    free: int = 1 << 40
+
+
+def write_script(path: Path, body: str) -> Path:
+    """Write an executable shell script, and return its path."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f"#!/bin/sh\n{body}\n")
+    path.chmod(0o755)
+    return path

@@ -26,6 +26,7 @@ import shutil
 import subprocess
 import sys
 import typing as t
+from pathlib import Path
 
 from .. import environment
 from ..environment import CACHE, ROOT
@@ -57,7 +58,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def find_files(paths: t.Iterable[str], pattern: str) -> list[str]:
     """Return the given files, and the matching files in the given directories, relative to the checkout."""
-    files = set()
+    files: set[Path] = set()
     for path in (ROOT / name for name in paths):
         if not path.exists():
             raise SystemExit(f"mutation: no such file or directory: {path}")

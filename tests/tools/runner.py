@@ -32,6 +32,7 @@ SKIPPED_EXIT_STATUS = 77
 PASSED, FAILED, SKIPPED = "ok", "FAILED", "skipped"
 
 _PARALLEL_STAGES = 3
+_PLACES_FOR_CLUSTERS = 2
 _SHOWN_LOG_LINES = 60
 _NAME_WIDTH = 19
 _SKIPPED_BY_PYTEST = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)$", re.MULTILINE)
@@ -97,7 +98,7 @@ class Runner:
                     if blocked:
                         waiting.remove(stage)
                         self._record(stage, blocked)
-                    elif self._has_capacity(stage, running.values()):
+                    elif _has_capacity(stage, running.values(), waiting):
                         waiting.remove(stage)
                         running[pool.submit(self._run_stage, stage)] = stage
                 if running:
@@ -114,15 +115,6 @@ class Runner:
                     reason = self._outcomes[name].reason or f"needs {name}, which has failed"
                     return Outcome(status, reason=reason)
         return None
-
-    @staticmethod
-    def _has_capacity(stage: Stage, running: t.Collection[Stage]) -> bool:
-        """Return whether a stage may start now.
-
-        Stages with clusters often wait, so one place is reserved for a stage that only computes.
-        """
-        stages_with_clusters = sum(bool(other.needs) for other in running)
-        return len(running) < _PARALLEL_STAGES and not (stage.needs and stages_with_clusters == _PARALLEL_STAGES - 1)
 
     @contextlib.contextmanager
     def _terminating_processes(self) -> t.Iterator[None]:
@@ -194,6 +186,25 @@ class Runner:
             lines = [line for line in lines if line.startswith(stage.error_prefixes)] or lines
             shown = [*lines[-_SHOWN_LOG_LINES:], f"whole log: {stage.log}"]
             print(*(f"    {line}" for line in shown), sep="\n", flush=True)
+
+
+def _has_capacity(stage: Stage, running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:
+    """Return whether a stage may start now.
+
+    Stages with clusters take longest, so their places stay free while they are being prepared. These stages often
+    wait, so another place belongs to the stages that only compute.
+    """
+    unfinished = [*running, *waiting]
+    with_clusters = {other.name for other in unfinished if other.needs}
+    preparations = {name for other in unfinished for name in other.needs}
+    running_names = {other.name for other in running}
+    if len(running) >= _PARALLEL_STAGES:
+        return False
+    if stage.name in with_clusters:
+        return len(running_names & with_clusters) < _PLACES_FOR_CLUSTERS
+    reserved_places = min(len(with_clusters), _PLACES_FOR_CLUSTERS)
+    computing = running_names - with_clusters - preparations
+    return stage.name in preparations or len(computing) < _PARALLEL_STAGES - reserved_places
 
 
 def _read_log(stage: Stage) -> str:

@@ -61,6 +61,9 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "proxy",
 )
 
+# These files start first, so that no worker is left alone with a long file at the end.
+_LONGEST_SYSTEM_TESTS = ("life_cycle", "ansible", "reboot", "disks", "upgrade", "adopt_manual_setup", "destroy")
+
 # The stage "unit" runs these tests. Their results do not depend on the version of ansible-core.
 _UNIT_TESTS_WITHOUT_ANSIBLE = (
     *(
@@ -136,15 +139,20 @@ def _quick_unit_stage(name: str, *selection: str) -> Stage:
     return Stage(f"unit-{name}", ((*_WITH_FEW_EXAMPLES, *PYTEST, "-mnot long", *selection),))
 
 
-_IGNORE_SOAK_FILES = _ignoring(f"tests/system/test_{name}.py" for name in SYSTEM_TESTS_ONLY_IN_SOAK)
+def _system_stage() -> Stage:
+    all_names = sorted(path.stem.removeprefix("test_") for path in ROOT.glob("tests/system/test_*.py"))
+    others = [name for name in all_names if name not in (*_LONGEST_SYSTEM_TESTS, *SYSTEM_TESTS_ONLY_IN_SOAK)]
+    files = [f"tests/system/test_{name}.py" for name in (*_LONGEST_SYSTEM_TESTS, *others)]
+    return Stage("system", ((*PYTEST, "-n2", "--dist=loadfile", "--no-loadscope-reorder", *files),), needs=TEST_HOSTS)
+
 
 # The order of starting: first the stages that others need, then the longest, so that no stage runs alone at the end.
 _TEST_STAGES = (
     Stage("releases", (("tests/lab/build-release", *RELEASES, RENUMBERED_RELEASE),)),
     Stage("lab", (("tests/lab/up", "trixie"),)),
     Stage("ruff", (_tool("ruff", "check", ".", *_SCRIPTS), _tool("ruff", "format", "--check", ".", *_SCRIPTS))),
+    _system_stage(),
     Stage("integration", ((*PYTEST, "-n3", "--dist=worksteal", "tests/integration"),), needs=("releases",)),
-    Stage("system", ((*PYTEST, "-n2", "--dist=loadfile", "tests/system", *_IGNORE_SOAK_FILES),), needs=TEST_HOSTS),
     Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=TEST_HOSTS),
     Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
     Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "tests/unit"),)),

@@ -37,6 +37,15 @@ def test_a_stage_starts_after_the_stages_that_it_needs(tmp_path: Path) -> None:
     assert list(statuses.values()) == [PASSED] * 5
 
 
+def test_stages_that_only_compute_leave_places_for_stages_with_clusters(tmp_path: Path) -> None:
+    """The computing stages end only after both stages with clusters have run."""
+    files = [str(tmp_path / name) for name in ("system", "integration")]
+    wait = ("timeout", "60", "sh", "-c", 'until [ -e "$0" -a -e "$1" ]; do sleep 0.01; done', *files)
+    with_clusters = [Stage(Path(file).name, (("touch", file), wait), needs=("build",)) for file in files]
+    computing = [Stage(f"unit{number}", (wait,)) for number in range(3)]
+    assert set(run_stages(Stage("build", (PASS,)), *with_clusters, *computing).values()) == {PASSED}
+
+
 @pytest.mark.parametrize(
     ("releases", "lab", "expected"), [(PASS, SKIP, SKIPPED), (PASS, FAIL, FAILED), (FAIL, SKIP, FAILED)]
 )

@@ -88,7 +88,11 @@ def version_of(python: str | Path) -> str:
 
 
 def find_python(version: str) -> str | None:
-    """Find an interpreter of a minor version: the running interpreter, on ``PATH``, or from pyenv or uv."""
+    """Find an interpreter of a minor version: in ``/usr/bin``, in this process, on ``PATH``, or from pyenv or uv."""
+    # Distributions optimize their Python, which makes the tests a fifth faster than a default build from source.
+    of_distribution = f"/usr/bin/python{version}"
+    if version_of(of_distribution) == version and _can_import(of_distribution, "ensurepip"):
+        return of_distribution
     pyenv_roots = {os.environ.get("PYENV_ROOT", ""), str(Path.home() / ".pyenv")} - {""}
     # glob ignores unreadable directories, such as the home directory of the user who ran su.
     managed = [

@@ -102,7 +102,7 @@ def test_a_setting_that_etcd_exits_on_is_rolled_back(cluster: Cluster, writer: W
 def test_no_member_changes_where_a_release_does_not_fit(cluster: Cluster, writer: Writer) -> None:
     before, last = cluster.servers(), cluster.leader
     host = cluster.host(last)
-    host.run("mkdir -p /srv/etcd; mount -t tmpfs -o size=40m none /srv/etcd")
+    host.run("mkdir -p /srv/etcd; mount -t tmpfs -o size=40m,mode=0755 none /srv/etcd")
     run = cluster.site(fails=True, etcd_release_dir="/srv/etcd")
     host.run("umount /srv/etcd")
     assert run.failed_on == [last]

@@ -29,9 +29,11 @@ cluster etcd: nothing was changed:
     → If its data is on another disk or an unmounted file system, make the data available and run again. […]
 ```
 
-This page explains each refusal code. The codes do not change between releases, so scripts can rely on them. The result
-of the failed Ansible task contains the list `refusals`. Each entry has the keys `code`, `subject` (the affected host,
-member or cluster), `reason` and `remedy`.
+**Follow the remedy after `→`, which is specific to your case.** This page explains the cause of each refusal.
+
+The codes do not change between releases, so scripts can rely on them. The result of the failed Ansible task contains
+the list `refusals`. Each entry has the keys `code`, `subject` (the affected host, member or cluster), `reason` and
+`remedy`.
 
 The collection's playbooks need Ansible's default strategy, `linear`. With the strategy `free` or `host_pinned`, the
 playbook refuses to run, or Ansible reports that a task "bypasses the host loop". Remove `strategy` from `ansible.cfg`

@@ -185,7 +185,8 @@ argument_specs:
         description:
           - The password of O(etcd_auth_user). When O(etcd_auth=true) enables authentication, it becomes the password of
             C(root).
-          - Ansible masks the password in all results, so it must not be part of a name, path or number on the hosts.
+          - Use a long random password. ansible-core 2.22 and newer mask it wherever its characters occur in the output,
+            which can reveal a common word.
         type: str
         default: ""
       etcd_auth_new_password:

@@ -58,15 +58,27 @@ GROUPS = {
     }
 }
 
+# The variables whose values a guide explains. The page links to the guide instead of repeating the values.
+GUIDES = {
+    "etcd_discovery_protocol": "discovery.md",
+    "etcd_install": "releases.md#use-an-installed-binary-or-a-package",
+    "etcd_proxy_kind": "../roles/proxy/README.md",
+    "etcd_python_client": "transports.md#install-the-python-library-etcd3",
+    "etcd_restore": "disaster.md#choose-the-backup",
+    "proxy_kind": "../roles/proxy/README.md",
+}
+
 # Ansible's markup for options, values, code, files, modules and plugins: O(name), P(name#role)
 _MARKUP = re.compile(r"\b[CMOPV]\(([^)#]*)(?:#\w+)?\)")
 
 
-def _meaning(option: dict[str, t.Any]) -> str:
+def _meaning(name: str, option: dict[str, t.Any]) -> str:
     """Summarize a description: its first sentence, and the sentences that explain a value or a computed default."""
     written = option["description"]
     text = written if isinstance(written, str) else " ".join(written)
     first, *others = re.split(r"(?<=\.) (?=[A-Z])", text)
+    if name in GUIDES:
+        return _MARKUP.sub(r"`\1`", first) + f" See [the values]({GUIDES[name]})."
     beginnings = ("V(",) if "default" in option else ("V(", "By default")
     return _MARKUP.sub(r"`\1`", " ".join([first, *(other for other in others if other.startswith(beginnings))]))
 
@@ -77,7 +89,7 @@ def _row(name: str, option: dict[str, t.Any]) -> str:
     default = option.get("default", "")
     if not isinstance(default, str):
         default = json.dumps(default)
-    cells = (f"`{name}`", choices or kind, f"`{default}`" if default else "", _meaning(option))
+    cells = (f"`{name}`", choices or kind, f"`{default}`" if default else "", _meaning(name, option))
     return f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in cells)} |"
 
 

@@ -259,3 +259,32 @@ def test_switchover_needs_healthy_members_that_have_caught_up_and_no_alarm() -> 
     assert "NOSPACE" in found[0]
     assert "4,990" in found[1]
     assert "n3.example" in found[2]
+
+
+def test_learner_is_never_chosen_as_the_leader() -> None:
+    cluster = FakeCluster(1)
+    cluster.members["n2"] = FakeMember(0xA2, "n2", is_learner=True)
+    with pytest.raises(Refused):
+        chosen(cluster, away_from="n1")
+
+
+@pytest.mark.parametrize(("lag", "is_obstacle"), [(1000, False), (1001, True)])
+def test_switchover_tolerates_a_small_lag(lag: int, is_obstacle: bool) -> None:
+    cluster = FakeCluster()
+    cluster.members["n1"].raft_index += lag
+    assert bool(switchover_obstacles(health_of(cluster), ["a2"])) is is_obstacle
+
+
+def test_member_that_denies_access_has_an_unknown_role_and_lag() -> None:
+    observed, members, _linearizable = ClusterClient(["http://n1.example:2379"], FakeCluster().connect).observe()
+    now = assess_health([observed[0], dataclasses.replace(observed[1], status=None)], members)
+    assert roles(now) == {"n1": "leader", "n2": "unknown", "n3": "unreachable"}
+    assert switchover_obstacles(now, ["a2"]) == []
+    assert choose_leader(now, away_from="n1") == now.rows[1]
+
+
+def test_member_with_two_endpoints_is_healthy_if_either_is_but_the_cluster_is_not_complete() -> None:
+    observed, members, _linearizable = ClusterClient(["http://n1.example:2379"], FakeCluster(1).connect).observe()
+    failing = dataclasses.replace(observed[0], endpoint="http://other:2379", healthy=False)
+    now = assess_health([failing, *observed], members)
+    assert (now.rows[0].healthy, now.healthy, now.complete) == (True, True, False)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 import pytest
@@ -237,4 +238,44 @@ def test_lease_counts_from_its_request(scene: Scene, monkeypatch: pytest.MonkeyP
     begun = scene.time
     lock.try_acquire(scene.clients())
     scene.time = begun + TTL_SECONDS - CALL_TIMEOUT_SECONDS
+    assert not lock.held
+
+
+def test_lock_is_released_at_the_end_of_its_block(scene: Scene) -> None:
+    lock = scene.lock("etcd1")
+    with contextlib.suppress(RuntimeError), lock:
+        lock.try_acquire(scene.clients())
+        raise RuntimeError
+    assert KEY not in scene.cluster.keys
+
+
+def test_renewal_does_not_acquire_the_lock(scene: Scene) -> None:
+    lock = scene.lock("etcd1")
+    lock.try_acquire(scene.clients())
+    lock.release()
+    scene.time += RENEW_INTERVAL_SECONDS
+    lock.renew()
+    assert KEY not in scene.cluster.keys
+
+
+def test_lock_can_be_acquired_again_right_after_its_release(scene: Scene) -> None:
+    lock = scene.lock("etcd1")
+    lock.try_acquire(scene.clients())
+    lock.release()
+    assert lock.try_acquire(scene.clients()) == ""
+    assert scene.cluster.unrevoked_leases == {scene.cluster.leased[KEY]}
+
+
+def test_waiting_run_reuses_its_lease(scene: Scene) -> None:
+    scene.lock("running").try_acquire(scene.clients())
+    waiting = scene.lock("next")
+    for _attempt in range(3):
+        waiting.try_acquire(scene.clients())
+    assert scene.cluster.leases == 2
+
+
+def test_lock_is_not_held_if_other_runs_win_each_attempt(scene: Scene, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Client, "write_if", lambda *_arguments, **_options: None)
+    lock = scene.lock("etcd1")
+    assert lock.try_acquire(scene.clients())
     assert not lock.held

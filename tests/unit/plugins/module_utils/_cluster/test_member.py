@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member_step i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     PermissionDenied,
     Refused,
+    Rejected,
     Unauthenticated,
     Unreachable,
 )
@@ -690,3 +691,82 @@ def test_remedies_for_a_cluster_that_does_not_change() -> None:
         lambda: run(disputed, DesiredMember("voter", NEW, "a2"), *[changed_back] * 99, timeout=3.0),
         lambda: run(disputed, DesiredMember("voter", NEW, "a2"), timeout=3.0),
     )
+
+
+def test_change_waits_while_no_server_grants_the_lock() -> None:
+    cluster, lock = FakeCluster(), FakeLock(error=Unreachable("n1 timed out."))
+    with pytest.raises(Refused, match="n1 timed out"):
+        run(cluster, DesiredMember("absent", id="a2"), lock=lock, timeout=1.0)
+    assert changes(cluster) == []
+
+
+def test_quorum_is_checked_again_once_the_lock_is_held() -> None:
+    cluster = FakeCluster()
+
+    class LateLock(FakeLock):
+        def try_acquire(self, clients: t.Sequence[t.Any]) -> str:
+            cluster.members["n3"].up = False
+            return super().try_acquire(clients)
+
+    with pytest.raises(Refused, match="n3"):
+        run(cluster, DesiredMember("absent", id="a2"), lock=LateLock(), timeout=1.0)
+    assert changes(cluster) == []
+
+
+def test_permanent_rejection_is_not_retried(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = FakeCluster()
+    monkeypatch.setattr(Client, "member_add", mock.Mock(side_effect=Rejected("no", reason="URLs are invalid")))
+    with pytest.raises(Rejected):
+        run(cluster, DesiredMember("learner", NEW))
+    assert cluster.now == 0.0
+
+
+def test_change_goes_to_the_leader_first_and_then_to_healthy_voters_only() -> None:
+    cluster = cluster_with(size=5, learner=True, down="n1")
+    cluster.leader, cluster.hangs = "n5", ["Cluster/MemberUpdate"] * 3
+    run(cluster, DesiredMember("learner", NEW, "a4"))
+    assert [name for name, _rpc in changes(cluster)] == ["n5", "n2", "n3", "n5"]
+
+
+def test_only_member_changes_its_own_peer_urls() -> None:
+    assert run(FakeCluster(1), DesiredMember("voter", NEW, "a1")).changed
+
+
+def test_learner_whose_identity_cannot_be_read_is_not_promoted(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = cluster_with(learner=True)
+    cluster.users = {"root": "p"}
+    monkeypatch.setattr(Client, "server_id", mock.Mock(side_effect=Unreachable("no metrics")))
+    with pytest.raises(Refused):
+        run(
+            cluster,
+            DesiredMember("voter", id="a4"),
+            timeout=1.0,
+            to=lambda endpoint: cluster.connect(endpoint, user="root", password="p"),
+        )
+    assert changes(cluster) == []
+
+
+def test_unhealthy_learner_is_not_promoted(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = cluster_with(learner=True)
+    monkeypatch.setattr(Client, "healthy", lambda client, **_options: ("n4" not in client.endpoint, "behind"))
+    with pytest.raises(Refused):
+        run(cluster, DesiredMember("voter", id="a4"), timeout=1.0)
+    assert changes(cluster) == []
+
+
+@pytest.mark.parametrize(
+    ("desired", "peer_urls", "is_learner"),
+    [
+        (DesiredMember("learner", NEW, "a4"), NEW, True),
+        (DesiredMember("learner", NEW, "a2"), NEW, False),
+        (DesiredMember("voter", id="a4"), ("http://n4.example:2380",), False),
+    ],
+)
+def test_check_mode_predicts_the_member(desired: DesiredMember, peer_urls: tuple[str, ...], is_learner: bool) -> None:
+    outcome = run(cluster_with(learner=True), desired, dry=True)
+    assert outcome.member is not None
+    assert (outcome.member.peer_urls, outcome.member.is_learner, outcome.warnings) == (peer_urls, is_learner, ())
+
+
+def test_new_learner_of_a_current_version_causes_no_warning() -> None:
+    assert run(FakeCluster(), DesiredMember("learner", NEW)).warnings == ()

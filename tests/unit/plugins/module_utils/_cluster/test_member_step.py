@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import pytest
@@ -181,7 +182,8 @@ def test_peer_url_of_another_member_is_refused() -> None:
 
 
 @pytest.mark.parametrize(
-    ("version", "updated"), [("3.5.30", False), ("3.5.31", True), ("3.6.11", False), ("3.6.12", True), ("3.7.0", True)]
+    ("version", "updated"),
+    [("3.5.30", False), ("3.5.31", True), ("3.6.0", False), ("3.6.11", False), ("3.6.12", True), ("3.7.0", True)],
 )
 def test_peer_urls_of_a_learner_change_only_without_the_promotion_bug(version: str, updated: bool) -> None:
     now = cluster(dataclasses.replace(LEADER, version=version), LEARNER)
@@ -278,3 +280,22 @@ def test_invalid_options() -> None:
         lambda: desired_by("voter", peer_urls=["http://h:2380"]),
         lambda: desired_by("voter", peer_urls=["https://h:2380"]),
     )
+
+
+def test_member_keeps_one_of_its_own_peer_urls() -> None:
+    assert decide(DesiredMember("voter", (url("n2"), *NEW), "a2"), THREE).kind == "update"
+
+
+def test_promotion_bug_does_not_affect_voters_or_members_of_unknown_version() -> None:
+    assert decide(DesiredMember("voter", NEW, "a2"), OLD).kind == "update"
+    assert decide(DesiredMember("learner", NEW, "a4"), cluster(*ONE_DEAD.rows, LEARNER)).kind == "update"
+
+
+def test_learner_is_removed_even_without_a_quorum_of_healthy_voters() -> None:
+    now = cluster(LEADER, row(2, "unreachable"), row(3, "unreachable"), LEARNER)
+    assert decide(DesiredMember("absent", id="a4"), now).kind == "remove"
+
+
+def test_remedy_names_only_the_other_voters_that_are_down() -> None:
+    now = cluster(LEADER, row(2, "unreachable"), row(3, "unreachable"), row(4, "unreachable", is_learner=True))
+    assert re.findall(r"n\d", decide(DesiredMember("absent", id="a2"), now).remedy) == ["n3"]

@@ -152,3 +152,22 @@ def test_unhealthy_learner_does_not_block_a_drain() -> None:
     assert membership.evaluate_quorum_gate(members, {"b", "c"}, "a", self_healthy=True, everyone=True).passes
     assert membership.evaluate_quorum_gate(members, {"a", "b", "c"}, "d", self_healthy=True, everyone=True).passes
     assert not membership.evaluate_quorum_gate(members, {"b", "d"}, "a", self_healthy=True, everyone=True).passes
+
+
+def test_initial_cluster_is_parsed_as_it_was_formatted() -> None:
+    members = {"a": ("http://a:2380", "https://a:2381"), "b": ("http://b:2380",)}
+    assert membership.parse_initial_cluster(membership.initial_cluster(members.items())) == members
+    assert membership.parse_initial_cluster("") == {}
+
+
+def test_drain_needs_all_other_voters_although_a_majority_is_healthy() -> None:
+    members = voters("a", "b", "c", "d", "e")
+    verdict = membership.evaluate_quorum_gate(members, set("bcd"), "a", self_healthy=True, everyone=True)
+    assert not verdict.passes
+    assert verdict.reason.endswith(" E")
+
+
+def test_missing_majority_is_reported_before_unreachable_peer_ports() -> None:
+    members = voters("a", "b", "c", "d", "e")
+    verdict = membership.evaluate_quorum_gate(members, set("bc"), "a", self_healthy=True, reachable=set())
+    assert verdict.reason.endswith(" D, E")

@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import switchover as _switchover
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover, VoteChange, next_change
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unreachable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Member
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
@@ -84,12 +84,14 @@ def two_sides(*, is_learner: bool = True) -> FakeCluster:
     return cluster
 
 
-def change(cluster: FakeCluster, lock: FakeLock | None = None, coming: t.Sequence[str] = COMING) -> list[str]:
+def change(
+    cluster: FakeCluster, lock: FakeLock | None = None, coming: t.Sequence[str] = COMING, *, dry: bool = False
+) -> list[str]:
     """Run a switchover with a timeout of two seconds on the cluster's clock."""
     client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     clock = types.SimpleNamespace(monotonic=lambda: cluster.now, sleep=cluster.sleep)
     with mock.patch.object(_switchover, "time", clock), mock.patch.object(waiting, "time", clock):
-        return Switchover(client, coming, LEAVING, t.cast("t.Any", lock or FakeLock())).run(timeout=2.0)
+        return Switchover(client, coming, LEAVING, t.cast("t.Any", lock or FakeLock())).run(timeout=2.0, dry=dry)
 
 
 def test_first_change_waits_until_etcd_accepts_removals() -> None:
@@ -179,3 +181,53 @@ def test_remedies_for_a_switchover_that_cannot_start_or_finish() -> None:
         again,
     )
     assert list(stuck.members) == ["n4"]
+
+
+def test_check_mode_returns_the_first_change_without_waiting_or_locking() -> None:
+    cluster, lock = two_sides(), FakeLock(others=1000)
+    assert change(cluster, lock, dry=True) == ALL[:1]
+    assert (cluster.now, cluster.members["n4"].is_learner) == (0.0, True)
+    cluster.members["n6"].up = False
+    with pytest.raises(Refused, match="n6"):
+        change(cluster, lock, dry=True)
+    assert cluster.now == 0.0
+
+
+def test_switchover_waits_while_no_server_grants_the_lock() -> None:
+    with pytest.raises(Refused, match="n1 timed out"):
+        change(two_sides(), FakeLock(error=Unreachable("n1 timed out.")))
+
+
+def test_switchover_that_has_passed_the_majority_finishes_at_once_despite_an_alarm() -> None:
+    cluster = two_sides(is_learner=False)
+    cluster.alarms = [Alarm("a1", "NOSPACE")]
+    assert change(cluster) == ALL[3:]
+    assert cluster.now == 0.0
+
+
+def test_switchover_does_not_start_without_a_leader() -> None:
+    cluster = two_sides(is_learner=False)
+    cluster.leader = None
+    with pytest.raises(Refused, match="leader"):
+        change(cluster)
+    assert len(cluster.members) == 6
+
+
+def test_member_that_fails_during_the_first_wait_prevents_the_switchover(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = two_sides()
+
+    def fail_meanwhile(seconds: float) -> None:
+        cluster.now += seconds
+        cluster.members["n6"].up = False
+
+    monkeypatch.setattr(cluster, "sleep", fail_meanwhile)
+    with pytest.raises(Refused, match="n6"):
+        change(cluster)
+    assert cluster.members["n4"].is_learner
+
+
+def test_changes_go_to_the_leader_and_then_to_the_coming_members() -> None:
+    cluster = two_sides(is_learner=False)
+    cluster.leader, cluster.hangs = "n3", ["Cluster/MemberRemove"]
+    change(cluster)
+    assert [name for name, rpc in cluster.asked if rpc == "Cluster/MemberRemove"][:2] == ["n3", "n4"]

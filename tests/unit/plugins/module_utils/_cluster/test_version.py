@@ -301,3 +301,39 @@ def test_cluster_version_ignores_members_that_lag() -> None:
         for name, version in zip("ab", ("3.6.0", "3.5.0"))
     ]
     assert cluster_version(observed) == Version(3, 6, 0)
+
+
+def test_downgrade_is_retried_after_a_request_without_a_response() -> None:
+    etcd = Etcd("3.7.3")
+    etcd.refusal = Unreachable("timed out.")
+    etcd.on[1.0] = lambda: setattr(etcd, "refusal", None)
+    assert len(etcd.version_change().prepare_downgrade("3.6")) == 1
+
+
+def test_downgrade_that_is_enabled_again_is_reported_once() -> None:
+    etcd = Etcd("3.7.3")
+    etcd.on[1.0] = lambda: setattr(etcd, "target", "")
+    assert len(etcd.version_change().prepare_downgrade("3.6")) == 1
+    assert etcd.calls.count("ENABLE 3.6") == 2
+
+
+def test_failed_cancellation_is_reported() -> None:
+    etcd = Etcd("3.7.3", "3.7.3")
+    etcd.down = {"b"}
+    etcd.on[1.0] = lambda: setattr(etcd, "refusal", Unreachable("timed out."))
+    with pytest.raises(Refused, match="enabled"):
+        etcd.version_change().prepare_downgrade("3.6")
+
+
+@pytest.mark.parametrize(
+    ("cluster", "target", "named"),
+    [("3.6.0", "", r" a, b "), ("3.6.0", "3.6.0", r" a, b "), ("3.7.0", "3.5.0", r"3\.5\.0")],
+    ids=["old data", "old data during the downgrade", "another downgrade"],
+)
+def test_timeout_names_what_the_downgrade_waits_for(cluster: str, target: str, named: str) -> None:
+    etcd = Etcd("3.7.3", "3.7.3")
+    etcd.cluster, etcd.target = cluster, target
+    etcd.monitor = lambda: None  # type: ignore[method-assign]
+    with pytest.raises(Refused, match=named):
+        etcd.version_change().prepare_downgrade("3.6")
+    assert etcd.calls == []

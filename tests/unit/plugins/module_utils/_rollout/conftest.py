@@ -4,11 +4,33 @@
 
 from __future__ import annotations
 
+import os
+import socket
+import typing as t
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import Host, first_start, update
+
+
+@pytest.fixture(autouse=True)
+def no_fsync(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Skip the wait for the disk, because no test loses power."""
+    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
+
+
+@pytest.fixture(autouse=True)
+def loopback_only(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make every host except 127.0.0.1 unresolvable, so that no DNS query or connection leaves the machine."""
+    resolve = socket.getaddrinfo
+
+    def resolve_loopback(host: str, *arguments: t.Any, **options: t.Any) -> t.Any:
+        if host.encode("idna") != b"127.0.0.1":
+            raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
+        return resolve(host, *arguments, **options)
+
+    monkeypatch.setattr(socket, "getaddrinfo", resolve_loopback)
 
 
 @pytest.fixture
@@ -18,7 +40,7 @@ def host(tmp_path: Path) -> Host:
 
 @pytest.fixture
 def formed(host: Host) -> Host:
-    """A member that runs and has formed."""
+    """Return a host whose member is running and has completed its first start."""
     host.data_state = "absent"
     update(host, first_start(host))
     host.calls.clear()

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import dataclasses
 
+import pytest
+
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     BOOTSTRAP,
     Host,
@@ -67,3 +69,45 @@ def test_check_mode_does_not_wait_for_the_cluster_version(formed: Host) -> None:
     begun = formed.clock.now
     assert check(formed, request_for(formed, "3.7.3")).changed
     assert formed.clock.now == begun
+
+
+def test_check_mode_predicts_that_incomplete_data_is_moved_aside(host: Host) -> None:
+    host.data_state = "incomplete"
+    assert check(host, first_start(host)).actions[0].startswith(f"move {host.root}/data ")
+    assert host.calls == []
+
+
+def test_check_mode_predicts_the_restart_for_a_raft_snapshot(formed: Host) -> None:
+    actions = check(formed, request_for(formed, "3.7.3", snapshot_index=50)).actions
+    assert sum(action.startswith("restart etcd") for action in actions) == 2
+    assert formed.calls == []
+
+
+@pytest.mark.parametrize("has_previous", [True, False])
+@pytest.mark.parametrize("behaviour", ["", "sick"])
+def test_check_mode_predicts_the_removal_of_bootstrap_env_only_for_a_healthy_server(
+    host: Host, behaviour: str, has_previous: bool
+) -> None:
+    host.data_state = "absent"
+    request = first_start(host, settings={"ETCD_BEHAVE": behaviour})
+    update(host, request, "start")
+    if not has_previous:
+        host.files.drop_previous()
+    assert any("bootstrap.env" in action for action in check(host, request).actions) is (behaviour != "sick")
+    assert host.files.read("bootstrap.env") is not None
+    assert host.files.has_previous() is has_previous
+
+
+def test_diff_of_a_first_start_shows_the_bootstrap_settings(host: Host) -> None:
+    host.data_state = "absent"
+    result = check(host, first_start(host))
+    assert result.before == {"environment": {}, "release": None, "unit": None, "bootstrap": {}}
+    assert result.after["bootstrap"] == BOOTSTRAP
+
+
+def test_diff_shows_the_bootstrap_settings_that_are_replaced(host: Host) -> None:
+    host.data_state = "absent"
+    update(host, first_start(host), "start")
+    other = {**BOOTSTRAP, "ETCD_INITIAL_CLUSTER_TOKEN": "y"}
+    result = check(host, dataclasses.replace(first_start(host), bootstrap=other))
+    assert (result.before, result.after) == ({"bootstrap": BOOTSTRAP}, {"bootstrap": other})

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import shutil
+import threading
 import time
 import types
 import typing as t
@@ -13,14 +14,16 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoints
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unreachable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Space
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import defragment as _defragment
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import ClusterAccess
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import DefragmentRequest, defragment
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, HeldLock
+from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, HeldLock
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 MIB = 1 << 20
@@ -39,7 +42,9 @@ def cluster() -> FakeCluster:
     return made
 
 
-def run(cluster: FakeCluster, database: Path, *, check_mode: bool = False, **changes: t.Any) -> t.Any:
+def run(
+    cluster: FakeCluster, database: Path, *, check_mode: bool = False, lock: t.Any = None, **changes: t.Any
+) -> t.Any:
     database.parent.mkdir(exist_ok=True)
     database.touch()
     access = ClusterAccess(
@@ -47,7 +52,7 @@ def run(cluster: FakeCluster, database: Path, *, check_mode: bool = False, **cha
         check_endpoints=lambda clients, timeout: check_endpoints(clients, timeout=timeout),
         reachable=lambda urls, _timeout: frozenset(urls),
         clock=time,
-        lock=t.cast("t.Any", HeldLock()),
+        lock=lock or t.cast("t.Any", HeldLock()),
     )
     options = {"min_size": 100 * MIB, "min_free": 45, "gate_timeout": 0.0, **changes}
     request = DefragmentRequest("", cluster.members["n1"].url, database=str(database), **options)
@@ -144,3 +149,75 @@ def test_the_history_is_only_discarded_if_writes_are_refused(cluster: FakeCluste
     assert cluster.compacted == 50
     assert len(cluster.defragmented) == 2, "whatever its size"
     assert "50" in result.actions[0]
+
+
+def test_lock_is_renewed_until_the_defragmentation_ends(
+    cluster: FakeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    lock, renewed = FakeLock(), threading.Event()
+
+    def wait_for_renewal(_client: Client, **_options: object) -> None:
+        monkeypatch.setattr(lock, "renew", renewed.set)
+        renewed.wait(10)
+
+    monkeypatch.setattr(Client, "defragment", wait_for_renewal)
+    run(cluster, tmp_path / "db", lock=lock, gate_timeout=60.0)
+    assert renewed.is_set()
+    assert lock.log[-1] == "release"
+
+
+def test_no_defragmentation_after_the_lock_expired(cluster: FakeCluster, tmp_path: Path) -> None:
+    lock = FakeLock()
+    lock.renew = lambda: setattr(lock, "held", cluster.leader == "n1")  # type: ignore[method-assign]
+    with pytest.raises(Refused):
+        run(cluster, tmp_path / "db", lock=lock)
+    assert not cluster.defragmented
+
+
+def test_failed_defragmentation_is_raised(cluster: FakeCluster, tmp_path: Path) -> None:
+    cluster.hangs = ["Maintenance/Defragment"]
+    with pytest.raises(Unreachable):
+        run(cluster, tmp_path / "db")
+
+
+def test_only_regular_temporary_files_are_removed(cluster: FakeCluster, tmp_path: Path) -> None:
+    (tmp_path / "0001.snap").touch()
+    (tmp_path / "db.tmp.link").symlink_to(tmp_path / "0001.snap")
+    run(cluster, tmp_path / "db")
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["0001.snap", "db", "db.tmp.link"]
+
+
+@pytest.fixture
+def quotas(cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch) -> dict[str, int]:
+    """Raise NOSPACE, and return the quota of each member, which tests may change."""
+    cluster.alarms.append(Alarm("a1", "NOSPACE"))
+    cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
+    quotas = dict.fromkeys(cluster.members, 1000 * MIB)
+
+    def space(client: Client, **_options: object) -> Space:
+        (member,) = (member for member in cluster.members.values() if member.url == client.endpoint)
+        return Space(member.size, quotas[member.name])
+
+    monkeypatch.setattr(Client, "space", space)
+    monkeypatch.setattr(Client, "disarm", lambda _client, alarm: cluster.alarms.remove(alarm))
+    return quotas
+
+
+@pytest.mark.usefixtures("quotas")
+def test_alarm_is_disarmed_only_on_request_and_a_write_is_tested(cluster: FakeCluster, tmp_path: Path) -> None:
+    assert not any("NOSPACE" in action for action in run(cluster, tmp_path / "db").actions)
+    assert "NOSPACE" in run(cluster, tmp_path / "db", disarm=True, compact=True, check_mode=True).actions[-1]
+    assert (len(cluster.alarms), cluster.compacted) == (1, 0)
+    assert "NOSPACE" in run(cluster, tmp_path / "db", disarm=True).actions[-1]
+    assert (cluster.alarms, cluster.leases, cluster.unrevoked_leases) == ([], 1, set())
+    assert not run(cluster, tmp_path / "db", disarm=True, check_mode=True).changed
+
+
+@pytest.mark.parametrize(("full", "stays"), [("n1", True), ("n3", True), ("n4", False)])
+def test_alarm_stays_while_a_voter_is_full(
+    cluster: FakeCluster, tmp_path: Path, quotas: dict[str, int], full: str, stays: bool
+) -> None:
+    quotas[full] = MIB
+    result = run(cluster, tmp_path / "db", disarm=True)
+    assert bool(cluster.alarms) is stays
+    assert [full in warning for warning in result.warnings] == ([True] if stays else [])

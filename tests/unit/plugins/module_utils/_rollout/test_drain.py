@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Supervisor,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import drain as drain_module
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.drain import Drain
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.drain import Drain, change_drain_state
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     B,
@@ -366,3 +366,89 @@ def test_member_with_a_separate_wal_directory_is_started(machine: Machine, monke
     monkeypatch.setattr(machine.host, "data", data)
     machine.host.process = None
     assert machine.drain(settings={"ETCD_WAL_DIR": "/ssd/wal"}).end().actions == ["start etcd"]
+
+
+def test_options_of_the_module_drain_the_server_and_return_it(machine: Machine) -> None:
+    def change(state: str, **options: str) -> list[str]:
+        all_options = {"state": state, "data_dir": str(machine.host.root / "data"), **options}
+        return change_drain_state(machine.host.context(), all_options).actions
+
+    assert change("away") == ["stop etcd"]
+    with pytest.raises(Refused):
+        change("back", former_boot="one")
+    assert change("back") == ["start etcd"]
+
+
+@pytest.mark.parametrize("is_written", [True, False])
+def test_data_directory_in_the_settings_takes_precedence_over_the_option(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch, is_written: bool
+) -> None:
+    host = machine.host
+    host.process = None
+    if is_written:
+        host.files.write_environment({**request_for(host).environment, "ETCD_DATA_DIR": "/written"})
+    else:
+        host.files.clear()
+    monkeypatch.setattr(host, "data", lambda path, _wal: ObservedData(path, path, "initialised", member_id=path))
+    result = change_drain_state(host.context(), {"state": "away", "data_dir": "/option"}, check_mode=True)
+    assert (result.member_id, result.actions) == ("/written" if is_written else "/option", [])
+
+
+def test_marker_is_removed_if_the_lock_expires_before_the_stop(machine: Machine) -> None:
+    lock = machine.lock
+    lock.renew = lambda: setattr(lock, "held", not machine.is_drained)  # type: ignore[method-assign]
+    with pytest.raises(Refused):
+        machine.drain().begin()
+    assert (machine.runs, machine.is_drained) == (True, False)
+
+
+def test_running_server_is_drained_even_if_its_data_is_not_found(machine: Machine) -> None:
+    machine.host.data_state = "absent"
+    assert machine.drain().begin().actions == ["stop etcd"]
+
+
+def test_check_mode_does_not_return_the_server(machine: Machine) -> None:
+    machine.drain().begin()
+    assert machine.drain(check_mode=True).end().actions == ["start etcd"]
+    assert (machine.runs, machine.is_drained) == (False, True)
+
+
+@pytest.mark.parametrize(
+    "fields", [{"exists": False}, {"queued": True}, {"state": "activating"}, {"main_pid": 7}], ids=str
+)
+def test_return_does_not_start_a_service_that_is_missing_or_already_starting(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch, fields: dict[str, t.Any]
+) -> None:
+    machine.host.process = None
+    service = dataclasses.replace(machine.host.observed(), **fields)
+    monkeypatch.setattr(machine.host, "observed", lambda: service)
+    assert machine.drain(check_mode=True).end().actions == []
+
+
+def test_return_starts_an_unmanaged_server_that_has_data(machine: Machine) -> None:
+    machine.host.process = None
+    machine.host.files.clear()
+    assert machine.drain(check_mode=True).end().actions == ["start etcd"]
+
+
+def test_return_does_not_wait_for_the_data_of_a_member_that_has_never_started(machine: Machine) -> None:
+    host = machine.host
+    host.process, host.data_state = None, "absent"
+    host.files.write_bootstrap({"ETCD_INITIAL_CLUSTER_STATE": "new"})
+    host.run = lambda *_arguments, **_options: (1, "starting\n", "")  # type: ignore[method-assign]
+    begun = host.clock.now
+    assert not machine.drain().end().changed
+    assert host.clock.now == begun
+
+
+def test_missing_data_is_reported_at_once_after_the_boot(machine: Machine) -> None:
+    machine.host.process, machine.host.data_state = None, "absent"
+    begun = machine.host.clock.now
+    with pytest.raises(ServerFailed):
+        machine.drain().end()
+    assert machine.host.clock.now == begun
+
+
+def test_return_without_a_previous_boot_id_works_if_the_boot_id_is_unknown(machine: Machine) -> None:
+    machine.boot = ""
+    assert machine.drain().end().member_id == ME

@@ -74,6 +74,6 @@ def test_an_update_that_ends_the_doubt_is_written_at_once(formed: Doubting) -> N
 
 def test_a_lasting_doubt_fails_the_run_with_its_reason_and_the_start_keeps_waiting(formed: Doubting) -> None:
     formed.boot(math.inf)
-    with pytest.raises(ServerFailed, match=DOUBT):
+    with pytest.raises(ServerFailed, match=rf"{DOUBT}.*touch /run/etcd-fence\.override"):
         update(formed, request_for(formed, action="start", wait_for_quorum=False))
     assert formed.is_waiting

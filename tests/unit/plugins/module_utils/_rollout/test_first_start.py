@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     ME,
     Host,
     first_start,
+    request_for,
     running,
     update,
 )
@@ -214,3 +216,49 @@ def test_retried_first_start_is_still_a_first_start(host: Host, monkeypatch: pyt
         update(host, first_start(host, settings={"ETCD_BEHAVE": "end"}))
     assert host.calls[-1] == "stop", "there is nothing to roll back to"
     assert "ETCD_BEHAVE" in (host.files.read("etcd.env") or "")
+
+
+@pytest.mark.parametrize(
+    ("bootstrap", "data_state", "is_kept"),
+    [({}, "initialised", False), ({}, "empty", True), (None, "initialised", True), (None, "empty", True)],
+)
+def test_bootstrap_env_is_removed_before_a_start_only_on_request_and_if_there_is_data(
+    host: Host, bootstrap: dict[str, str] | None, data_state: str, is_kept: bool
+) -> None:
+    host.data_state = "absent"
+    update(host, first_start(host), "start")
+    host.process, host.data_state = None, data_state
+    result = update(host, request_for(host, action="start", bootstrap=bootstrap), "start")
+    assert ("ETCD_INITIAL_CLUSTER_TOKEN" in running(host).environment) is is_kept
+    assert any("bootstrap.env" in action for action in result.actions) is not is_kept
+
+
+def test_bootstrap_env_is_updated_until_the_member_has_been_healthy(host: Host) -> None:
+    host.data_state = "absent"
+    update(host, first_start(host), "start")
+    host.process = None
+    other = {**BOOTSTRAP, "ETCD_INITIAL_CLUSTER_TOKEN": "y"}
+    update(host, dataclasses.replace(first_start(host), bootstrap=other), "start")
+    assert running(host).environment["ETCD_INITIAL_CLUSTER_TOKEN"] == "y"
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"action": "bootstrap", "bootstrap": BOOTSTRAP},
+        {"action": "bootstrap"},
+        {"action": "start", "bootstrap": {**BOOTSTRAP, "ETCD_INITIAL_CLUSTER_TOKEN": "y"}},
+    ],
+    ids=["same settings", "no settings", "no bootstrap"],
+)
+def test_server_that_waits_for_its_peers_is_not_restarted_needlessly(host: Host, options: dict[str, t.Any]) -> None:
+    host.data_state = "absent"
+    update(host, first_start(host), "start")
+    host.data_state = "empty"
+    update(host, request_for(host, **options), "start")
+    assert host.calls == []
+
+
+def test_first_start_does_not_wait_for_the_cluster_version(host: Host) -> None:
+    host.data_state, host.cluster_version = "absent", "3.5.0"
+    assert update(host, first_start(host, version="3.7.3")).pid

@@ -212,6 +212,7 @@ def test_single_voter_restarts_at_once(formed: Host, monkeypatch: pytest.MonkeyP
     begun = formed.clock.now
     result = update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     assert result.downtime
+    assert not any("leader" in note for note in result.notes)
     assert formed.clock.now == begun
     assert formed.calls == ["restart"]
 
@@ -330,3 +331,67 @@ def test_leadership_is_never_transferred_to_an_unhealthy_member(formed: Host) ->
     formed.healthy_peers, formed.closed = {C}, {PEERS[C]}
     update(formed, request_for(formed, settings={"ETCD_X": "1"}, transfer_to=("infra2",), allow_downtime=True))
     assert f"move leader to {C}" in formed.calls
+
+
+def test_leader_without_a_healthy_voter_is_restarted_with_a_note(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    members = tuple(Member(one, NAMES[one], (), (URLS[one],), is_learner=one == B) for one in (ME, B))
+    monkeypatch.setattr(Host, "members", lambda _self: members)
+    formed.leader = ME
+    result = update(formed, request_for(formed, settings={"ETCD_X": "1"}))
+    assert formed.calls == ["restart"], "a learner cannot lead"
+    assert any("leader" in note for note in result.notes)
+
+
+@pytest.mark.parametrize(("data_id", "planned_id"), [(ME, ""), ("", ME)], ids=["from the data", "from the plan"])
+def test_server_that_reports_no_id_is_still_recognized_as_a_voter(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, data_id: str, planned_id: str
+) -> None:
+    observe = Client.observe
+    monkeypatch.setattr(Client, "observe", lambda self: dataclasses.replace(observe(self), status=None))
+    formed.data_id, formed.healthy_peers = data_id, {B}
+    with pytest.raises(Refused, match="infra3"):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}, member_id=planned_id, gate_timeout=1.0))
+
+
+def test_id_that_the_server_reports_identifies_it_at_the_gate(formed: Host) -> None:
+    formed.data_id, formed.healthy_peers = "", {B}
+    with pytest.raises(Refused, match="infra3"):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}, gate_timeout=1.0))
+
+
+def test_unhealthy_server_of_a_cluster_without_quorum_restarts_with_the_others(formed: Host) -> None:
+    running(formed).environment["ETCD_BEHAVE"] = "sick"
+    formed.healthy_peers = {B}
+    begun = formed.clock.now
+    update(formed, request_for(formed, action="start", wait_for_quorum=False, simultaneous=True))
+    assert (formed.calls, formed.clock.now) == (["restart"], begun)
+
+
+def test_denied_login_does_not_hide_an_unhealthy_member_if_peers_return_the_member_list(
+    formed: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    observe = Client.observe
+
+    def deny_own_server(client: Client) -> ObservedEndpoint:
+        observed = observe(client)
+        return dataclasses.replace(observed, members=None, denied=True, problem="no.") if client.id == ME else observed
+
+    monkeypatch.setattr(Client, "observe", deny_own_server)
+    formed.healthy_peers = {B}
+    with pytest.raises(Refused, match=r"infra3.*etcd_allow_downtime"):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}, gate_timeout=1.0))
+
+
+@pytest.mark.parametrize("is_learner", [False, True])
+def test_each_member_is_checked_once_per_round(formed: Host, monkeypatch: pytest.MonkeyPatch, is_learner: bool) -> None:
+    """A round with a member that is down takes a timeout for each check, and must end before the lock expires."""
+    observe, checked = Client.observe, []
+
+    def record(client: Client) -> ObservedEndpoint:
+        checked.append(client.id)
+        return observe(client)
+
+    monkeypatch.setattr(Client, "observe", record)
+    formed.learner = is_learner
+    update(formed, request_for(formed, settings={"ETCD_X": "1"}))
+    assert checked == [ME, B, C]

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     Host,
     Killed,
+    expect_rollback,
     first_start,
     request_for,
     running,
@@ -138,3 +139,19 @@ def test_healthy_update_killed_before_cleanup_is_the_new_rollback_target(
     with pytest.raises(ServerFailed):
         update(formed, request_for(formed, settings={"ETCD_X": "bad", "ETCD_BEHAVE": "exit"}))
     assert running(formed).environment["ETCD_X"] == "good"
+
+
+def test_update_killed_before_its_restart_keeps_the_rollback_target(formed: Host) -> None:
+    """The old server is healthy, but that says nothing about the written files."""
+    request = request_for(formed, settings={"ETCD_BEHAVE": "exit"})
+    assert kill(formed, request, 1)
+    with expect_rollback():
+        update(formed, request)
+
+
+@pytest.mark.parametrize("phase", ["turn", "start", "wait"])
+def test_completing_an_update_is_reported_once(formed: Host, phase: str) -> None:
+    request = request_for(formed, settings={"ETCD_X": "1"})
+    update(formed, request, "start")
+    assert len(update(formed, request, phase).actions) == 1
+    assert not formed.files.has_previous()

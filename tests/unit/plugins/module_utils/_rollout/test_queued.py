@@ -145,3 +145,23 @@ def test_a_stop_that_the_user_asks_for_cancels_the_start(formed: Booting) -> Non
     formed.boot(math.inf)
     assert stop(formed.context().service, check_mode=False) == ["stop etcd"]
     assert not formed.has_job
+
+
+def test_server_without_changes_does_not_wait_for_the_queue(formed: Booting) -> None:
+    formed.online = math.inf
+    assert not update(formed, request_for(formed)).changed
+
+
+def test_queued_update_keeps_its_rollback_target(formed: Booting) -> None:
+    formed.process, formed.online = None, math.inf
+    request = request_for(formed, action="start", settings={"ETCD_X": "1"}, start_timeout=2.0)
+    with pytest.raises(ServerFailed):
+        update(formed, request)
+    assert formed.files.has_previous()
+
+
+def test_queued_start_without_changes_leaves_no_unfinished_update(formed: Booting) -> None:
+    formed.process, formed.online = None, math.inf
+    with pytest.raises(ServerFailed):
+        update(formed, request_for(formed, action="start", start_timeout=2.0))
+    assert not formed.files.has_previous()

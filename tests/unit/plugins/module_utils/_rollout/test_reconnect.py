@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import (
@@ -123,3 +124,67 @@ def test_remedies_if_there_is_no_quorum_or_the_change_is_not_applied(
     )
     accepts = False
     tried("module_utils/_rollout/reconnect.py", "Run again.", run, open_ports)
+
+
+class MovedCluster:
+    """A temporary server, its relay and a client of another member. ``events`` has the redirects and the updates."""
+
+    url = "http://127.0.0.1:1"
+
+    def __init__(self, monkeypatch: pytest.MonkeyPatch, listed: t.Mapping[str, tuple[str, ...]]) -> None:
+        self.listed = dict(listed)
+        self.events: list[object] = []
+        self.settings: dict[str, t.Any] = {}
+        self.errors: list[Exception] = []
+        monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", self._serve)
+        monkeypatch.setattr(f"{reconnect.__module__}.Relay", lambda _peers: self)
+        monkeypatch.setattr(datadir, "observe", lambda *_arguments, **_options: mock.Mock(peer_urls=listed))
+
+    def _serve(self, *_arguments: object, **settings: object) -> t.ContextManager[object]:
+        self.settings = settings
+        return contextlib.nullcontext(types.SimpleNamespace(healthy=lambda: True, peer_urls=lambda: self.listed))
+
+    def set_redirects(self, places: t.Mapping[str, str]) -> None:
+        self.events.append(places)
+
+    def close(self) -> None:
+        pass
+
+    def member_update(self, member_id: str, urls: tuple[str, ...], **_options: object) -> None:
+        if self.errors:
+            raise self.errors.pop()
+        self.listed[member_id] = urls
+        self.events.append((member_id, *urls))
+
+    def reconnect(self, present: t.Mapping[str, tuple[str, ...]], **environment: str) -> list[str]:
+        client: t.Any = self
+        return reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": "/nowhere", **environment}, None, present, [client], 1)
+
+
+ONE, TWO, NINE = "http://192.0.2.1:2380", "http://192.0.2.2:2380", "http://192.0.2.9:2380"
+
+
+@pytest.mark.usefixtures("clock")
+def test_only_moved_members_are_updated_despite_a_failed_request(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = MovedCluster(monkeypatch, {"a": (ONE,), "b": (TWO,)})
+    cluster.errors = [Unavailable("no leader")]
+    (action,) = cluster.reconnect({"a": (NINE,), "b": (TWO,), "unlisted": ("http://192.0.2.7:2380",)})
+    assert NINE in action
+    assert cluster.events == [{"192.0.2.1:2380": "192.0.2.9:2380"}, ("a", NINE)]
+
+
+@pytest.mark.usefixtures("clock")
+def test_redirects_end_before_exchanged_addresses_get_their_final_spelling(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = MovedCluster(monkeypatch, {"a": (ONE,), "b": (TWO,)})
+    cluster.reconnect({"a": (TWO,), "b": (ONE,)})
+    assert cluster.events[3:] == [{}, ("a", TWO), ("b", ONE)]
+
+
+@pytest.mark.usefixtures("clock")
+def test_temporary_server_keeps_the_quota_but_not_the_listeners(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = MovedCluster(monkeypatch, {})
+    cluster.reconnect({}, ETCD_QUOTA_BACKEND_BYTES="5", ETCD_LISTEN_PEER_URLS=ONE, ETCD_UNSAFE_NO_FSYNC="true", X="1")
+    assert not {"ETCD_LISTEN_PEER_URLS", "X"} & cluster.settings.keys()
+    assert cluster.settings["ETCD_QUOTA_BACKEND_BYTES"] == "5"
+    assert cluster.settings["ETCD_UNSAFE_NO_FSYNC"] == "false"
+    assert cluster.settings["HTTPS_PROXY"] == cluster.url

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     check,
     first_start,
     request_for,
+    running,
     update,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -48,7 +49,7 @@ def test_remedy_for_data_of_another_member(formed: Host) -> None:
         "module_utils/_rollout/update.py",
         "Run again: another run may have started it meanwhile. If that is refused, too, stop etcd and move the "
         "directory aside: mv /var/lib/etcd/member /var/lib/etcd/.aside-member.",
-        lambda: update(formed, request_for(formed, member_id=ME, data_dir="/var/lib/etcd")),
+        lambda: check(formed, request_for(formed, member_id=ME, data_dir="/var/lib/etcd")),
         run_again,
         move,
     )
@@ -252,3 +253,56 @@ def test_port_conflict_is_refused_before_restart(formed: Host) -> None:
     with pytest.raises(Refused, match="12379"):
         update(formed, request_for(formed, settings={"ETCD_LISTEN_CLIENT_URLS": "http://127.0.0.1:12379"}))
     assert formed.calls == []
+
+
+def test_plan_without_the_time_of_the_last_change_is_never_outdated(formed: Host) -> None:
+    note_change(formed.files.config_dir, "restart", 1001.0)
+    assert update(formed, request_for(formed, "3.6.16")).changed
+
+
+def test_change_without_a_run_id_counts_as_the_change_of_another_run(formed: Host) -> None:
+    note_change(formed.files.config_dir, "restart", 1001.0)
+    with pytest.raises(Refused):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}, last_change=1000.0))
+
+
+def test_running_server_without_changes_is_not_refused_for_what_only_a_start_needs(formed: Host) -> None:
+    formed.data_state, formed.reported_version = "empty", ""
+    (formed.root / "data" / "notes.txt").touch()
+    assert not update(formed, request_for(formed)).changed
+
+
+def test_other_files_next_to_existing_data_do_not_prevent_a_restart(formed: Host) -> None:
+    (formed.root / "data" / "notes.txt").touch()
+    update(formed, request_for(formed, settings={"ETCD_X": "1"}))
+    assert formed.calls == ["restart"]
+
+
+def test_other_files_in_the_wal_directory_prevent_a_first_start(host: Host) -> None:
+    host.data_state = "absent"
+    (host.root / "wal").mkdir()
+    (host.root / "wal" / "notes.txt").touch()
+    with pytest.raises(Refused, match=r"notes\.txt"):
+        update(host, first_start(host, settings={"ETCD_WAL_DIR": str(host.root / "wal")}))
+
+
+def test_running_server_that_has_lost_its_data_is_not_restarted(formed: Host) -> None:
+    formed.data_state = "absent"
+    with pytest.raises(Refused, match=f"{formed.root}/data"):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}))
+    assert formed.calls == []
+
+
+def test_binary_is_checked_only_if_it_is_about_to_start_for_the_first_time(formed: Host) -> None:
+    (Path(formed.release("3.6.14")) / "etcd").touch()
+    formed.reported_version = ""
+    assert update(formed, request_for(formed, settings={"ETCD_X": "1"})).changed
+    formed.process = None
+    with pytest.raises(Refused):
+        update(formed, request_for(formed, action="start"))
+
+
+def test_any_version_is_started_if_none_is_requested(formed: Host) -> None:
+    (Path(formed.release("3.6.16")) / "etcd").touch()
+    update(formed, dataclasses.replace(request_for(formed, "3.6.16"), version=""))
+    assert running(formed).version == "3.6.16"

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData, Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import relocate
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
@@ -79,7 +80,6 @@ def member(tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.M
     if request.param:
         monkeypatch.setattr(relocation, "_mount_point", lambda path: "/ssd" if "ssd" in path else "/")
         monkeypatch.setattr(os, "link", lambda *_paths, **_options: os.stat("/none"))
-    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
     return made
 
 
@@ -106,6 +106,77 @@ def test_a_server_starts_although_the_lock_has_expired_while_its_data_moved(memb
     lock.renew = lambda: setattr(lock, "held", lock.held and member.process is not None)  # type: ignore[method-assign]
     ServerUpdate(dataclasses.replace(member.context(), lock=t.cast("t.Any", lock)), moved(member, "ssd")).run()
     assert running(member).environment["ETCD_DATA_DIR"] == f"{member.root}/ssd"
+
+
+def test_server_is_not_stopped_for_a_move_after_the_lock_expired(member: Member) -> None:
+    lock = FakeLock()
+    lock.renew = lambda: setattr(lock, "held", lock.held and not member.files.has_previous())  # type: ignore[method-assign]
+    with pytest.raises(Refused):
+        ServerUpdate(dataclasses.replace(member.context(), lock=t.cast("t.Any", lock)), moved(member, "ssd")).run()
+    assert "stop" not in member.calls
+
+
+def test_data_of_a_stopped_server_moves_without_the_gate(member: Member) -> None:
+    member.process, member.healthy_peers = None, set()
+    update(member, moved(member, "ssd"))
+    assert (member.root / "ssd/member/wal/0.wal").read_text() == "++"
+
+
+def test_check_mode_moves_no_data(member: Member) -> None:
+    check(member, moved(member, "ssd"))
+    assert member.calls == []
+    assert not (member.root / "ssd").exists()
+
+
+def test_server_that_something_starts_during_the_move_is_stopped_again(
+    member: Member, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """That server would otherwise write to the old directory once the move releases the database."""
+    mirror_data = relocation.mirror_data
+
+    def start_meanwhile(*arguments: t.Any, **options: t.Any) -> None:
+        mirror_data(*arguments, **options)
+        member.process = Etcd(member, THEIRS, "/etcd")
+
+    monkeypatch.setattr(relocate, "mirror_data", start_meanwhile)
+    update(member, moved(member, "ssd"))
+    assert member.calls == ["stop", "stop", "restart"]
+
+
+@pytest.mark.parametrize("settings", [{}, {"ETCD_X": "1"}], ids=["same settings", "other settings"])
+def test_old_directory_of_an_unfinished_move_is_cleared_by_the_next_run(
+    member: Member, settings: dict[str, str]
+) -> None:
+    old_wal = member.root / "data/member/wal/0.wal"
+    update(member, moved(member, "ssd"), "start")
+    request = moved(member, "ssd", **settings)
+    assert check(member, request).changed
+    assert old_wal.exists()
+    update(member, request, "start")
+    assert not old_wal.exists()
+
+
+def test_data_that_a_person_has_moved_is_used_in_its_new_directory(member: Member) -> None:
+    member.process = None
+    (member.root / "data").rename(member.root / "ssd")
+    update(member, moved(member, "ssd"))
+    assert (member.root / "ssd/member/wal/0.wal").read_text() == "++"
+
+
+def test_data_that_was_restored_to_the_desired_directory_is_not_overwritten(
+    member: Member, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    member.process = None
+    shutil.copytree(member.root / "data", member.root / "ssd")
+    observe = member.data
+
+    def with_restore(path: str, wal_path: str | None) -> ObservedData:
+        return dataclasses.replace(observe(path, wal_path), restored=int(path.endswith("/ssd")))
+
+    monkeypatch.setattr(member, "data", with_restore)
+    update(member, moved(member, "ssd"))
+    assert (member.root / "data/member/wal/0.wal").read_text() == "+"
+    assert (member.root / "ssd/member/wal/0.wal").read_text() == "++"
 
 
 def step_at_files(member: Member, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -171,6 +242,7 @@ def test_server_keeps_its_directories_if_the_copy_fails(member: Member, monkeypa
         with pytest.raises(QuorumError, match=os.strerror(errno.ENOENT)):
             update(member, moved(member, "data", "ssd/wal"))
     assert "ETCD_WAL_DIR" not in running(member).environment
+    assert not (member.root / "ssd" / "wal").exists()
     update(member, moved(member, "data", "ssd/wal"))
 
 
@@ -205,6 +277,8 @@ def test_an_adoption_moves_the_data(unmanaged: Member) -> None:
     if unmanaged.keeper is not None:
         mark = unmanaged.root / VOLUME / "member" / "snap"
         assert f"{unmanaged.root}/ssd" in mark.read_text(), "a former container makes no new member"
+    else:
+        assert not (unmanaged.root / VOLUME / "member" / "snap").is_file()
     shutil.rmtree(unmanaged.root / "docker", ignore_errors=True)
     update(unmanaged, moved(unmanaged, "ssd", ETCD_ROUND="2"))
 
@@ -252,6 +326,13 @@ def test_the_former_unit_gets_the_data_back(unmanaged: Member) -> None:
     assert running(unmanaged).environment == THEIRS
     assert len(theirs(unmanaged)) == unmanaged.starts
     assert not (unmanaged.root / "ssd" / "member" / "wal" / "0.wal").exists()
+
+
+def test_previous_unit_gets_a_separately_moved_wal_back(unmanaged: Member) -> None:
+    update(unmanaged, moved(unmanaged, "ssd", "ssd-log/wal"))
+    Unadoption(unmanaged.context()).run()
+    assert len(theirs(unmanaged)) == unmanaged.starts
+    assert not (unmanaged.root / "ssd-log/wal/0.wal").exists()
 
 
 @pytest.mark.parametrize("unmanaged", ["container"], indirect=True)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from unittest import mock
 
 import pytest
 
@@ -340,3 +341,88 @@ def test_running_new_release_is_kept_if_the_previous_one_cannot_return(formed: H
     with pytest.raises(ServerFailed, match=r"3\.7.*3\.6\.14"):
         update(formed, request)
     assert running(formed).version == "3.7.3"
+
+
+@pytest.mark.parametrize("version", ["3.6.14", "3.6.16", "3.5.35"], ids=["same release", "patch release", "downgrade"])
+def test_rollback_to_a_release_that_is_not_older_needs_no_cluster_version(formed: Host, version: str) -> None:
+    formed.cluster_version = ""
+    with expect_rollback():
+        update(formed, request_for(formed, version, settings={"ETCD_BEHAVE": "exit"}))
+
+
+def test_rollback_of_settings_needs_no_version(formed: Host) -> None:
+    formed.cluster_version = ""
+    with expect_rollback():
+        update(formed, dataclasses.replace(request_for(formed, settings={"ETCD_BEHAVE": "exit"}), version=""))
+
+
+def test_update_to_an_unknown_version_is_rolled_back_only_if_the_cluster_version_allows(formed: Host) -> None:
+    request = dataclasses.replace(request_for(formed, "3.7.3", settings={"ETCD_BEHAVE": "exit"}), version="")
+    with expect_rollback():
+        update(formed, request)
+    formed.cluster_version = "3.7.0"
+    with pytest.raises(ServerFailed):
+        update(formed, request)
+    assert formed.files.release() == formed.release("3.7.3")
+
+
+def test_version_that_the_server_reported_decides_about_the_rollback(formed: Host) -> None:
+    """The binary of the previous release may have been replaced or removed since."""
+    formed.reported_version = ""
+    with expect_rollback():
+        update(formed, request_for(formed, "3.7.3", settings={"ETCD_BEHAVE": "exit"}))
+
+
+def test_error_while_the_previous_files_are_restored_is_reported_too(
+    formed: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Host, "restart", mock.Mock(side_effect=ServiceError("no luck.")))
+    monkeypatch.setattr(Files, "roll_back", mock.Mock(side_effect=DataError("disk full.")))
+    with pytest.raises(ServiceError, match=r"no luck.*disk full"):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}))
+    assert formed.files.has_previous()
+
+
+def test_failed_start_without_changes_is_not_retried(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    formed.process = None
+    monkeypatch.setattr(Host, "start", mock.Mock(side_effect=ServiceError("no luck.")))
+    with pytest.raises(ServiceError):
+        update(formed, request_for(formed, action="start"))
+    assert formed.calls == []
+
+
+def test_remedy_of_a_failed_start_is_kept_after_the_rollback(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    formed.process = None
+    monkeypatch.setattr(Host, "start", mock.Mock(side_effect=ServiceError("no luck.", remedy="Unmask it.")))
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, action="start", settings={"ETCD_X": "1"}))
+    assert (caught.value.details["rolled_back"], caught.value.remedy) == (True, "Unmask it.")
+
+
+def test_log_of_an_unhealthy_server_is_read_before_its_shutdown(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Host, "log", lambda host, **_options: ("waiting",) if host.process else ("shutdown",))
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}, start_timeout=1.0))
+    assert caught.value.details["log"] == ["waiting"]
+
+
+def test_full_disk_does_not_prevent_a_rollback(formed: Host) -> None:
+    formed.log_lines = ("write 0.wal: no space left on device",)
+    with expect_rollback():
+        update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}, start_timeout=1.0))
+    assert "stop" in formed.calls
+
+
+@pytest.mark.parametrize(
+    ("behaviour", "log", "is_changed"), [("exit", (), False), ("sick", (), True), ("sick", ("waiting",), False)]
+)
+def test_restart_is_only_suggested_for_a_silent_server_that_is_left_running(
+    formed: Host, behaviour: str, log: tuple[str, ...], is_changed: bool
+) -> None:
+    formed.process, formed.log_lines = None, log
+    request = request_for(formed, action="start", settings={"ETCD_BEHAVE": behaviour}, start_timeout=1.0)
+    if not is_changed:
+        formed.files.write_environment(request.environment)
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request)
+    assert "restart" not in caught.value.remedy

@@ -4,16 +4,22 @@
 
 from __future__ import annotations
 
+import dataclasses
+import typing as t
+from unittest import mock
+
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Change
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     B,
     C,
     Host,
     Killed,
+    Unprivileged,
     check,
     request_for,
     running,
@@ -94,3 +100,80 @@ def test_start_with_desired_settings(formed: Host) -> None:
 def test_looping_unit_is_restarted(formed: Host) -> None:
     formed.process, formed.loops = None, 1
     assert update(formed, request_for(formed)).actions[-1] == "restart etcd"
+
+
+def test_disarm_without_an_alarm_changes_nothing(formed: Host) -> None:
+    assert not update(formed, request_for(formed, disarm=True)).changed
+
+
+def test_alarm_stays_unless_disarm_is_requested(formed: Host) -> None:
+    formed.alarms = (Alarm(ME, "NOSPACE"),)
+    update(formed, request_for(formed))
+    assert formed.alarms
+
+
+def test_only_a_server_that_keeps_running_has_a_pid_before_the_wait(formed: Host) -> None:
+    same, changed = request_for(formed), request_for(formed, settings={"ETCD_X": "1"})
+    assert check(formed, same).pid == update(formed, same, "start").pid == running(formed).pid
+    assert check(formed, changed).pid == update(formed, changed, "start").pid == 0
+
+
+@pytest.mark.parametrize(("data_id", "planned_id"), [(ME, ""), ("", ME)], ids=["from the data", "from the plan"])
+def test_member_id_is_returned_although_the_server_does_not_report_it(
+    formed: Host, data_id: str, planned_id: str
+) -> None:
+    formed.data_id, formed.deny = data_id, True
+    assert update(formed, request_for(formed, member_id=planned_id)).member_id == ME
+
+
+def test_abandoned_temporary_files_are_removed_except_in_check_mode(
+    formed: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    remove = mock.Mock()
+    monkeypatch.setattr(type(formed.files), "remove_temporary_files", remove)
+    check(formed, request_for(formed))
+    assert not remove.called
+    update(formed, request_for(formed))
+    assert remove.called
+
+
+def test_etcdctl_settings_are_kept_if_none_are_requested(formed: Host) -> None:
+    assert not update(formed, request_for(formed, etcdctl={})).changed
+
+
+def test_permissions_of_the_data_and_wal_directories_are_corrected(formed: Host) -> None:
+    data, wal = formed.root / "data", formed.root / "wal"
+    wal.mkdir()
+    request = request_for(formed, settings={"ETCD_DATA_DIR": str(data), "ETCD_WAL_DIR": str(wal)})
+    formed.files.write_environment(request.environment)
+    formed.restart()
+    data.chmod(0o755)
+    wal.chmod(0o755)
+    assert ["0755" in action for action in update(formed, request).actions] == [True, True]
+    assert [path.stat().st_mode & 0o777 for path in (data, wal)] == [0o700, 0o700]
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_missing_system_user_is_created(formed: Host, check_mode: bool) -> None:
+    homes: list[str] = []
+
+    class MissingUser(Unprivileged):
+        def is_missing(self) -> bool:
+            return not homes
+
+        def create(self, run: t.Any, *, home: str, sysusers_dir: str = "") -> None:
+            homes.append(home)
+
+    context = dataclasses.replace(formed.context(), owner=MissingUser("kv", "kv"))
+    result = ServerUpdate(context, request_for(formed), check_mode=check_mode).run()
+    assert result.actions[0].endswith(" kv")
+    assert homes == ([] if check_mode else [f"{formed.root}/data"])
+
+
+def test_unit_is_reloaded_before_a_start_in_case_a_killed_run_has_not(formed: Host) -> None:
+    formed.loaded = "outdated"
+    update(formed, request_for(formed))
+    assert formed.calls == [], "nothing starts"
+    formed.process = None
+    update(formed, request_for(formed, action="start"))
+    assert formed.calls == ["reload", "start"]

@@ -10,21 +10,26 @@ import dataclasses
 import os
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption, unadopt_server
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
     THEIRS,
+    B,
+    C,
     FakeKeepers,
+    FakeLock,
     Host,
     Killed,
     request_for,
+    running,
     update,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -299,3 +304,69 @@ def test_previous_unit_with_certificates_of_a_replaced_ca_is_refused(adopted: Ho
         Unadoption(context).run,
         lambda: unadopt(adopted),
     )
+
+
+def test_unadoption_passes_the_quorum_gate(adopted: Host) -> None:
+    adopted.healthy_peers = {B}
+    with pytest.raises(Refused, match="infra3"):
+        Unadoption(adopted.context(), gate_timeout=1.0).run()
+    assert adopted.calls == []
+
+
+def test_server_is_not_stopped_after_the_lock_expired(adopted: Host) -> None:
+    adopted.leader, lock = ME, FakeLock()
+    lock.renew = lambda: setattr(lock, "held", adopted.leader == ME)  # type: ignore[method-assign]
+    with pytest.raises(Refused):
+        Unadoption(dataclasses.replace(adopted.context(), lock=t.cast("t.Any", lock))).run()
+    assert "stop" not in adopted.calls
+
+
+def test_stopped_server_returns_to_its_previous_unit_without_the_gate(adopted: Host) -> None:
+    adopted.process, adopted.healthy_peers, adopted.enabled = None, set(), False
+    unadopt(adopted)
+    assert running(adopted).environment == THEIRS
+    assert adopted.enabled is (adopted.keeper is None)
+
+
+def test_previous_unit_that_a_killed_run_has_started_is_not_restarted(adopted: Host) -> None:
+    adopted.published = False
+    adopted.on_sleep = mock.Mock(side_effect=Killed)
+    with pytest.raises(Killed):
+        unadopt(adopted)
+    adopted.published, process = True, running(adopted)
+    unadopt(adopted)
+    assert adopted.process is process
+
+
+def test_certificates_of_the_previous_unit_are_tried_with_the_other_members(adopted: Host) -> None:
+    untrusted = mock.Mock(return_value={})
+    Unadoption(dataclasses.replace(adopted.context(), untrusted=untrusted)).run()
+    assert [member.id for member in untrusted.call_args.args[0]] == [B, C]
+
+
+def test_managed_unit_is_complete_again_after_a_failed_unadoption(
+    adopted: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setitem(THEIRS, "ETCD_BEHAVE", "sick")
+    adopted.enabled = False
+    with pytest.raises(ServerFailed):
+        Unadoption(adopted.context(), start_timeout=1.0).run()
+    assert not update(adopted, request_for(adopted)).changed
+
+
+def test_managed_unit_that_is_not_healthy_either_is_reported(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(THEIRS, "ETCD_BEHAVE", "sick")
+    adopted.published = False
+    with pytest.raises(ServerFailed, match=rf"no leader.*{ME}"):
+        Unadoption(adopted.context(), start_timeout=1.0).run()
+
+
+def test_backup_schedule_is_removed_even_if_a_killed_run_has_done_the_rest(adopted: Host) -> None:
+    def unadopt_with_schedule(*, check_mode: bool) -> list[str]:
+        context, schedule = adopted.context(), mock.Mock(remove=lambda **_options: ["unschedule"])
+        unadoption = Unadoption(context, check_mode=check_mode)
+        return unadopt_server(context, unadoption, schedule, check_mode=check_mode).actions
+
+    assert unadopt_with_schedule(check_mode=True)[-1] == "unschedule"
+    unadopt(adopted)
+    assert unadopt_with_schedule(check_mode=False) == ["unschedule"]

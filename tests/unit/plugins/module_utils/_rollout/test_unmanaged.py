@@ -4,18 +4,22 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
+    BOOTSTRAP,
     ENVIRONMENT,
     ME,
     THEIRS,
     Host,
     Killed,
+    check,
     expect_rollback,
     request_for,
     running,
@@ -103,3 +107,43 @@ def test_static_pod_that_has_returned_is_retired_without_a_restart(formed: Host)
     assert formed.calls == ["retire"]
     assert "/etc/kubernetes/manifests/etcd.yaml" in result.actions[0]
     assert running(formed).pid == before
+
+
+def test_check_mode_retires_no_supervisor(formed: Host) -> None:
+    formed.idle_keeper = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
+    assert check(formed, request_for(formed)).changed
+    assert formed.calls == []
+
+
+@pytest.mark.parametrize("case", ["no unit", "own unit", "restored data", "no data", "bootstrap.env"])
+def test_start_is_no_adoption_unless_another_tool_has_run_the_data(
+    host: Host, monkeypatch: pytest.MonkeyPatch, case: str
+) -> None:
+    units = {"no unit": None, "own unit": f"EnvironmentFile=-{host.files.path('bootstrap.env')}"}
+    host.written = host.loaded = units.get(case, "theirs")
+    if case == "restored data":
+        observe = host.data
+        monkeypatch.setattr(host, "data", lambda *paths: dataclasses.replace(observe(*paths), restored=1))
+    elif case == "no data":
+        host.data_state = "absent"
+    elif case == "bootstrap.env":
+        (host.root / "etc").mkdir()
+        host.files.write_bootstrap(BOOTSTRAP)
+    update(host, request_for(host, action="start", bootstrap=BOOTSTRAP if case == "no data" else None))
+    assert host.files.read_pre_adoption_files() is None
+
+
+def test_adoption_of_a_newer_minor_version_is_not_rolled_back_after_the_cluster_has_upgraded(unmanaged: Host) -> None:
+    unmanaged.cluster_version = "3.7.0"
+    with pytest.raises(ServerFailed, match=r"3\.7.*3\.6\.14"):
+        update(unmanaged, request_for(unmanaged, "3.7.3", settings={"ETCD_BEHAVE": "exit"}))
+    assert unmanaged.process is None
+
+
+@pytest.mark.parametrize("unmanaged", ["theirs"], indirect=True)
+def test_stopped_unmanaged_server_of_an_unknown_version_is_not_started_by_a_rollback(unmanaged: Host) -> None:
+    unmanaged.process = None
+    unmanaged.reported_version = ""
+    with pytest.raises(ServerFailed) as caught:
+        update(unmanaged, request_for(unmanaged, action="start", settings={"ETCD_BEHAVE": "exit"}))
+    assert (caught.value.details["rolled_back"], unmanaged.process) == (False, None)

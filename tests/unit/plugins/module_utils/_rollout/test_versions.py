@@ -13,6 +13,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     ME,
     URLS,
     Host,
+    check,
     request_for,
     running,
     update,
@@ -77,3 +78,21 @@ def test_stopped_server_is_upgraded_only_once_the_cluster_is_ready(formed: Host)
     with pytest.raises(Refused, match=r"3\.7\.3.*3\.6.*3\.5"):
         update(formed, request_for(formed, "3.7.3", action="start"))
     assert formed.calls == []
+
+
+def test_check_mode_does_not_cancel_a_downgrade(formed: Host) -> None:
+    formed.downgrade = "3.5.0"
+    assert check(formed, request_for(formed, downgrade="cancel")).changed
+    assert formed.calls == []
+
+
+def test_no_downgrade_is_enabled_for_a_server_that_already_runs_the_release(formed: Host) -> None:
+    assert not update(formed, request_for(formed, downgrade="3.5")).changed
+    assert formed.calls == []
+
+
+def test_cluster_version_does_not_matter_if_the_running_release_stays(formed: Host) -> None:
+    formed.cluster_version = "3.4.0"
+    formed.files.select_release("/elsewhere")
+    assert update(formed, request_for(formed, action="sync_files")).changed
+    assert update(formed, request_for(formed, settings={"ETCD_X": "1"})).changed

@@ -5,20 +5,25 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import time
 import types
 import typing as t
+from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, Unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedProcess, ObservedService
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.catching_up import Usage
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import wait
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
+    B,
     Client,
+    Clock,
+    Etcd,
     Host,
     expect_rollback,
     first_start,
@@ -306,3 +311,118 @@ def test_a_server_that_rejects_the_leader_is_stopped_however_much_data_it_has(
             open_the_port,
             replace,
         )
+
+
+@pytest.mark.parametrize("options", [{"simultaneous": True}, {"peers": ()}], ids=["bootstrap", "no peers"])
+def test_no_noop_is_committed_without_a_running_cluster(host: Host, options: dict[str, t.Any]) -> None:
+    host.data_state, host.published, host.on_lease = "absent", False, mock.Mock()
+    assert update(host, first_start(host, return_after=5.0, **options)).waiting
+    assert not host.on_lease.called
+
+
+def test_dependent_units_start_once_the_server_is_healthy(formed: Host) -> None:
+    dependents = mock.Mock()
+    context = dataclasses.replace(formed.context(), dependents=dependents)
+    for published in (False, True):
+        formed.published = published
+        ServerUpdate(context, request_for(formed, return_after=1.0)).run()
+        assert dependents.finish.called is published
+
+
+def test_server_that_starts_with_other_settings_is_rolled_back(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    restart = Host.restart
+
+    def override_setting(host: Host) -> None:
+        restart(host)
+        running(host).environment.pop("ETCD_X", None)
+
+    monkeypatch.setattr(Host, "restart", override_setting)
+    with expect_rollback(match="ETCD_X"):
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}, start_timeout=1.0))
+
+
+def test_old_process_must_exit_before_the_new_process_counts(formed: Host) -> None:
+    """A restart returns at once, and the old server stays healthy while it shuts down."""
+    old, exits_at = running(formed), formed.clock.now + 5
+    old.replaced = True
+    formed.restart = lambda: None  # type: ignore[method-assign]
+
+    def replace_process() -> None:
+        if formed.process is old and formed.clock.now >= exits_at:
+            formed.process = Etcd(formed, old.environment, old.executable)
+
+    formed.on_sleep = replace_process
+    result = update(formed, request_for(formed, return_after=1.0))
+    assert (result.waiting, result.pid) == (False, running(formed).pid)
+    assert result.pid != old.pid
+    assert formed.clock.now < exits_at + wait.MAX_PAUSE_SECONDS
+
+
+def test_failed_request_after_the_health_check_is_retried(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    members = formed.members()
+    monkeypatch.setattr(Client, "members", mock.Mock(side_effect=[Unavailable("leader changed"), members]))
+    assert update(formed, request_for(formed)).member_id == ME
+
+
+def test_learner_without_an_answering_peer_is_not_healthy_yet(formed: Host) -> None:
+    formed.learner, formed.healthy_peers = True, set()
+    with pytest.raises(ServerFailed, match="learner"):
+        update(formed, request_for(formed, start_timeout=1.0))
+
+
+def poll_all(services: t.Sequence[t.Mapping[str, t.Any]], *, pause_seconds: float = 0.0) -> list[bool]:
+    """Show a watch one state of the service after the other, and return whether it has failed after each."""
+    clock, failed = Clock(), []
+    context: t.Any = types.SimpleNamespace(clock=clock)
+    watch = wait._Watch(context, old=0)
+    for fields in services:
+        service = ObservedService("etcd", exists=True, **fields)
+        context.service = mock.Mock(observed=mock.Mock(return_value=service))
+        context.observe = {service.main_pid: mock.Mock()}.get
+        watch.poll()
+        failed.append(bool(watch.failed))
+        clock.now += pause_seconds
+    return failed
+
+
+RUNNING, INACTIVE, QUEUED = {"state": "active", "main_pid": 7}, {"state": "inactive"}, {"queued": True}
+
+
+@pytest.mark.parametrize(
+    "services",
+    [
+        pytest.param([{"state": "failed"}], id="failed"),
+        pytest.param([RUNNING, INACTIVE], id="exited"),
+        pytest.param([{"state": "activating"}, INACTIVE], id="exited before it was seen"),
+        pytest.param([RUNNING, {**RUNNING, "main_pid": 8}, {**RUNNING, "main_pid": 9}], id="replaced twice"),
+        pytest.param([INACTIVE] * 3, id="never started"),
+        pytest.param([INACTIVE, QUEUED, QUEUED, *[INACTIVE] * 3], id="never started after the queue"),
+    ],
+)
+def test_service_has_failed_at_the_last_state_and_not_before(services: list[dict[str, t.Any]]) -> None:
+    failed = poll_all(services, pause_seconds=wait.MAX_INACTIVE_SECONDS / 2)
+    assert failed == [False] * (len(services) - 1) + [True]
+
+
+@pytest.mark.parametrize("received_bytes", [0, 2048])
+def test_progress_shows_the_size_of_the_snapshot_that_is_being_received(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, received_bytes: int
+) -> None:
+    stay_silent(formed, monkeypatch)
+    status = Client.status
+    monkeypatch.setattr(Client, "status", lambda self, **_options: dataclasses.replace(status(self), db_size=4096))
+    monkeypatch.setattr(wait, "stored_size", lambda *_directories: 2**33)
+    monkeypatch.setattr(wait, "received_size", lambda _directory: received_bytes)
+    formed.healthy_peers = {B}
+    context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5, 0.0, 0))
+    progress = ServerUpdate(context, request_for(formed, return_after=30.0)).run().progress
+    assert progress.startswith("infra1 ")
+    assert re.findall(r"[\d.]+ KiB", progress) == (["2.0 KiB", "4.0 KiB"] if received_bytes else [])
+
+
+def test_work_of_a_server_that_answers_is_no_progress(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A server that answers has read its data, and waits for something else."""
+    formed.published = False
+    monkeypatch.setattr(wait, "stored_size", lambda *_directories: 2**33)
+    context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5, 0.0, 0))
+    assert ServerUpdate(context, request_for(formed, return_after=30.0)).run().progress == ""

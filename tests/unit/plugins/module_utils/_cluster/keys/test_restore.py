@@ -166,3 +166,20 @@ def test_remedy_for_an_empty_prefix() -> None:
         lambda: distinct_prefixes(["/app/", ""]),
         lambda: distinct_prefixes(["/app/", "/web/"]),
     )
+
+
+def test_key_that_has_a_lease_keeps_it(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+    for key in (b"/app/1", b"/app/2"):
+        snapshot.put(key, b"old", lease=5)
+        cluster.client("n1").put(key, b"new")
+    cluster.leased[b"/app/1"] = 9
+    assert restore(cluster, snapshot).unleased.names == ["/app/2"]
+    assert cluster.leased == {b"/app/1": 9}
+
+
+def test_all_keys_are_counted_but_only_the_first_are_named(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+    for number in range(10, 101):
+        snapshot.put(b"/app/%d" % number, b"old")
+    restored = restore(cluster, snapshot)
+    assert (restored.created.count, len(restored.created.names)) == (101, 100)
+    assert format_restored(restored, check_mode=False).startswith("101 ")

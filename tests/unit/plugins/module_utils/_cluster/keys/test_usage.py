@@ -21,10 +21,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage im
     usage_from_api,
     usage_from_revisions,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage_report import usage_of_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage_report import (
+    build_usage_result,
+    usage_of_cluster,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.plugins.modules import usage_info
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
 
@@ -143,3 +146,37 @@ def test_remedy_for_a_cluster_without_a_healthy_server(monkeypatch: pytest.Monke
         lambda: usage_info.usage_of_snapshot("/srv/etcd.db"),
         mended,
     )
+
+
+def test_ten_largest_keys_are_ranked() -> None:
+    summary = Summary(keys_of({f"k{number:02}": number % 12 + 1 for number in range(6, 18)}))
+    assert [size for _key, size in summary.largest.highest()] == list(range(12, 2, -1))
+
+
+@pytest.mark.parametrize(("down", "reader"), [("", "n3"), ("n3", "n1")])
+def test_keys_are_read_from_a_healthy_follower_or_else_from_the_leader(down: str, reader: str) -> None:
+    cluster = FakeCluster()
+    cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
+    if down:
+        cluster.members[down].up = False
+    result = usage_of_cluster([cluster.client(name) for name in ("n1", "n4", "n3")])
+    assert {name for name, rpc in cluster.asked if rpc == "KV/Range"} == {reader}
+    assert sorted(result["total"]) == ["count", "leased", "size"]
+
+
+def test_complete_report_of_a_snapshot() -> None:
+    keys = [KeyUsage(b"/a/1", Usage(1, 2048, 1, 1500, 1024), 1500), KeyUsage(b"/b/1", Usage(1, 1024, 0, 1), 1)]
+    report = build_usage_result(Summary(keys), 1, 8192, 2048, without=())["msg"]
+    assert [" ".join(line.split()) for line in report.splitlines()] == [
+        "keys: 2 with 3.0 KiB, and 1.0 KiB of history",
+        "PREFIX KEYS SIZE HISTORY SHARE",
+        "/a/ 1 2.0 KiB 1.0 KiB 75 %",
+        "/b/ 1 1.0 KiB 0 B 25 %",
+        "LARGEST KEYS SIZE",
+        "/a/1 2.0 KiB",
+        "/b/1 1.0 KiB",
+        "MOST OFTEN WRITTEN WRITES",
+        "/a/1 1,500",
+        "leases: 1, keys with a lease: 1",
+        "file: 8.0 KiB, of which a defragmentation would free 2.0 KiB, and after a compaction 3.0 KiB",
+    ]

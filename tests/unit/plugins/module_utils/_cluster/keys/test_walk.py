@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import bisect
 import typing as t
+from unittest import mock
 
 import pytest
 from hypothesis import given
@@ -78,3 +79,11 @@ def test_walk_continues_at_the_current_revision_after_a_compaction(monkeypatch: 
     keys = [entry.key for entry in walk(reader_at_one_revision([client]), KeyRange.of_prefix(b"k"))]
     assert keys == [b"k0", b"k1", b"k2", b"k3"]
     assert revisions == [0, 4, 0]
+
+
+def test_other_rejections_end_the_walk(monkeypatch: pytest.MonkeyPatch) -> None:
+    get_range = mock.Mock(side_effect=Rejected("no", reason="required revision is a future revision"))
+    monkeypatch.setattr(Client, "get_range", get_range)
+    with pytest.raises(Rejected):
+        list(walk(reader_at_one_revision([FakeCluster().client("n1")]), KeyRange.of_prefix(b"k")))
+    assert get_range.call_count == 1

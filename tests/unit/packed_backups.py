@@ -18,25 +18,27 @@ WAL_FILE = f"{0:016x}-{0:016x}.wal"
 Pairs = t.Mapping[bytes, bytes]
 
 
-def _leaf(number: int, entries: Pairs) -> bytes:
+def _leaf(number: int, entries: Pairs, page_bytes: int) -> bytes:
     """Return the leaf page with this page number."""
     heads, contents = b"", b""
     for position, (key, value) in enumerate(entries.items()):
         heads += struct.pack("<IIII", 0, 16 * (len(entries) - position) + len(contents), len(key), len(value))
         contents += key + value
-    return (struct.pack("<QHHI", number, 2, len(entries), 0) + heads + contents).ljust(PAGE_BYTES, b"\0")
+    return (struct.pack("<QHHI", number, 2, len(entries), 0) + heads + contents).ljust(page_bytes, b"\0")
 
 
-def bolt(buckets: t.Mapping[bytes, Pairs]) -> bytes:
+def bolt(buckets: t.Mapping[bytes, Pairs], page_bytes: int = PAGE_BYTES) -> bytes:
     """Return a bbolt file with one page for each bucket."""
-    meta = struct.pack("<IIIIQQQQQ", 0xED0CDAED, 2, PAGE_BYTES, 0, 2, 0, 0, 3 + len(buckets), 1)
+    meta = struct.pack("<IIIIQQQQQ", 0xED0CDAED, 2, page_bytes, 0, 2, 0, 0, 3 + len(buckets), 1)
     checksum = 0xCBF29CE484222325  # FNV-1a
     for byte in meta:
         checksum = (checksum ^ byte) * 0x100000001B3 % (1 << 64)
     meta += struct.pack("<Q", checksum)
-    pages = [(struct.pack("<QHHI", number, 4, 0, 0) + meta).ljust(PAGE_BYTES, b"\0") for number in (0, 1)]
-    pages.append(_leaf(2, {name: struct.pack("<QQ", number, 0) for number, name in enumerate(buckets, 3)}))
-    return b"".join([*pages, *(_leaf(number, entries) for number, entries in enumerate(buckets.values(), 3))])
+    pages = [(struct.pack("<QHHI", number, 4, 0, 0) + meta).ljust(page_bytes, b"\0") for number in (0, 1)]
+    pages.append(_leaf(2, {name: struct.pack("<QQ", number, 0) for number, name in enumerate(buckets, 3)}, page_bytes))
+    return b"".join(
+        [*pages, *(_leaf(number, entries, page_bytes) for number, entries in enumerate(buckets.values(), 3))]
+    )
 
 
 def database(key: bytes = b"color", version: bytes = b"3.6.0") -> bytes:

@@ -14,7 +14,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import progress
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, FakeDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 
 
 @pytest.fixture
@@ -41,3 +43,13 @@ def restic(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> PlainRestic:
 def quick_stall_checks(monkeypatch: pytest.MonkeyPatch) -> None:
     """Check the progress of child processes a hundred times a second, instead of once."""
     monkeypatch.setattr(progress, "_POLL_SECONDS", 0.01)
+
+
+@pytest.fixture
+def etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, disk: FakeDisk) -> FakeEtcd:
+    return FakeEtcd(tmp_path / "release", monkeypatch)
+
+
+@pytest.fixture
+def archived(tmp_path: Path) -> ArchivedMember:
+    return ArchivedMember(tmp_path / "backups")

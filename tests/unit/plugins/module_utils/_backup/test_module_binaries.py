@@ -11,24 +11,50 @@ import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import module_binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import (
     ArgumentSpec,
     backups_spec,
     connection_spec,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
-def test_binaries_that_are_not_in_path_must_be_named(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    def programs(**options: t.Any) -> None:
-        spec = ArgumentSpec({}, connection_spec(), backups_spec())
-        found = module_binaries(ArgumentSpecValidator(**spec).validate(options).validated_parameters)
-        assert found.path("etcdctl") == str(tmp_path / "etcdctl")
+def binaries_for(**options: t.Any) -> Binaries:
+    spec = ArgumentSpec({}, connection_spec(), backups_spec())
+    return module_binaries(ArgumentSpecValidator(**spec).validate(options).validated_parameters)
 
-    monkeypatch.setenv("PATH", "")
+
+def test_binaries_that_are_not_in_path_must_be_named(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"))
     tried(
         "module_utils/_backup/module_binaries.py",
         "Set programs to the directory that has it.",
-        programs,
-        lambda: programs(programs=str(tmp_path)),
+        binaries_for,
+        lambda: binaries_for(programs=str(tmp_path)),
     )
+    write_script(tmp_path / "bin/etcdctl", "")
+    assert binaries_for().directory == str(tmp_path / "bin")
+    assert binaries_for(programs=str(tmp_path)).directory == str(tmp_path)
+
+
+@pytest.mark.parametrize(("client_key", "key_file"), [("/client.key", "/client.key"), (None, "/client.pem")])
+def test_etcdctl_gets_the_connection_options(client_key: str | None, key_file: str) -> None:
+    found = binaries_for(
+        programs="/bin", endpoints=["https://n1:2379"], client_cert="/client.pem", client_key=client_key
+    )
+    assert found.connection == {
+        "ETCDCTL_ENDPOINTS": "https://n1:2379",
+        "ETCDCTL_CERT": "/client.pem",
+        "ETCDCTL_KEY": key_file,
+    }
+
+
+def test_an_instance_provides_the_binaries_and_the_connection_but_not_the_login(tmp_path: Path) -> None:
+    (tmp_path / "release").mkdir()
+    (tmp_path / "etcdctl.env").write_text("ETCDCTL_ENDPOINTS=https://n1:2379\n")
+    found = binaries_for(config_dir=str(tmp_path), endpoints=["https://other:2379"], user="root", password="sesame")
+    assert (found.directory, found.endpoint) == (str(tmp_path / "release"), "https://n1:2379")
+    assert found.connection["ETCDCTL_PASSWORD"] == "sesame"
+    assert binaries_for(config_dir=str(tmp_path), programs="/named").directory == "/named"

@@ -9,23 +9,41 @@
 
 from __future__ import annotations
 
+import os
+import re
 import tempfile
-import types
 import typing as t
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup import point_in_time as _moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import point_in_time
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
     choose_replay,
     find_compatible_binaries,
+    plan_replay,
+    write_snapshot_from_archive,
     write_snapshot_from_repository,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    CHECKSUM_SIZE,
+    Snapshot,
+    SnapshotError,
+    is_intact,
+    list_local_snapshots,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import Chain, Piece
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import time_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
+from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -50,21 +68,6 @@ def test_the_newest_snapshot_is_restored_without_a_log_that_cannot_be_read(tmp_p
     assert "ENOSPC" in restored.problem
 
 
-def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """That of a new cluster needs no snapshot. If nothing archives it any more, it may be days older."""
-    repository: t.Any = Repository()
-    made = Snapshot("", "etcd", "c", "n1", "3.6.16", 3, 2.0, 1)
-    monkeypatch.setattr(repository, "fetch_logs", lambda *_arguments: [tempfile.mkdtemp(dir=tmp_path)])
-    monkeypatch.setattr(
-        _moment, "_plan_replay_from_repository", lambda *_arguments: types.SimpleNamespace(index=4, base=made)
-    )
-    monkeypatch.setattr(_moment, "_write_snapshot", lambda *_arguments: made)
-    restored = write_snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
-    assert (restored.revision, bool(restored.problem)) == (7, True)
-
-
 def test_a_moment_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
     repository: t.Any = Repository()
     with pytest.raises(SnapshotError, match=r"00:00:06 UTC.*ENOSPC"):
@@ -76,7 +79,7 @@ def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.Monke
     former = Chain("m1", "c1", (Piece("", 0, 10.0, 5, 0), Piece("", 1, 20.0, 9)))
     present = Chain("m2", "c2", (Piece("", 0, 30.0, 5, 3), Piece("", 1, 40.0, 9)))
 
-    monkeypatch.setattr(_moment, "read_applied_index", lambda path: 12 if path == "at 50.0" else 6)
+    monkeypatch.setattr(point_in_time, "read_applied_index", lambda path: 12 if path == "at 50.0" else 6)
 
     def chosen(*times: float) -> str | None:
         taken = [Snapshot(f"at {moment}", "etcd", "c2", "n1", "3.6.16", 7, moment, 1) for moment in times]
@@ -131,3 +134,234 @@ def test_the_release_to_install_follows_from_the_image_or_the_default_directory(
     with pytest.raises(Refused, match=r"3\.7\.3.*3\.6\.16") as caught:
         find_compatible_binaries(present, "3.7.3")
     assert caught.value.details["needs"]["release"] == former
+
+
+def test_the_binaries_of_a_newer_release_are_copied_from_its_image(tmp_path: Path, etcd: FakeEtcd) -> None:
+    copied = write_script(tmp_path / "programs/registry.example-etcd-v3.7.3/etcd", "").parent
+    present = Binaries(str(tmp_path / "programs/sha256-1"), image="registry.example/etcd:v3.6.16")
+    assert find_compatible_binaries(present, "3.7.3").directory == str(copied)
+
+
+@pytest.mark.parametrize(("installed", "needed"), [("", "3.7.3"), ("3.6.16", "3.7.3-rc/../../bin")])
+def test_an_unknown_or_invalid_version_selects_no_other_binaries(etcd: FakeEtcd, installed: str, needed: str) -> None:
+    etcd.version = installed
+    assert find_compatible_binaries(etcd.binaries, needed) is etcd.binaries
+
+
+def restore(etcd: FakeEtcd, member: ArchivedMember, moment: float | None, **options: t.Any) -> Snapshot:
+    file = member.backups.parent / "restored.db"
+    return write_snapshot_from_archive(etcd.binaries, str(member.backups), "etcd", str(file), moment, **options)
+
+
+def times_in(snapshot: Snapshot) -> list[int]:
+    """Return the keys in an intact snapshot, which ``put_times`` has written."""
+    assert is_intact(snapshot.path)
+    return sorted(map(int, FakeStore(snapshot.path).keys))
+
+
+@pytest.fixture
+def busy(archived: ArchivedMember) -> ArchivedMember:
+    """Return a member with pieces at 110, 200 and 300, and snapshots at 130 and 230. Its first entries are gone."""
+    archived.put_times(105)
+    archived.archive(110, raft_snapshot=True)
+    archived.put_times(120)
+    archived.save_snapshot(130)
+    archived.put_times(140, 160, 180)
+    archived.archive(200, raft_snapshot=True)
+    archived.put_times(220)
+    archived.save_snapshot(230)
+    archived.put_times(240, 280)
+    archived.archive(300)
+    return archived
+
+
+@pytest.mark.parametrize("moment", [130, 139.9, 140, 200, 230, 279, 300.9, None])
+def test_a_point_in_time_has_exactly_the_writes_up_to_that_time(
+    etcd: FakeEtcd, busy: ArchivedMember, moment: float | None
+) -> None:
+    restored = restore(etcd, busy, moment)
+    expected = [written for written in (105, 120, 140, 160, 180, 220, 240, 280) if written <= (moment or 300)]
+    assert times_in(restored) == expected
+    assert (restored.revision, restored.time) == (len(expected) + 1, moment or 300)
+    assert (restored.cluster, restored.cluster_id, restored.former_ids) == ("etcd", "", ("c1",))
+    assert (restored.proven, bool(restored.problem)) == (False, True)
+
+
+@pytest.mark.parametrize("moment", [109, 129, 301])
+def test_a_time_outside_the_archive_is_refused_with_the_restorable_times(
+    etcd: FakeEtcd, busy: ArchivedMember, moment: float
+) -> None:
+    with pytest.raises(SnapshotError, match=f"{re.escape(time_text(moment))}.*00:02:10 UTC.*00:05:00 UTC"):
+        restore(etcd, busy, moment)
+
+
+@pytest.mark.parametrize("moment", [110, None])
+def test_an_archive_from_the_bootstrap_is_restored_without_a_snapshot(
+    etcd: FakeEtcd, archived: ArchivedMember, moment: float | None
+) -> None:
+    archived.put_times(105)
+    archived.archive(110)
+    restored = restore(etcd, archived, moment)
+    assert (times_in(restored), restored.cluster) == ([105], "etcd")
+    with pytest.raises(SnapshotError):
+        restore(etcd, archived, 109)
+
+
+def test_a_snapshot_keeps_the_cluster_name_of_its_base(etcd: FakeEtcd, busy: ArchivedMember) -> None:
+    busy.save_snapshot(290, cluster="former")
+    assert restore(etcd, busy, 295).cluster == "former"
+
+
+@pytest.mark.parametrize(
+    ("moment", "base_time", "piece_numbers"), [(200, 130, [1]), (229, 130, [1, 2]), (230, 230, [2]), (None, 230, [2])]
+)
+def test_a_replay_starts_at_the_last_snapshot_and_reads_only_the_needed_pieces(
+    busy: ArchivedMember, moment: float | None, base_time: float, piece_numbers: list[int]
+) -> None:
+    planned = plan_replay(str(busy.backups), "etcd", moment, ())
+    assert (planned.base.time, [piece.number for piece in planned.pieces]) == (base_time, piece_numbers)
+
+
+def test_a_damaged_snapshot_is_replaced_with_an_older_base(etcd: FakeEtcd, busy: ArchivedMember) -> None:
+    newest = Path(list_local_snapshots(str(busy.backups))[0].path)
+    newest.write_bytes(newest.read_bytes()[:-CHECKSUM_SIZE] + bytes(CHECKSUM_SIZE))
+    assert plan_replay(str(busy.backups), "etcd", 250, ()).base.time == 130
+    assert times_in(restore(etcd, busy, 250))[-2:] == [220, 240]
+
+
+def test_a_snapshot_with_writes_from_after_its_timestamp_is_only_the_last_resort(
+    etcd: FakeEtcd, busy: ArchivedMember
+) -> None:
+    """The timestamp of a snapshot is from just before etcd saves it."""
+    busy.save_snapshot(279)
+    assert times_in(restore(etcd, busy, 279.5))[-1] == 240
+    for snapshot in list_local_snapshots(str(busy.backups))[1:]:
+        os.unlink(snapshot.path)
+    assert times_in(restore(etcd, busy, 279.5))[-1] == 280
+
+
+def test_a_snapshot_of_another_cluster_is_no_base(busy: ArchivedMember) -> None:
+    other = busy.save_snapshot(290, cluster_id="c2")
+    assert choose_replay([busy.chain], [other], 295) is None
+
+
+@pytest.mark.parametrize("has_quorum", [True, False])
+def test_a_point_in_time_is_verified_if_the_members_answer(
+    etcd: FakeEtcd, busy: ArchivedMember, has_quorum: bool
+) -> None:
+    etcd.store, etcd.has_quorum = busy.store, has_quorum
+    restored = restore(etcd, busy, 250, members=lambda: Cluster(etcd.binaries))
+    assert (restored.proven, bool(restored.problem)) == (has_quorum, not has_quorum)
+
+
+def test_a_point_in_time_that_the_members_contradict_is_an_error(etcd: FakeEtcd, busy: ArchivedMember) -> None:
+    with pytest.raises(SnapshotError, match="u1, u2, u3"):
+        restore(etcd, busy, 250, members=lambda: Cluster(etcd.binaries))
+
+
+def download(etcd: FakeEtcd, directory: Path, moment: float | None) -> Snapshot:
+    """Restore from the repository of the fixture ``restic``, in a new directory below ``directory``."""
+    repository = OwnBackups(WantedCluster(("c1",)), "etcd", ENVIRONMENT)
+    file = os.path.join(tempfile.mkdtemp(dir=directory), "restored.db")
+    return write_snapshot_from_repository(etcd.binaries, repository, "etcd", file, moment)
+
+
+@pytest.fixture
+def uploaded(archived: ArchivedMember, restic: PlainRestic) -> ArchivedMember:
+    """Return a member that has uploaded a snapshot at 130, and its archive from 110 to 200."""
+    archived.archive(110, raft_snapshot=True)
+    archived.put_times(120)
+    archived.upload_snapshot(130)
+    archived.put_times(140, 160)
+    archived.archive(200)
+    archived.upload_archive()
+    return archived
+
+
+@pytest.mark.usefixtures("uploaded")
+@pytest.mark.parametrize(("moment", "expected"), [(150, [120, 140]), (None, [120, 140, 160])])
+def test_a_point_in_time_is_restored_from_a_repository(
+    etcd: FakeEtcd, tmp_path: Path, moment: float | None, expected: list[int]
+) -> None:
+    assert times_in(download(etcd, tmp_path, moment)) == expected
+
+
+@pytest.mark.usefixtures("uploaded")
+def test_a_time_after_the_stored_archives_is_refused_with_the_restorable_times(etcd: FakeEtcd, tmp_path: Path) -> None:
+    with pytest.raises(SnapshotError, match=r"00:04:10 UTC.*00:02:10 UTC.*00:03:20 UTC"):
+        download(etcd, tmp_path, 250)
+    assert not list(tmp_path.glob("tmp*/**/*.gz")), "an archive that does not help frees its space"
+
+
+def test_an_archive_that_ends_at_the_newest_snapshot_is_complete(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember
+) -> None:
+    uploaded.upload_snapshot(190)
+    assert download(etcd, tmp_path, None).time == 200
+
+
+@pytest.mark.parametrize("starts_at_bootstrap", [False, True])
+def test_an_archive_that_ends_before_the_newest_snapshot_does_not_replace_it(
+    etcd: FakeEtcd, tmp_path: Path, archived: ArchivedMember, restic: PlainRestic, starts_at_bootstrap: bool
+) -> None:
+    archived.archive(110, raft_snapshot=not starts_at_bootstrap)
+    archived.upload_snapshot(130)
+    archived.archive(200)
+    archived.upload_archive()
+    archived.put_times(220)
+    archived.upload_snapshot(230)
+    restored = download(etcd, tmp_path, None)
+    assert (times_in(restored), restored.time, bool(restored.problem)) == ([220], 230, True)
+    assert restic.calls.count("restore") == 2, "no older snapshot can help"
+
+
+def test_an_archive_is_restored_with_the_time_of_a_snapshot_that_it_has_not_reached(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember
+) -> None:
+    uploaded.put_times(201)
+    uploaded.upload_snapshot(198)
+    assert times_in(download(etcd, tmp_path, 200)) == [120, 140, 160]
+
+
+@pytest.mark.parametrize("moment", [1005, None])
+def test_after_a_reset_to_an_image_the_base_is_a_snapshot_that_both_timelines_share(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember, restic: PlainRestic, moment: float | None
+) -> None:
+    image = uploaded.clone(tmp_path / "image")
+    for lost in (210, 220, 230, 240, 250):
+        uploaded.put_times(lost)
+        uploaded.upload_snapshot(lost + 1)
+    image.put_times(*range(1000, 1006))
+    image.archive(1010)
+    image.upload_archive()
+    assert times_in(download(etcd, tmp_path, moment)) == [120, 140, 160, *range(1000, 1006)]
+    assert restic.calls.count("restore") == 3, "the other snapshots of the lost timeline are not downloaded"
+
+
+def test_only_snapshots_that_the_archive_reaches_are_downloaded_as_other_bases(
+    etcd: FakeEtcd, tmp_path: Path, archived: ArchivedMember, restic: PlainRestic
+) -> None:
+    archived.upload_snapshot(101)
+    archived.put_times(105)
+    archived.archive(110, raft_snapshot=True)
+    archived.archive(200)
+    archived.upload_archive()
+    for moment in (150, 160):
+        archived.put_times(moment)
+        archived.upload_snapshot(moment)
+    with pytest.raises(SnapshotError):
+        download(etcd, tmp_path, 190)
+    assert restic.calls.count("restore") == 2
+
+
+def test_snapshots_of_earlier_releases_are_tried_as_bases_one_at_a_time(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember, restic: PlainRestic
+) -> None:
+    """The repository does not list their raft indexes."""
+    for moment in (170, 180):
+        uploaded.put_times(moment)
+        uploaded.upload_snapshot(moment)
+    restic.as_released()
+    restored = download(etcd, tmp_path, 190)
+    assert times_in(restored) == [120, 140, 160]
+    assert len(list(Path(restored.path).parent.glob("wal-*/**/snapshot-*"))) == 1

@@ -2,22 +2,40 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The remedies of a recovery from a member's data. ``tests/integration/test_salvage.py`` uses real data."""
+"""A snapshot is recovered from a member's data. ``tests/integration/test_salvage.py`` uses real data."""
 
 from __future__ import annotations
 
 import os
+import shutil
 import time
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import salvage
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal import entry, write
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import PUBLISHED
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged, salvage_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import is_intact
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import (
+    FakeStore,
+    Operation,
+    add_member,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
+    ArchivedMember,
+    wal_header,
+    write_data_dir,
+)
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
+@pytest.mark.usefixtures("clock")
 def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     database = tmp_path / "member" / "snap" / "db"
     database.parent.mkdir(parents=True)
@@ -37,30 +55,117 @@ def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch
     )
 
 
-def test_a_possible_loss_needs_consent() -> None:
-    salvaged = salvage.Salvaged(5, "database", "the WAL is missing")
+def write_member(data_dir: Path, member: ArchivedMember, database: FakeStore | None) -> None:
+    write_data_dir(data_dir, database, [*wal_header("1f", "c1"), *((ENTRY, entry) for entry in member.entries)])
+
+
+def recover(etcd: FakeEtcd, data_dir: Path, wal_dir: str = "", **options: bool) -> tuple[Salvaged, list[str]]:
+    """Return what was recovered, and the keys in the snapshot."""
+    file = data_dir.parent / "snapshot.db"
+    salvaged = salvage_snapshot(etcd.binaries, str(data_dir), wal_dir, str(file), **options)
+    assert is_intact(str(file))
+    return salvaged, list(FakeStore(file).keys)
+
+
+@pytest.fixture
+def data_dir(tmp_path: Path, archived: ArchivedMember) -> Path:
+    """Return a data directory whose database has the key 110, and whose WAL also has the keys 120 and 130."""
+    archived.put_times(110)
+    database = archived.store
+    archived.put_times(120)
+    archived.append(125, add_member(0x2F, "n2"))
+    archived.append(126, Operation(PUBLISHED, {1: 0x2F}))
+    archived.put_times(130)
+    write_member(tmp_path / "data", archived, database)
+    return tmp_path / "data"
+
+
+def test_writes_that_are_only_in_the_wal_are_recovered_without_changing_the_data(
+    etcd: FakeEtcd, data_dir: Path
+) -> None:
+    before = {path: path.read_bytes() for path in data_dir.glob("member/*/*")}
+    assert recover(etcd, data_dir) == (Salvaged(4, "database and WAL", ""), ["110", "120", "130"])
+    assert {path: path.read_bytes() for path in data_dir.glob("member/*/*")} == before
+    assert len(etcd.servers[0].entries) == 3, "the requests for members are left out, and an empty entry is added"
+
+
+def test_a_separate_wal_directory_is_used(etcd: FakeEtcd, data_dir: Path, tmp_path: Path) -> None:
+    (data_dir / "member/wal").rename(tmp_path / "wal")
+    assert recover(etcd, data_dir, str(tmp_path / "wal"))[1] == ["110", "120", "130"]
+
+
+@pytest.mark.parametrize("fault", ["missing", "etcd panics"])
+def test_the_wal_alone_replaces_an_unusable_database(etcd: FakeEtcd, data_dir: Path, fault: str) -> None:
+    if fault == "missing":
+        shutil.rmtree(data_dir / "member/snap")
+    else:
+        etcd.server_failures = 1
+    assert recover(etcd, data_dir) == (Salvaged(4, "WAL", ""), ["110", "120", "130"])
+
+
+def test_each_failed_attempt_is_reported(etcd: FakeEtcd, data_dir: Path) -> None:
+    etcd.server_failures = 2
+    with pytest.raises(DataError, match=r"panic.*panic"):
+        recover(etcd, data_dir)
+
+
+def test_a_full_disk_is_not_taken_for_damage(etcd: FakeEtcd, data_dir: Path, disk: FakeDisk) -> None:
+    disk.free = 400 << 20
+    with pytest.raises(Refused, match="420 MiB"):
+        recover(etcd, data_dir)
+
+
+def test_data_that_cannot_be_copied_is_an_error(
+    etcd: FakeEtcd, data_dir: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(salvage, "copy_files", mock.Mock(side_effect=OSError("EIO")))
+    with pytest.raises(DataError, match="EIO"):
+        recover(etcd, data_dir)
+
+
+@pytest.mark.usefixtures("clock")
+def test_data_that_changes_during_the_copy_is_copied_again(
+    etcd: FakeEtcd, data_dir: Path, archived: ArchivedMember, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    copy_files = salvage.copy_files  # type: ignore[attr-defined]
+
+    def copy_and_change(source: str, target: str) -> None:
+        copy_files(source, target)
+        if source.endswith("snap"):
+            monkeypatch.setattr(salvage, "copy_files", copy_files)
+            archived.put_times(140)
+            shutil.rmtree(data_dir)
+            write_member(data_dir, archived, archived.store)
+            os.utime(data_dir / "member/snap/db", (1, 1))
+
+    monkeypatch.setattr(salvage, "copy_files", copy_and_change)
+    assert recover(etcd, data_dir)[1][-1] == "140"
+
+
+def test_a_possible_loss_needs_consent(etcd: FakeEtcd, data_dir: Path) -> None:
+    shutil.rmtree(data_dir / "member/wal")
+
+    def recover_with_loss() -> None:
+        salvaged, keys = recover(etcd, data_dir, allow_data_loss=True)
+        assert (salvaged.source, keys) == ("database", ["110"])
+        assert f"{data_dir}/member/wal" in salvaged.loss
+
     tried(
         "module_utils/_backup/salvage.py",
         "To restore that revision, add -e etcd_allow_data_loss=true.",
-        lambda: salvage.verify_consent(salvaged, allow_data_loss=False),
-        lambda: salvage.verify_consent(salvaged, allow_data_loss=True),
+        lambda: recover(etcd, data_dir),
+        recover_with_loss,
     )
 
 
-def test_another_member_is_used_if_nothing_is_left(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(salvage, "_replay", lambda *_arguments: 1)
-    monkeypatch.setattr(salvage, "pack_snapshot", lambda *_arguments: None)
-    for name in ("empty", "other"):
-        (tmp_path / name / "member/wal").mkdir(parents=True)
-    write(str(tmp_path / "other/member/wal"), [[entry(2, 1)]])
-
-    def recover(name: str) -> salvage.Salvaged:
-        return salvage.salvage_snapshot(Binaries("/nowhere"), str(tmp_path / name), "", str(tmp_path / "snapshot.db"))
-
+def test_another_member_is_used_if_nothing_is_left(etcd: FakeEtcd, data_dir: Path, tmp_path: Path) -> None:
+    (tmp_path / "empty/member/wal").mkdir(parents=True)
+    with pytest.raises(DataError, match=f"{tmp_path}/empty/member/snap/db"):
+        recover(etcd, tmp_path / "empty")
     tried(
         "module_utils/_backup/salvage.py",
         "If another member still has data, rename this directory and run again. Otherwise, restore a backup: run "
         "quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true.",
-        lambda: recover("empty"),
-        lambda: recover("other"),
+        lambda: recover(etcd, tmp_path / "empty"),
+        lambda: recover(etcd, data_dir),
     )

@@ -7,17 +7,23 @@ from __future__ import annotations
 import dataclasses
 import json
 import os
+import stat
 import sys
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.repository_check import find_repository_problem
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule, write_snapshot_metrics
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import (
+    Schedule,
+    update_certificate_metrics,
+    write_snapshot_metrics,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_gauges, write_metrics
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import (
     DEFAULT_PYTHON,
     VERSION,
@@ -359,3 +365,126 @@ def test_units_that_are_ordered_after_a_pending_job_are_not_awaited(tmp_path: Pa
     assert systemd.calls.count("restart") == 2
     schedule.flush_wal_archive()
     assert systemd.calls[-2:] == ["stop", "start"]
+
+
+ARCHIVED = {**FILES, "log_service": UNIT}
+
+
+@pytest.fixture
+def systemd(tmp_path: Path) -> Systemd:
+    return Systemd(tmp_path)
+
+
+@pytest.fixture
+def installed(tmp_path: Path, systemd: Systemd) -> Schedule:
+    """Return an installed schedule with an archiver, which writes its metrics to ``tmp_path``."""
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    schedule.write({**ARCHIVED, "config": json.dumps({"cluster": "a", "metrics": str(tmp_path)})}, check_mode=False)
+    systemd.calls.clear()
+    return schedule
+
+
+def test_a_removal_disables_both_units_except_in_check_mode(
+    installed: Schedule, systemd: Systemd, tmp_path: Path
+) -> None:
+    assert installed.remove(check_mode=True)
+    assert (installed.exists, systemd.calls) == (True, [])
+    installed.remove()
+    assert not list(tmp_path.glob("etc/systemd/system/*.wants/*"))
+
+
+def test_a_timer_without_its_configuration_is_no_schedule(installed: Schedule) -> None:
+    os.unlink(installed.config_path)
+    assert not installed.exists
+
+
+def test_check_mode_changes_nothing(installed: Schedule, systemd: Systemd) -> None:
+    before = installed.digest()
+    assert installed.write(FILES, check_mode=True)
+    assert (installed.digest(), systemd.calls) == (before, [])
+
+
+def test_only_root_can_read_the_secrets_and_no_diff_shows_them(installed: Schedule, tmp_path: Path) -> None:
+    installed.write({**FILES, "environment": "RESTIC_PASSWORD=sesame"}, check_mode=False)
+    assert [stat.S_IMODE((tmp_path / name).stat().st_mode) for name in ("backup.env", "backup.json")] == [0o600, 0o644]
+    assert installed.read_diff_text() == f"{UNIT}c"
+
+
+def test_an_archiver_that_was_disabled_is_enabled_again(installed: Schedule, tmp_path: Path) -> None:
+    (tmp_path / "etc/systemd/system/multi-user.target.wants/etcd-backup-log.service").unlink()
+    assert installed.digest() == ""
+
+
+@pytest.mark.parametrize(("output", "is_running"), [("active\nactivating\n", True), ("", False)])
+def test_an_archiver_that_systemd_restarts_counts_as_running(
+    installed: Schedule, tmp_path: Path, output: str, is_running: bool
+) -> None:
+    schedule = Schedule("etcd", str(tmp_path), mock.Mock(return_value=(0, output, "")), root=str(tmp_path))
+    assert bool(schedule.digest()) == is_running
+
+
+@pytest.mark.parametrize(("code", "has_failed"), [(0, True), (1, False)])
+def test_systemd_knows_whether_the_last_snapshot_has_failed(code: int, has_failed: bool) -> None:
+    assert Schedule("etcd", "/nowhere", mock.Mock(return_value=(code, "", ""))).has_failed() == has_failed
+
+
+@pytest.mark.parametrize("answer", [(1, "", "bad-unit"), (1, "bad-unit", "")], ids=["stderr", "stdout"])
+def test_a_failure_of_systemctl_has_its_reason(
+    installed: Schedule, tmp_path: Path, answer: tuple[int, str, str]
+) -> None:
+    with pytest.raises(ServiceError, match="bad-unit"):
+        Schedule("etcd", str(tmp_path), mock.Mock(return_value=answer), root=str(tmp_path)).remove()
+
+
+def test_only_an_installed_archiver_is_flushed(installed: Schedule, systemd: Systemd) -> None:
+    installed.flush_wal_archive()
+    assert systemd.calls == ["try-restart"]
+    installed.write(FILES, check_mode=False)
+    systemd.calls.clear()
+    installed.flush_wal_archive()
+    assert systemd.calls == []
+
+
+@pytest.mark.parametrize("check_mode", [True, False])
+def test_a_backup_directory_that_others_can_write_is_secured(
+    installed: Schedule, tmp_path: Path, check_mode: bool
+) -> None:
+    backups = tmp_path / "backups"
+    files = {**FILES, "config": json.dumps({"directory": str(backups)})}
+    installed.write(files, check_mode=False)
+    backups.mkdir()
+    assert installed.write(files, check_mode=check_mode) == []
+    backups.chmod(0o777)
+    (action,) = installed.write(files, check_mode=check_mode)
+    assert (str(backups) in action, bool(backups.stat().st_mode & stat.S_IWOTH)) == (True, check_mode)
+
+
+def test_certificate_metrics_are_updated_if_the_instance_has_a_timer(installed: Schedule, tmp_path: Path) -> None:
+    write_gauges({"cluster": "a", "metrics": str(tmp_path)}, "certificate", {"expiration_timestamp_seconds": 5})
+    update_certificate_metrics(str(tmp_path / "other instance"))
+    assert list(tmp_path.glob("*.prom"))
+    update_certificate_metrics(str(tmp_path))
+    assert not list(tmp_path.glob("*.prom")), "the instance has no certificates any more"
+
+
+@pytest.mark.parametrize("damage", ["missing link", "other target", "killed before the rename", "writable directory"])
+def test_the_link_to_the_host_tool_is_repaired(tmp_path: Path, systemd: Systemd, damage: str) -> None:
+    config_dir = tmp_path / "etcd"
+    config_dir.mkdir()
+    tool, link = host_tool(tmp_path / "releases"), config_dir / "backup.pyz"
+    schedule = Schedule("etcd", str(config_dir), systemd, root=str(tmp_path), tool=tool)
+    schedule.write(FILES, check_mode=False)
+    if damage == "writable directory":
+        config_dir.chmod(0o777)
+    else:
+        link.rename(config_dir / (".backup.pyz.new" if damage == "killed before the rename" else "moved"))
+    if damage == "other target":
+        link.symlink_to("moved")
+    assert schedule.digest() == ""
+    schedule.write(FILES, check_mode=False)
+    assert schedule.digest()
+    assert os.readlink(link) == tool.path
+
+
+def test_no_repository_is_tested_for_a_schedule_that_is_removed(installed: Schedule) -> None:
+    assert find_repository_problem(installed, {}, check_mode=False) == ""

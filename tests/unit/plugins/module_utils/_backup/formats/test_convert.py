@@ -13,20 +13,26 @@ import gzip
 import io
 import lzma
 import os
+import re
 import shutil
+import stat
 import tarfile
 import types
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats import convert as conversion
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats import streams
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.convert import convert, open_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.recognize import needs_conversion
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.streams import UNPACK_IT
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DamagedBackup, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, encode_message
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
     PAGE_BYTES,
     WAL_FILE,
@@ -35,6 +41,13 @@ from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
     tar_of,
     with_checksum,
     zip_of,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
+    WalRecord,
+    wal_header,
+    write_data_dir,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -322,3 +335,92 @@ def test_a_snapshot_is_read_in_place_and_other_backups_leave_no_copy(
             assert opened.read_index_and_revision() == (5, 2)
             assert bool(os.listdir(temporary)) == bool(note) == is_copied
         assert not os.listdir(temporary)
+
+
+@pytest.mark.parametrize(
+    ("backup", "mentioned"),
+    [
+        pytest.param(gzip.compress(SNAPSHOT), "^$", id="a compressed snapshot"),
+        pytest.param(tar_of({"monday.db": SNAPSHOT}), "monday.db", id="a snapshot in an archive"),
+        pytest.param(DATABASE, "checksum", id="a database"),
+    ],
+)
+def test_the_note_says_what_a_snapshot_was_made_from(tmp_path: Path, backup: bytes, mentioned: str) -> None:
+    (tmp_path / "backup").write_bytes(backup)
+    assert re.search(mentioned, convert(str(tmp_path / "backup"), str(tmp_path / "snapshot.db")))
+
+
+V2_PUT = (ENTRY, encode_message({2: 2, 3: 1, 4: encode_message({1: 7, 2: b"PUT", 3: b"/1/color", 4: b"red"})}))
+
+
+@pytest.mark.parametrize(
+    ("loss", "records", "mentioned"), [("", [], set()), ("damage", [], {"damage"}), ("", [V2_PUT], {"v2"})]
+)
+def test_the_note_says_what_a_data_directory_loses(
+    tmp_path: Path,
+    etcd: FakeEtcd,
+    monkeypatch: pytest.MonkeyPatch,
+    loss: str,
+    records: list[WalRecord],
+    mentioned: set[str],
+) -> None:
+    write_data_dir(tmp_path / "data", FakeStore(), [*wal_header("1f", "c1"), *records])
+    monkeypatch.setattr(conversion, "salvage_snapshot", mock.Mock(return_value=Salvaged(1, "WAL", loss)))
+    note = convert(str(tmp_path / "data"), str(tmp_path / "snapshot.db"), lambda: etcd.binaries)
+    assert set(re.findall("damage|v2", note)) == mentioned
+
+
+def test_a_disk_that_fills_up_during_the_replay_does_not_drop_the_wal(
+    converted: Convert, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(conversion, "salvage_snapshot", mock.Mock(side_effect=Refused("full")))
+    with pytest.raises(Refused):
+        converted(DATA, "3.6.16")
+
+
+@pytest.mark.usefixtures("replay")
+def test_the_database_is_used_if_an_unknown_version_cannot_replay_the_wal(converted: Convert) -> None:
+    assert converted(DATA, "unknown") == SNAPSHOT
+
+
+def test_an_xz_file_is_left_to_the_user_if_python_lacks_lzma(
+    converted: Convert, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(streams, "_XZ_ERRORS", ())
+    with pytest.raises(SnapshotError, match="lzma"):
+        converted(xz(SNAPSHOT))
+
+
+def test_only_the_owner_can_read_a_converted_snapshot(tmp_path: Path) -> None:
+    (tmp_path / "backup").write_bytes(gzip.compress(SNAPSHOT))
+    convert(str(tmp_path / "backup"), str(tmp_path / "snapshot.db"))
+    assert stat.S_IMODE((tmp_path / "snapshot.db").stat().st_mode) == 0o600
+
+
+def test_several_backups_are_noticed_before_the_rest_of_an_archive_is_unpacked(converted: Convert) -> None:
+    truncated = tar_of({"monday.db": SNAPSHOT, "tuesday.db": SNAPSHOT, "wednesday.db": SNAPSHOT})[:9000]
+    with pytest.raises(SnapshotError, match=r"monday\.db.*tuesday\.db"):
+        converted(truncated)
+
+
+def test_several_directories_that_were_moved_aside_are_left_to_the_user(converted: Convert) -> None:
+    with pytest.raises(SnapshotError, match=r"aside-1.*aside-2"):
+        converted(tar_of({**below("etcd.aside-1", DATA), **below("etcd.aside-2", DATA)}))
+
+
+@pytest.mark.parametrize("name", ["backups/tmp-etcd.db", "snap/monday.db"])
+def test_only_temporary_files_in_the_directory_snap_are_skipped(converted: Convert, name: str) -> None:
+    assert converted(tar_of({name: SNAPSHOT})) == SNAPSHOT
+
+
+def test_a_snapshot_counts_as_a_backup_even_if_its_name_looks_like_former_data(converted: Convert) -> None:
+    with pytest.raises(SnapshotError, match="aside"):
+        converted(tar_of({"etcd.aside-restored.db": SNAPSHOT, **DATA}))
+
+
+def test_a_separate_wal_directory_is_no_second_backup(converted: Convert) -> None:
+    assert converted(tar_of({"etcd.db": SNAPSHOT, f"fast/wal/{WAL_FILE}": b"entries"})) == SNAPSHOT
+
+
+def test_the_last_entry_with_a_name_counts(converted: Convert) -> None:
+    assert converted(tar_of({"member/snap/db": OTHER, "./member/snap/db": DATABASE})) == SNAPSHOT

@@ -11,13 +11,18 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import group_into_writes, match_writes
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history import join
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import (
+    group_into_writes,
+    match_writes,
+    previous_revisions,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import (
     Request,
     decode_request,
     describe_request,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import KeyRevision, revisions
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     decode_fields,
     encode_message,
@@ -153,3 +158,65 @@ def test_the_real_user_is_always_among_the_possible_users() -> None:
         uncertain += sum(len(set(possible)) > 1 for possible in found)
         total += len(truth)
     assert uncertain < total / 20
+
+
+def key_change(key: bytes, revision: int = 2) -> KeyRevision:
+    return KeyRevision(key, revision, 0, deleted=True, version=0, lease=0, position=0, size=0, stored=0)
+
+
+def test_a_large_write_keeps_its_first_changes_and_counts_the_wanted_keys() -> None:
+    changes = [key_change(b"/other"), *(key_change(b"/pods/%04d" % number) for number in range(1500))]
+    (write,) = group_into_writes(changes, (b"/pods/",))
+    assert (len(write.changes), write.own, write.total, write.prefix) == (1000, changes[1:101], 1500, b"/pods/")
+
+
+def test_the_previous_revision_of_a_key_is_found_however_old_it_is(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(join, "_RECENT_REVISIONS", 1)
+    database = StoredKeys()
+    for key in (b"/old", b"/old", *[b"/busy"] * 30, b"/old", b"/new"):
+        database.put(key, b"")
+    changes = list(revisions(database))
+    assert previous_revisions(database, changes[-3:]) == {changes[-3]: changes[-4], changes[-2]: changes[1]}
+
+
+def test_writes_without_a_matching_request_have_no_user() -> None:
+    database = StoredKeys()
+    for key in (b"/a", b"/b", b"/c"):
+        database.put(key, b"")
+    assert users(database, asked(("ann", PUT, put(b"/a", b"")), ("bob", PUT, put(b"/x", b"")))) == [["ann"], [], []]
+
+
+def test_a_revocation_does_not_match_the_deletion_of_a_key_that_has_left_its_lease() -> None:
+    database = StoredKeys()
+    database.put(b"/a", b"", lease=7)
+    database.put(b"/a", b"")
+    database.delete(b"/a")
+    requests = asked(
+        ("ann", PUT, put(b"/a", b"", lease=7)),
+        ("ann", PUT, put(b"/a", b"")),
+        ("bob", REVOKE, encode_message({1: 7})),
+        ("eve", DELETE, encode_message({1: b"/a"})),
+    )
+    assert users(database, requests)[-1] == ["eve"]
+
+
+def test_a_revocation_matches_a_key_whose_put_is_still_ambiguous() -> None:
+    database = StoredKeys()
+    database.put(b"/a", b"", lease=7)
+    database.delete(b"/a")
+    maybe_put = encode_message({SUCCESS: encode_message({2: put(b"/a", b"", lease=7)})})
+    requests = asked(("ann", TXN, maybe_put), ("bob", REVOKE, encode_message({1: 7})))
+    assert users(database, requests) == [["ann"], ["bob"]]
+
+
+def test_memory_stays_bounded_if_every_request_is_ambiguous() -> None:
+    database = StoredKeys()
+    for _write in range(40):
+        database.put(b"/a", b"")
+    maybe_put = encode_message({SUCCESS: encode_message({2: put(b"/a", b"")})})
+    requests = iter(asked(*[("ann", TXN, maybe_put)] * 40))
+    _write_made, makers = next(
+        match_writes(requests, group_into_writes(revisions(database), (b"",)), {}, database.read)
+    )
+    assert makers[0].entry == 1
+    assert len(list(requests)) > 20, "the first write is yielded before the other requests are read"

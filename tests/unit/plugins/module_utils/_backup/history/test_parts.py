@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts 
     find_entry_time,
     measure_coverage,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import CHECKSUM_SIZE
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Content,
     Piece,
@@ -25,6 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import ClusterBackups
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 
 
 @pytest.fixture
@@ -85,3 +87,72 @@ def test_coverage_has_the_covered_seconds_and_the_reached_position(kept: Cluster
         "before": [0, 0, 0],
         "reached": [0, 0, 0],
     }
+
+
+def test_parts_of_two_archives_are_joined_and_a_second_between_them_is_a_gap(tmp_path: Path) -> None:
+    first, second = ArchivedMember(tmp_path), ArchivedMember(tmp_path, "2f")
+    first.archive(110)
+    first.archive(200)
+    second.archive(201, raft_snapshot=True)
+    base = second.save_snapshot(201)
+    second.archive(300)
+    chains = [second.chain, first.chain]
+
+    def choose(since: float, until: float) -> tuple[list[str], list[tuple[float, float]]]:
+        parts, gaps = choose_parts(chains, [base], since, until)
+        return [part.replay.base.path for part in parts], gaps
+
+    assert choose(150, 250) == (["", base.path], [(200, 201)])
+    assert choose(150, 200) == ([""], [])
+    assert choose(150, 201) == ([""], [(200, 201)])
+    assert choose(200, 250) == ([base.path], [(200, 201)])
+
+
+@pytest.mark.parametrize(("until", "last_index"), [(190, 2), (200, 2), (201, 3)])
+def test_a_part_ends_with_the_piece_that_has_the_wanted_time(
+    archived: ArchivedMember, until: float, last_index: int
+) -> None:
+    archived.archive(110)
+    for moment in (195, 295, 395):
+        archived.put_times(moment)
+        archived.archive(moment + 5)
+    (part,), _gaps = choose_parts([archived.chain], (), 150, until)
+    assert part.replay.index == last_index
+
+
+def test_an_archive_whose_snapshot_is_damaged_is_a_gap(archived: ArchivedMember) -> None:
+    archived.archive(110, raft_snapshot=True)
+    base = archived.save_snapshot(120)
+    archived.archive(200)
+    Path(base.path).write_bytes(archived.store.encode() + bytes(CHECKSUM_SIZE))
+    assert choose_parts([archived.chain], [base], 130, 200) == ([], [(130, 200)])
+
+
+@pytest.mark.parametrize("snapshot_time", [115, 140], ids=["before the period", "in the period"])
+def test_a_part_starts_at_a_snapshot_around_a_period_without_exact_times(
+    archived: ArchivedMember, snapshot_time: float
+) -> None:
+    archived.archive(110, raft_snapshot=True)
+    bases = [archived.save_snapshot(snapshot_time)]
+    archived.archive(120)
+    archived.put_times(121)
+    bases.append(archived.save_snapshot(145))
+    archived.archive(200, timed_from=160)
+    (part,), _gaps = choose_parts([archived.chain], bases, 150, 200)
+    assert part.replay.base.time == (115 if snapshot_time == 115 else 145)
+
+
+def test_the_first_entry_after_an_interruption_has_an_exact_time(archived: ArchivedMember) -> None:
+    archived.archive(110)
+    archived.put_times(150)
+    archived.archive(200, timed_from=150)
+    assert find_entry_time([archived.chain], "c1-2") == 150
+
+
+def test_the_position_before_a_restore_is_not_compared_with_later_positions(tmp_path: Path) -> None:
+    former, restored = ArchivedMember(tmp_path), ArchivedMember(tmp_path, "2f", "c2")
+    former.put_times(105, 106)
+    former.archive(110)
+    restored.archive(200)
+    coverage = measure_coverage(ClusterBackups((former.chain, restored.chain), ()), 100, 205)
+    assert (coverage["cluster_id"], coverage["before"], coverage["reached"]) == ("c2", [2, 0, 0], [2, 2, 1])

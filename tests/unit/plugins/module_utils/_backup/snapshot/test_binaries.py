@@ -4,9 +4,15 @@
 
 from __future__ import annotations
 
+import contextlib
+import errno
+import json
 import os
+import stat
+import subprocess
 import time
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -16,8 +22,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
     failure_reason,
     find_executable,
     instance_binaries,
+    scheduled_binaries,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DAMAGED, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 
@@ -109,6 +116,8 @@ def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
             "panic: page 7 freed.",
         ),
         ('{"level":"fatal","msg":"discovery failed","error":"no data"}', "no data."),
+        ('{"level":"fatal","msg":"no space"}', "no space."),
+        ('{"level":"fatal"}', '{"level":"fatal"}.'),
         ("", "exit code 2."),
     ],
 )
@@ -182,3 +191,160 @@ def test_a_container_that_cannot_be_created_is_not_a_missing_image(
     (instance / "docker").write_text(working)
     (instance / "docker").chmod(0o755)
     assert Path(instance_binaries(str(instance)).path("etcd")).is_file(), "the other engine is still tried"
+
+
+def test_the_complete_error_for_a_failed_snapshot(tmp_path: Path) -> None:
+    write_script(tmp_path / "etcdctl", "echo 'Error: connection refused' >&2; exit 1")
+    for endpoint, named in (("", "http://127.0.0.1:2379"), ("http://n2", "http://n2")):
+        with pytest.raises(SnapshotError) as raised:
+            Binaries(str(tmp_path)).save("snapshot.db", endpoint)
+        assert str(raised.value) == f"{named} returned no snapshot: connection refused."
+
+
+def test_etcdctl_gets_one_endpoint_and_no_inherited_settings(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("ETCDCTL_USER", "inherited")
+    write_script(tmp_path / "etcdctl", """echo "[\\"$ETCDCTL_ENDPOINTS\\", \\"$ETCDCTL_USER\\"]\"""")
+    programs = Binaries(str(tmp_path), {"ETCDCTL_ENDPOINTS": "http://n1,http://n2"})
+    assert programs.run_etcdctl("get") == ["http://n1", ""]
+    assert programs.run_etcdctl("get", endpoint="http://n3") == ["http://n3", ""]
+
+
+@pytest.mark.parametrize(
+    "error", [FileNotFoundError(errno.ENOENT, "ENOENT"), subprocess.TimeoutExpired("etcdctl", 300)]
+)
+def test_a_binary_that_is_missing_or_stalls_is_named(monkeypatch: pytest.MonkeyPatch, error: Exception) -> None:
+    monkeypatch.setattr(binaries, "run_until_stalled", mock.Mock(side_effect=error))
+    with pytest.raises(SnapshotError, match=r"etcdctl.*(ENOENT|300 s)"):
+        Binaries("/nowhere").run_etcdctl("get")
+
+
+@pytest.mark.parametrize(
+    ("stderr", "expected"),
+    [
+        ("Error: snapshot missing hash but --skip-hash-check=false", "quorum.etcd.restore"),
+        ("Error: expected sha256 [1], got [2]", DAMAGED.format("etcd.db")),
+        ("Error: ENOSPC", "ENOSPC"),
+    ],
+    ids=["another format", "damaged", "other reason"],
+)
+def test_a_failed_restore_is_explained_and_not_repeated(tmp_path: Path, stderr: str, expected: str) -> None:
+    programs, run = unprivileged_binaries(), mock.Mock(side_effect=[(1, "", stderr)])
+    with mock.patch.object(programs, "_run_unprivileged", run), pytest.raises(SnapshotError, match=expected):
+        programs.restore("etcd.db", str(tmp_path / "data"))
+    assert os.listdir(tmp_path) == []
+
+
+def unprivileged_binaries() -> Binaries:
+    programs = Binaries("/nowhere")
+    programs.owner = None
+    return programs
+
+
+def test_etcd_3_4_restores_with_etcdctl_and_without_a_revision_bump(tmp_path: Path) -> None:
+    write_script(
+        tmp_path / "etcdctl",
+        """case "$*" in *--bump-revision*|*--mark-compacted*) echo 'unknown flag: --bump-revision' >&2; exit 1; esac
+        mkdir "$5" && echo "$6" >"$5/options" && echo 'no sha256, missing hash' >&2""",
+    )
+    programs = unprivileged_binaries()
+    programs.directory = str(tmp_path)
+    programs.restore("etcd.db", str(tmp_path / "data"), "--bump-revision=9", "--mark-compacted", "--name=n1")
+    assert (tmp_path / "data/options").read_text() == "--name=n1\n"
+
+
+def test_a_snapshot_that_cannot_be_read_is_not_restored(tmp_path: Path) -> None:
+    with pytest.raises(SnapshotError, match=r"missing\.db"):
+        Binaries("/nowhere", owner=(4711, 4711)).restore(str(tmp_path / "missing.db"), str(tmp_path / "data"))
+
+
+def test_scheduled_backups_use_the_configured_binaries_and_the_login_of_the_unit(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("ETCDCTL_USER", "root")
+    monkeypatch.delenv("ETCDCTL_PASSWORD", raising=False)
+    config = {"programs": "/usr/bin", "connection": {"ETCDCTL_ENDPOINTS": "http://n1"}, "data_dir": ""}
+    programs = scheduled_binaries("/nowhere/backup.json", config)
+    assert (programs.directory, programs.connection) == (
+        "/usr/bin",
+        {"ETCDCTL_ENDPOINTS": "http://n1", "ETCDCTL_USER": "root"},
+    )
+
+
+class FakePodman:
+    """Has an image with ``files``, whose ``PATH`` is ``/first:/second``. ``containers`` are the existing containers."""
+
+    def __init__(self) -> None:
+        self.files = {"/first/etcd", "/second/etcd", "/second/etcdctl"}
+        self.containers: list[str] = []
+
+    def __call__(self, _name: str, command: str, *words: str) -> tuple[int, str, str]:
+        if command == "image":
+            return 0, json.dumps(["HOME=/root", "PATH=/first:/second"]), ""
+        if command == "create":
+            self.containers.append("c1")
+        elif command == "rm":
+            self.containers.remove(words[0])
+        elif (source := words[0].partition(":")[2]) in self.files:
+            Path(words[1], os.path.basename(source)).write_text(source)
+            if os.geteuid() == 0:
+                os.chown(Path(words[1], os.path.basename(source)), 4711, 4711)
+        else:
+            return 125, "", "no such file"
+        return 0, "c1", ""
+
+
+@pytest.fixture
+def podman(instance: Path, monkeypatch: pytest.MonkeyPatch) -> FakePodman:
+    fake = FakePodman()
+    monkeypatch.setattr(binaries, "_run_engine", fake)
+    return fake
+
+
+def test_binaries_are_copied_from_the_path_of_their_image_for_all_users(instance: Path, podman: FakePodman) -> None:
+    directory = Path(instance_binaries(str(instance)).directory)
+    assert {path.read_text() for path in directory.iterdir()} == {"/first/etcd", "/second/etcdctl"}
+    statuses = [path.stat() for path in (directory, *directory.iterdir())]
+    assert {(status.st_uid, stat.S_IMODE(status.st_mode)) for status in statuses} == {(os.geteuid(), 0o755)}
+    assert podman.containers == []
+
+
+def test_an_image_needs_etcd_and_etcdctl(instance: Path, podman: FakePodman) -> None:
+    podman.files.remove("/second/etcdctl")
+    with pytest.raises(SnapshotError, match="sha256:new"):
+        instance_binaries(str(instance))
+    assert (os.listdir(instance / "programs"), podman.containers) == ([], [])
+
+
+@pytest.mark.usefixtures("podman")
+@pytest.mark.parametrize("error_number", [errno.ENOSPC, errno.ENOTEMPTY], ids=["full disk", "incomplete other copy"])
+def test_binaries_that_cannot_be_published_are_an_error(
+    instance: Path, monkeypatch: pytest.MonkeyPatch, error_number: int
+) -> None:
+    def fail(_temporary: str, directory: str) -> None:
+        if error_number == errno.ENOTEMPTY:
+            os.mkdir(directory)
+            Path(directory, "etcd").touch()
+        raise OSError(error_number, "failure")
+
+    monkeypatch.setattr(binaries, "move_atomically", fail)
+    with pytest.raises(OSError, match="failure"):
+        instance_binaries(str(instance))
+
+
+@pytest.mark.parametrize("copied", ["binary", "", None], ids=["complete", "empty file", "nothing"])
+def test_a_sandboxed_unit_lets_systemd_copy_the_binaries(
+    instance: Path, monkeypatch: pytest.MonkeyPatch, copied: str | None
+) -> None:
+    directory = instance / "programs/sha256-new"
+
+    def run(command: list[str], **_options: object) -> mock.Mock:
+        assert (command[0], *command[-2:]) == ("systemd-run", "copy-binaries", str(instance))
+        if copied is not None:
+            directory.mkdir(parents=True)
+            (directory / "etcd").write_text(copied)
+        return mock.Mock(stderr="unit failed")
+
+    monkeypatch.setenv("QUORUM_SANDBOXED", "1")
+    monkeypatch.setattr(subprocess, "run", run)
+    with contextlib.nullcontext() if copied else pytest.raises(SnapshotError, match="unit failed"):
+        assert instance_binaries(str(instance)).directory == str(directory)

@@ -7,6 +7,9 @@ from __future__ import annotations
 import dataclasses
 import json
 import re
+import shutil
+import stat
+import tempfile
 import typing as t
 from pathlib import Path
 
@@ -15,13 +18,18 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import LOCK, lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     DamagedBackup,
+    SnapshotError,
     list_local_snapshots,
+    minimum_to_keep,
     move_snapshot_into,
+    pack_snapshot,
     prune,
     safe_file_name,
     verify,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import write_data_dir
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
 
@@ -157,3 +165,60 @@ def test_the_newest_proven_state_stays_if_a_clock_was_ahead(tmp_path: Path) -> N
     furthest = write(tmp_path, 3 * DAY, revision=9)
     taken = write(tmp_path, 20 * DAY, revision=10, proven=False)
     assert furthest.path not in prune(str(tmp_path), taken, DAY, 20 * DAY)
+
+
+def test_a_snapshot_that_cannot_be_read_is_not_called_damaged(tmp_path: Path) -> None:
+    with pytest.raises(SnapshotError) as raised:
+        verify(str(tmp_path / "missing.db"))
+    assert not isinstance(raised.value, DamagedBackup)
+
+
+def test_a_snapshot_is_kept_for_exactly_the_retention_time(tmp_path: Path) -> None:
+    oldest, _kept, _second, newest = (write(tmp_path, moment) for moment in (99, 100, 150, 200))
+    assert prune(str(tmp_path), newest, 100, 200) == [oldest.path]
+
+
+@pytest.mark.parametrize(
+    ("times", "now", "kept"),
+    [
+        ((130, 30, 20, 10), 130, 1),
+        ((131, 30, 20, 10), 131, 3),
+        ((131, 30, 20, 10), 231, 3),
+        ((131, 30, 20, 10), 232, 1),
+    ],
+)
+def test_a_gap_beyond_the_retention_time_protects_snapshots_for_that_time(
+    times: tuple[float, ...], now: float, kept: int
+) -> None:
+    assert minimum_to_keep(times, 100, now, 1) == kept
+
+
+def test_hidden_files_and_other_json_files_are_no_snapshots(tmp_path: Path) -> None:
+    path = Path(write(tmp_path, 1).path)
+    for name in (".hidden.db", "etcd.tar"):
+        shutil.copy(path, tmp_path / name)
+        shutil.copy(f"{path}.json", tmp_path / f"{name}.json")
+    assert [snapshot.path for snapshot in list_local_snapshots(str(tmp_path))] == [str(path)]
+
+
+@pytest.mark.parametrize("branches", [(), (str(Branch("c1", "c0", REPLACEMENT, 1)),)])
+def test_a_stored_snapshot_is_private_and_only_lists_branches_if_it_has_any(
+    tmp_path: Path, branches: tuple[str, ...]
+) -> None:
+    """Earlier releases ignore a description with an unknown field."""
+    taken = write(Path(tempfile.mkdtemp(dir=tmp_path)), 5, branches=branches)
+    path = tmp_path / "etcd-5.db"
+    assert move_snapshot_into(taken, str(tmp_path)).path == str(path)
+    assert stat.S_IMODE(path.stat().st_mode) == 0o600
+    assert ("branches" in json.loads(Path(f"{path}.json").read_text())) == bool(branches)
+
+
+def test_a_point_in_time_has_the_id_of_its_cluster_in_its_name(tmp_path: Path) -> None:
+    taken = write(Path(tempfile.mkdtemp(dir=tmp_path)), 5, cluster_id="", former_ids=["c1"])
+    assert move_snapshot_into(taken, str(tmp_path)).path == str(tmp_path / "etcd-5-c1.db")
+
+
+def test_a_packed_snapshot_is_private(tmp_path: Path) -> None:
+    write_data_dir(tmp_path, FakeStore(), [])
+    pack_snapshot(str(tmp_path), str(tmp_path / "etcd.db"))
+    assert stat.S_IMODE((tmp_path / "etcd.db").stat().st_mode) == 0o600

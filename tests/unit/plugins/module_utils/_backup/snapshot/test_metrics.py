@@ -4,10 +4,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime as dt
+import errno
 import json
 import os
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -19,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metri
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import main
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.owner_files import UnsafePathError
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
     generate_ca,
     not_after,
@@ -112,3 +116,28 @@ def test_a_power_cut_leaves_the_old_metrics_or_the_new(tmp_path: Path, monkeypat
     monkeypatch.setattr(os, "replace", lambda _new, name, **_directories: events.append((tmp_path / name).exists()))
     write_gauges(config, "backup", {"revision": 2})
     assert events[:2] == [True, True], "the content is synced, and then replaces a file that still exists"
+
+
+@pytest.mark.parametrize(
+    ("error", "is_raised"),
+    [
+        (IsADirectoryError(errno.EISDIR, "failure"), False),
+        (UnsafePathError("metrics", "failure"), False),
+        (OSError(errno.ENOSPC, "failure"), True),
+    ],
+)
+def test_files_of_the_exporters_user_do_not_stop_backups(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], error: OSError, is_raised: bool
+) -> None:
+    monkeypatch.setattr(f"{write_gauges.__module__}.replace_entry", mock.Mock(side_effect=error))
+    with pytest.raises(OSError, match="failure") if is_raised else contextlib.nullcontext():
+        write_gauges({"cluster": "etcd", "metrics": str(tmp_path)}, "backup", {"revision": 1})
+    assert ("failure" in capsys.readouterr().err) != is_raised
+
+
+def test_only_metrics_files_of_the_named_subjects_are_removed(tmp_path: Path) -> None:
+    kept = {"etcd_backup_old.txt", "etcd_certificate_old.prom", "node.prom"}
+    for name in (*kept, "etcd_backup_old.prom"):
+        (tmp_path / name).write_text('metric{cluster="etcd"} 1\nmetric{cluster_id=""} 1\n')
+    remove_metrics({"cluster": "etcd", "metrics": str(tmp_path)}, "backup")
+    assert set(os.listdir(tmp_path)) == kept

@@ -11,9 +11,11 @@ import hashlib
 import re
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import (
@@ -27,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.store
     note_path,
     read_store_outcome,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, write_script
 
 FIRST_ID, SECOND_ID = "a" * 64, "b" * 64
 MISSING = "no such file or directory."
@@ -262,3 +264,66 @@ def test_a_password_with_an_at_sign_is_masked_and_keeps_its_key(monkeypatch: pyt
     monkeypatch.setattr(repository, "identify", lambda: SECOND_ID)
     with pytest.raises(SnapshotError, match=f"^rest:https://host/ .*{SECOND_ID[:8]}"):
         ensure_own_repository(repository, t.cast("Binaries", etcd), begun=True)
+
+
+def test_a_host_that_has_stored_before_creates_no_repository_even_if_the_cluster_remembers_none(
+    members: list[Member],
+) -> None:
+    assert members[0].store(Place("/mnt/nas", FIRST_ID))
+    members[0].etcd.keys.clear()
+    assert not members[0].store(Place("/mnt/nas"))
+    assert ACCEPT in members[0].noted.problem
+
+
+def test_a_key_with_another_name_is_not_taken_for_a_repository(members: list[Member]) -> None:
+    members[0].etcd.keys["/quorum.etcd/repositories/note"] = FIRST_ID
+    assert members[0].store(Place("/mnt/nas"))
+
+
+def test_the_cluster_is_only_written_to_for_a_new_repository() -> None:
+    etcd = Etcd()
+    programs = mock.Mock(wraps=etcd)
+
+    def count_writes(*, looks: bool = False) -> int:
+        programs.reset_mock()
+        ensure_own_repository(t.cast("Restic", Place("/mnt/nas", FIRST_ID)), programs, begun=False, looks=looks)
+        return [call.args[0] for call in programs.run_etcdctl.call_args_list].count("put")
+
+    assert [count_writes(looks=True), count_writes(), count_writes()] == [0, 1, 0]
+    etcd.answers = False
+    assert count_writes() == 0
+
+
+def test_a_missing_repository_is_no_problem_of_new_variables_before_the_cluster_runs() -> None:
+    etcd = Etcd()
+    etcd.answers = False
+    assert (
+        ensure_own_repository(t.cast("Restic", Place("/mnt/nas")), t.cast("Binaries", etcd), begun=False, looks=True)
+        == ""
+    )
+
+
+@pytest.mark.parametrize(
+    ("environment", "mode", "is_reported", "is_recorded"),
+    [
+        pytest.param({"RESTIC_REPOSITORY": "/srv"}, 0o700, True, True, id="a problem"),
+        pytest.param({"RESTIC_REPOSITORY": "/srv"}, 0o777, True, False, id="an unsafe directory"),
+        pytest.param({"RESTIC_REPOSITORY": "/srv", "PATH": "/nowhere"}, 0o700, False, False, id="no restic yet"),
+        pytest.param({}, 0o700, False, False, id="no repository"),
+    ],
+)
+def test_the_backup_directory_is_only_created_to_record_a_problem(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    environment: dict[str, str],
+    mode: int,
+    is_reported: bool,
+    is_recorded: bool,
+) -> None:
+    monkeypatch.setenv("PATH", str(write_script(tmp_path / "restic", "").parent))
+    monkeypatch.setattr(binaries, "_USUAL_PATH", "")
+    monkeypatch.setattr(Restic, "_run", lambda *_arguments: (12, "", "Fatal: wrong password"))
+    tmp_path.chmod(mode)
+    config = {"directory": str(tmp_path / "backups"), "metrics": "", "cluster": "etcd", "config_dir": "etcd"}
+    problem = check_new_variables(config, environment, t.cast("Binaries", Etcd()), check_mode=False)
+    assert (bool(problem), (tmp_path / "backups").exists()) == (is_reported, is_recorded)

@@ -17,7 +17,13 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import (
+    Restic,
+    parse_json_output,
+    stored_numbers,
+    tagged_branches,
+    tagged_cluster_ids,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import format_timestamp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
@@ -138,7 +144,8 @@ def test_errors_of_restic_have_no_secrets(tmp_path: Path) -> None:
         ("0.14.0", 1, "Stat: Access Denied", False),
         ("0.14.0", 1, "dial tcp 127.0.0.1:8404: connect: connection refused", False),
         ("0.14.0", 1, "x509: certificate signed by unknown authority", False),
-        ("0.17.3", 1, "key has expired", False),
+        ("unknown", 1, "Lstat: file does not exist", True),
+        ("0.17.3", 1, "open /etc/restic/ca.crt: no such file or directory", False),
         ("0.17.3", 10, "repository does not exist", True),
     ],
 )
@@ -241,3 +248,54 @@ def test_a_password_in_a_url_is_masked_completely(tmp_path: Path, user: str, pas
 
 def test_the_place_that_is_hashed_for_the_etcd_key_is_the_same_as_in_earlier_releases() -> None:
     assert Restic("etcd", {"RESTIC_REPOSITORY": "rest:https://u:p@ss@host/"}).place == "rest:https://ss@host/"
+
+
+def test_a_missing_password_file_is_not_a_missing_repository(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Restic, "_run", lambda *_arguments: (1, "", "Fatal: open /key: no such file or directory"))
+    with pytest.raises(SnapshotError, match="/key") as raised:
+        Restic("etcd", {}).identify()
+    assert not isinstance(raised.value, RepositoryMissing)
+
+
+def test_a_location_file_is_only_read_without_a_location(tmp_path: Path) -> None:
+    environment = {"RESTIC_REPOSITORY_FILE": str(tmp_path / "missing")}
+    assert Restic("etcd", {**environment, "RESTIC_REPOSITORY": "/srv"}).place == "/srv"
+    assert Restic("etcd", {}).place == ""
+    with pytest.raises(SnapshotError, match=r"RESTIC_REPOSITORY_FILE.*missing"):
+        assert not Restic("etcd", environment).place
+
+
+def test_a_missing_restic_is_named() -> None:
+    with pytest.raises(SnapshotError, match="/nowhere/restic"):
+        Restic("etcd", {}, "/nowhere/restic").identify()
+
+
+@pytest.mark.parametrize(
+    ("stderr", "reason"),
+    [
+        ("Fatal: wrong password\nRead the manual.\n", "wrong password."),
+        (
+            "Load returned error, retrying after 1s: timeout\nrepository is already locked\nstorage ID a1\n",
+            "repository is already locked.",
+        ),
+        ("Load returned error, retrying after 1s: timeout\nFatal: cannot load: timeout\n", "cannot load: timeout."),
+        ("Fatal: the password (  ) is wrong", "the password (  ) is wrong."),
+    ],
+)
+def test_the_reason_for_a_failure_is_extracted_from_stderr(
+    monkeypatch: pytest.MonkeyPatch, stderr: str, reason: str
+) -> None:
+    monkeypatch.setattr(Restic, "_run", lambda *_arguments: (1, "", stderr))
+    with pytest.raises(SnapshotError) as raised:
+        Restic("etcd", {"RESTIC_PASSWORD": ""}).identify()
+    assert raised.value.message.partition(": ")[2] == reason
+
+
+def test_output_without_json_is_an_error() -> None:
+    with pytest.raises(SnapshotError, match="banner"):
+        parse_json_output("banner")
+
+
+def test_an_entry_without_tags_and_excludes_has_no_history() -> None:
+    """restic leaves out empty lists."""
+    assert (tagged_cluster_ids({}), tagged_branches({}), stored_numbers({})) == ((), (), ())

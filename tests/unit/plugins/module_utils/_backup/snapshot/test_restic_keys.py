@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import json
-import time
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 
 
 class Repository(Restic):
@@ -35,8 +35,8 @@ class Repository(Restic):
 
 
 @pytest.fixture(autouse=True)
-def without_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(time, "sleep", lambda _seconds: None)
+def without_pauses(clock: FakeClock) -> None:
+    """Use the fake clock in all tests."""
 
 
 @pytest.mark.parametrize(
@@ -63,6 +63,24 @@ def test_the_removal_waits_for_the_lock_of_another_host() -> None:
 
 
 def test_a_login_that_may_not_delete_gets_an_error() -> None:
-    repository = Repository(["01d3", "7a00"], "7a00", ("Fatal: Access Denied.",) * 100)
+    repository = Repository(["01d3", "7a00"], "7a00", ("Fatal: Access Denied.",))
     with pytest.raises(SnapshotError, match=r"key remove.*Access Denied"):
         repository.create()
+
+
+def test_the_removal_gives_up_if_the_lock_stays() -> None:
+    repository = Repository(["01d3", "7a00"], "7a00", ("repository is already locked exclusively",) * 1300)
+    with pytest.raises(SnapshotError, match="locked"):
+        repository.create()
+
+
+@pytest.mark.parametrize(("init_code", "reason"), [(1, "init.*read-only"), (0, "unreachable")])
+def test_a_repository_that_cannot_be_opened_in_the_end_is_an_error(
+    monkeypatch: pytest.MonkeyPatch, init_code: int, reason: str
+) -> None:
+    def run(_self: Restic, command: str, *_words: str) -> tuple[int, str, str]:
+        return (init_code, "", "Fatal: read-only") if command == "init" else (1, "", "Fatal: unreachable")
+
+    monkeypatch.setattr(Restic, "_run", run)
+    with pytest.raises(SnapshotError, match=reason):
+        Restic("etcd", {}).create()

@@ -21,7 +21,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
+from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, FakePrograms, write
 
 
@@ -122,3 +125,84 @@ def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: p
     assert len(list_local_snapshots(str(tmp_path))) == 5
     scheduled.back_up({**config, "keep": 2.5 * DAY}, FakePrograms(1, {}), 1)
     assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == [0, 1, 2]
+
+
+def test_an_upload_that_ends_within_the_next_period_is_no_backlog(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], uploads: Uploads
+) -> None:
+    monkeypatch.setattr(
+        scheduled, "take_snapshot_if_own_turn", mock.Mock(side_effect=[write(tmp_path, 1), write(tmp_path, 2)])
+    )
+    uploads.seconds = [150]
+    scheduled.main(str(tmp_path / "backup.json"))
+    assert (len(uploads.arguments), capsys.readouterr().err) == (2, "")
+
+
+@pytest.fixture
+def config_path(tmp_path: Path, etcd: FakeEtcd) -> str:
+    """Return the path of a configuration with a snapshot every 100 seconds, which are kept for a day."""
+    config = {"cluster": "etcd", "service": "etcd", "every": 100, "offset": 0, "keep": DAY}
+    paths = {"directory": str(tmp_path / "backups"), "metrics": str(tmp_path), "config_dir": str(tmp_path)}
+    (tmp_path / "backup.json").write_text(json.dumps({**config, **paths}))
+    return str(tmp_path / "backup.json")
+
+
+@pytest.mark.parametrize(("now", "is_own_turn"), [(299, True), (301, True), (400, False)])
+def test_only_the_member_whose_turn_it_is_takes_and_reports_a_snapshot(
+    config_path: str, tmp_path: Path, clock: FakeClock, now: float, is_own_turn: bool
+) -> None:
+    clock.now = now
+    message = scheduled.main(config_path)
+    taken = list_local_snapshots(str(tmp_path / "backups"))
+    assert [snapshot.path in message for snapshot in taken] == [True] * is_own_turn
+    assert (tmp_path / "etcd_backup_etcd.prom").exists() == is_own_turn
+
+
+def test_the_journal_says_why_a_snapshot_is_not_verified(config_path: str, etcd: FakeEtcd, clock: FakeClock) -> None:
+    clock.now, etcd.hash_seconds = 300, 7.0
+    assert "7.0 s" in scheduled.main(config_path)
+
+
+@pytest.mark.parametrize(
+    ("mark", "removes", "entries", "pruning_failed"), [("", True, 1, "0"), ("", False, 2, "1"), ("late", True, 2, None)]
+)
+def test_an_upload_stores_its_snapshot_and_reports_the_pruning(
+    config_path: str,
+    tmp_path: Path,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    mark: str,
+    removes: bool,
+    entries: int,
+    pruning_failed: str | None,
+) -> None:
+    config = Path(config_path)
+    config.write_text(json.dumps({**json.loads(config.read_text()), "every": DAY}))
+    monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
+    archived.upload_snapshot(150)
+    restic.removes = removes
+    scheduled.main(config_path, archived.save_snapshot(10 * DAY).path, mark)
+    metrics = [path.read_text().split()[-1] for path in tmp_path.glob("etcd_repository_pruning_*")]
+    assert (len(restic.entries), next(iter(metrics), None)) == (entries, pruning_failed)
+    assert ("restic forget" in capsys.readouterr().err) != removes
+
+
+def test_an_upload_ends_if_its_snapshot_was_removed(config_path: str, archived: ArchivedMember, tmp_path: Path) -> None:
+    archived.save_snapshot(110)
+    assert "/removed.db" in scheduled.main(config_path, "/removed.db")
+    assert not list(tmp_path.glob("*.prom"))
+
+
+@pytest.mark.parametrize(("keep", "remedy"), [(0, NO_SPACE_REMEDY), (DAY, "")], ids=["no retention", "other failure"])
+def test_a_failed_snapshot_removes_nothing_unless_pruning_can_help(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, keep: float, remedy: str
+) -> None:
+    for day in range(3):
+        write(tmp_path, day * DAY, cluster_id="ff")
+    take = mock.Mock(side_effect=SnapshotError("failure", remedy=remedy))
+    monkeypatch.setattr(scheduled, "take_verified_snapshot", take)
+    with pytest.raises(SnapshotError):
+        scheduled.take_and_prune(FakePrograms(1, {}), str(tmp_path), "etcd", keep)
+    assert (len(list_local_snapshots(str(tmp_path))), take.call_count) == (3, 1)

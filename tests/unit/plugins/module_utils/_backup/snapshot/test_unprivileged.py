@@ -6,10 +6,15 @@
 
 from __future__ import annotations
 
+import contextlib
+import ctypes
 import errno
 import os
+import signal
+import subprocess
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -17,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.server import run_temporary_server
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can switch users")
 
@@ -87,3 +93,76 @@ def test_scratch_data_moves_to_a_local_disk_if_the_share_refuses_chown(
     with unprivileged.scratch_directory(str(share), (USER, USER)) as scratch:
         assert list(abandoned.parent.iterdir()) == [Path(scratch)]
     assert not [*share.iterdir(), *abandoned.parent.iterdir()]
+
+
+@pytest.mark.parametrize(("group", "is_kept"), [(USER, True), (0, False)])
+def test_binaries_run_with_the_ids_of_the_data_but_never_in_the_group_of_root(
+    tmp_path: Path, group: int, is_kept: bool
+) -> None:
+    os.chown(tmp_path, USER, group)
+    uid, gid = t.cast("unprivileged.Ids", unprivileged.find_owner(str(tmp_path)))
+    assert (uid, gid == group) == (USER, is_kept)
+
+
+def test_a_child_drops_all_privileges_before_it_asks_for_the_signal(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only root can change its groups, and a change of the user resets the signal."""
+    system = mock.Mock()
+    for name in ("setgroups", "setgid", "setuid"):
+        monkeypatch.setattr(os, name, getattr(system, name))
+    monkeypatch.setattr(ctypes, "CDLL", lambda _name: system)
+    unprivileged.set_user_and_parent_death_signal((USER, 4712))
+    *identity, no_new_privileges, death_signal = system.mock_calls
+    assert identity == [mock.call.setgroups([]), mock.call.setgid(4712), mock.call.setuid(USER)]
+    assert (no_new_privileges.args[0], death_signal.args) == (38, (1, signal.SIGKILL))
+
+
+def test_scratch_data_stays_on_its_disk_if_it_can_be_lent(tmp_path: Path) -> None:
+    with unprivileged.scratch_directory(str(tmp_path), (USER, USER)) as scratch:
+        assert (Path(scratch).parent, os.listdir(scratch)) == (tmp_path, [])
+
+
+@pytest.mark.parametrize("fault", ["chown is ignored", "the user cannot write"])
+def test_the_local_disk_needs_space_if_the_share_cannot_be_lent(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, disk: FakeDisk, fault: str
+) -> None:
+    monkeypatch.setattr(unprivileged, "_LOCAL_SCRATCH", str(tmp_path))
+    monkeypatch.setattr(
+        subprocess, "run", lambda *_arguments, **_options: mock.Mock(returncode=fault != "chown is ignored")
+    )
+    if fault == "chown is ignored":
+        monkeypatch.setattr(os, "fchown", lambda *_arguments: None)
+    disk.free = 1 << 20
+    with pytest.raises(SnapshotError, match="2 MiB"), unprivileged.scratch_directory(
+        str(tmp_path), (USER, USER), 2 << 20
+    ):
+        pass
+
+
+@pytest.mark.parametrize("has_acls", [True, False])
+def test_a_snapshot_only_needs_space_for_a_copy_without_acls(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, disk: FakeDisk, has_acls: bool
+) -> None:
+    snapshot = tmp_path / "snapshot"
+    snapshot.write_text("keys")
+    snapshot.chmod(0o600)
+    try:
+        with snapshot.open() as stream, unprivileged._grant_read_permission(stream.fileno(), USER):
+            pass
+    except OSError:
+        pytest.skip("the file system has no ACLs")
+    if not has_acls:
+        monkeypatch.setattr(os, "setxattr", refuse)
+    disk.free = 0
+    sharing = unprivileged.share_for_reading(str(snapshot), (USER, USER), str(tmp_path))
+    with contextlib.nullcontext() if has_acls else pytest.raises(SnapshotError), sharing as shared:
+        assert snapshot.samefile(shared.path)
+
+
+def test_only_abandoned_scratch_directories_of_this_user_are_removed(tmp_path: Path) -> None:
+    kept = [tmp_path / name for name in ("other", "quorum-etcd-scratch-foreign", "quorum-etcd-scratch-just-created")]
+    for path in (kept[0] / "data", kept[1] / "data", kept[2], tmp_path / "quorum-etcd-scratch-killed/data"):
+        path.mkdir(parents=True)
+    os.chown(kept[1], USER, USER)
+    with unprivileged.local_scratch_directory(str(tmp_path)):
+        pass
+    assert sorted(tmp_path.iterdir()) == kept

@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import os
 import re
+import typing as t
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -17,6 +18,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    DamagedBackup,
+    Snapshot,
     SnapshotError,
     list_local_snapshots,
 )
@@ -26,6 +29,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
     _compare,
     take_verified_snapshot,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import FakePrograms
 
 
@@ -126,3 +132,97 @@ def test_a_large_snapshot_is_kept_whatever_prevents_a_second_one(
     found = take_verified_snapshot(programs, str(tmp_path), "etcd")
     assert (found.proven, programs.hashed) == (not problem, 0)
     assert problem in found.problem
+
+
+def take(etcd: FakeEtcd, directory: Path, *, prove: bool = True) -> Snapshot:
+    return take_verified_snapshot(etcd.binaries, str(directory / "backups"), "etcd", prove=prove)
+
+
+def test_a_snapshot_is_described_with_its_cluster(etcd: FakeEtcd, archived: ArchivedMember, tmp_path: Path) -> None:
+    archived.put_times(110)
+    etcd.store = archived.store
+    snapshot = take(etcd, tmp_path)
+    assert (snapshot.cluster_id, snapshot.member, snapshot.revision, snapshot.proven) == ("c1", "n1", 2, True)
+    assert snapshot.members["n2"] == ["http://n2:2380"]
+    assert Cluster(FakePrograms(1, {})).voters == 3, "a learner is no voter"
+
+
+def test_a_member_that_does_not_answer_is_named(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(etcd, "_answer", lambda _words: None)
+    with pytest.raises(SnapshotError, match=r"127\.0\.0\.1:2379"):
+        Cluster(etcd.binaries)
+
+
+@pytest.mark.parametrize(
+    ("prove", "free_mib", "is_verified"), [(True, 163, True), (False, 163, False), (True, 162, False)]
+)
+def test_a_snapshot_is_restored_for_a_test_on_request_if_there_is_space(
+    etcd: FakeEtcd, disk: FakeDisk, tmp_path: Path, prove: bool, free_mib: int, is_verified: bool
+) -> None:
+    disk.free = free_mib << 20
+    assert take(etcd, tmp_path, prove=prove).proven == bool(etcd.servers) == is_verified
+
+
+def test_the_checksum_is_verified_even_without_a_test_restore(
+    etcd: FakeEtcd, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Binaries, "save", lambda _self, path: Path(path).write_bytes(bytes(100)))
+    with pytest.raises(DamagedBackup):
+        take(etcd, tmp_path, prove=False)
+    assert list_local_snapshots(str(tmp_path / "backups")) == ()
+
+
+@pytest.mark.parametrize(
+    ("state", "second_source"),
+    [
+        pytest.param({"leader_id": 2}, "u3", id="a follower"),
+        pytest.param({"leader_id": 2, "unhealthy": {"u3"}}, "u2", id="the leader"),
+        pytest.param({"unhealthy": {"u2", "u3"}, "hash_seconds": 0.5}, None, id="no other member, but a quick hash"),
+        pytest.param({"database_bytes": 32 << 20}, None, id="not large"),
+        pytest.param({"prove": False}, None, id="no verification"),
+    ],
+)
+def test_a_large_snapshot_is_compared_with_a_snapshot_of_another_member(
+    etcd: FakeEtcd, tmp_path: Path, state: dict[str, t.Any], second_source: str | None
+) -> None:
+    vars(etcd).update({"database_bytes": 33 << 20, **state})
+    assert take(etcd, tmp_path, prove="prove" not in state).proven == ("prove" not in state)
+    assert [call[0] for call in etcd.calls if call[1] == "snapshot"][1:] == ([second_source] if second_source else [])
+
+
+def test_a_large_snapshot_that_the_second_snapshot_contradicts_is_not_kept(
+    etcd: FakeEtcd, archived: ArchivedMember, tmp_path: Path
+) -> None:
+    archived.put_times(110)
+    etcd.database_bytes, etcd.other_stores = 33 << 20, {"u1": archived.store}
+    with pytest.raises(SnapshotError, match="u2"):
+        take(etcd, tmp_path)
+    assert list_local_snapshots(str(tmp_path / "backups")) == ()
+
+
+class OneMemberIsDown(FakePrograms):
+    """Answers as etcdctl does with a login. Member 3 is down, and member 2 stops answering after its health check."""
+
+    def run_etcdctl(self, *words: str, **options: str) -> t.Any:
+        if words[1] != "hashkv":
+            return super().run_etcdctl(*words)
+        if "--cluster" in words:
+            raise SnapshotError("context deadline exceeded")
+        return {"": [{"Endpoint": "own", "HashKV": {"hash": 5}}], "u2": None}[options["endpoint"]]
+
+
+def test_healthy_members_are_asked_one_at_a_time_if_a_member_is_down() -> None:
+    assert Cluster(OneMemberIsDown(1, {2: ""})).hashes(7) == {"own": Hash(7, 5, 0)}
+
+
+def test_a_learner_has_no_turn(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch) -> None:
+    answer = etcd._answer
+
+    def with_own_learner(words: t.Sequence[str]) -> t.Any:
+        result = answer(words)
+        if words[0] == "member":
+            result["members"][0]["isLearner"] = True
+        return result
+
+    monkeypatch.setattr(etcd, "_answer", with_own_learner)
+    assert not any(map(Cluster(etcd.binaries).is_own_turn, range(3)))

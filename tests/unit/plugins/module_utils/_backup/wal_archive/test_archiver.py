@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import errno
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -25,7 +27,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     RESTORED_FROM,
     Snapshot,
     SnapshotError,
+    list_local_snapshots,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import (
     Archive,
@@ -35,9 +39,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ar
     maintain_archive,
     next_period,
     remove,
+    remove_outdated,
     rotate_turn,
     write_archive_metrics,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.journal import Journal, Observation
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Chain,
     last_index_at,
@@ -48,6 +54,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import crc32c, encode_message
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import Gap
+from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, FakeDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
+    ArchivedMember,
+    raft_snapshot_file,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal_tail import (
     entry,
     records_in,
@@ -55,6 +68,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_direc
     write,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY
 
 
 class Member:
@@ -360,11 +374,11 @@ def test_a_first_snapshot_does_not_wait_for_the_next_piece(
 
     def wait(_seconds: float) -> bool:
         now[0] += 10
-        return now[0] > 4600
+        return now[0] > 1300
 
     monkeypatch.setattr(stopping, "wait", wait)
     archive(configured, stopping)
-    assert 59 <= helpers.call_count <= 61
+    assert helpers.call_count == 6
 
 
 @pytest.mark.long
@@ -491,10 +505,9 @@ def test_the_metrics_show_what_the_archive_can_restore(member: Member, tmp_path:
     write_archive_metrics(config(member, tmp_path), own)
     (path,) = tmp_path.glob("*.prom")
     lines = [line.rpartition(" ") for line in path.read_text().splitlines() if not line.startswith("#")]
-    metrics = {name.partition("{")[0]: float(value) for name, _space, value in lines}
-    assert metrics == {
-        "etcd_log_archive_until_timestamp_seconds": member.chains()[0].pieces[0].until,
-        "etcd_log_archive_since_timestamp_seconds": member.chains()[0].pieces[0].until,
+    assert {name.partition("{")[0]: float(value) for name, _space, value in lines} == {
+        "etcd_log_archive_until_timestamp_seconds": 1010,
+        "etcd_log_archive_since_timestamp_seconds": 1010,
         "etcd_log_archive_gap_timestamp_seconds": 0,
         "etcd_log_archive_interval_seconds": 60,
     }
@@ -597,3 +610,345 @@ def test_sigint_stops_the_archiver_while_the_main_thread_holds_the_lock_of_the_e
         signal.alarm(0)
         for number, handler in former.items():
             signal.signal(number, handler)
+
+
+def add_raft_snapshot(member: Member, index: int, *, is_whole: bool = True) -> None:
+    name, data = raft_snapshot_file(index, 1)
+    (member.raft / name).write_bytes(data if is_whole else data[:-1])
+
+
+def test_each_raft_snapshot_is_archived_once_it_is_complete_and_its_entries_are_read(member: Member) -> None:
+    own = member.open()
+    member.archive(own)
+    for index, is_whole, new_entries in ((4, True, 0), (4, False, 1), (4, True, 0), (4, True, 1)):
+        add_raft_snapshot(member, index, is_whole=is_whole)
+        member.grow(new_entries)
+        member.archive(own)
+    member.archive()
+    pieces = member.chains()[0].pieces
+    assert [(piece.last, piece.raft) for piece in pieces] == [
+        (3, 0),
+        (3, None),
+        (4, None),
+        (4, 4),
+        (5, None),
+        (5, None),
+    ]
+    assert bytes.fromhex(read_content(pieces[3].path).raft_data) == raft_snapshot_file(4, 1)[1]
+
+
+def test_a_piece_with_a_raft_snapshot_is_not_replaced_by_an_empty_piece(member: Member) -> None:
+    own = member.open()
+    member.archive(own)
+    add_raft_snapshot(member, 3)
+    for _period in range(3):
+        member.archive(own)
+    assert [piece.raft for piece in member.chains()[0].pieces] == [0, 3, None]
+
+
+def test_a_piece_records_its_first_entry_and_the_applied_revision(member: Member, archived: ArchivedMember) -> None:
+    archived.put_times(110, 120)
+    (member.raft / "db").write_bytes(archived.store.encode())
+    own = member.open()
+    own.read()
+    member.grow(2)
+    member.archive(own)
+    content = read_content(member.chains()[0].pieces[0].path)
+    assert (content.first, content.applied) == (1, (3, 3))
+
+
+def test_a_chain_of_another_cluster_is_not_continued(member: Member) -> None:
+    member.archive()
+    (directory,) = member.backups.glob("etcd.log/*-f1")
+    directory.rename(str(directory).replace("-f1", "-e0"))
+    member.archive()
+    assert [chain.cluster_id for chain in member.chains()] == ["e0", "f1"]
+
+
+def test_a_chain_that_begins_in_the_same_second_gets_its_own_directory(member: Member) -> None:
+    member.open().write()
+    for piece in member.chains()[0].pieces:
+        Path(piece.path).write_bytes(b"damaged")
+    member.archive()
+    assert len(member.chains()) == 2
+
+
+def test_entries_that_were_read_late_get_the_times_of_both_reads(member: Member) -> None:
+    own = member.open()
+    member.archive(own)
+    for delay in (0.05, 0.5):
+        member.skip(delay)
+        member.grow(1)
+        own.read()
+    own.write()
+    assert [index for _moment, index in read_content(member.chains()[0].pieces[1].path).moments] == [4, 5, 5]
+
+
+def test_a_stall_before_the_first_piece_does_not_split_that_piece(member: Member) -> None:
+    own = member.open()
+    own.read()
+    member.skip(5)
+    member.grow(1)
+    member.archive(own)
+    assert [(piece.last, piece.raft) for piece in member.chains()[0].pieces] == [(4, 0)]
+
+
+def test_an_idle_time_before_a_stall_can_be_restored(member: Member) -> None:
+    own = member.open()
+    member.archive(own)
+    member.skip(5)
+    own.read()
+    idle_until = own.until
+    member.skip(5)
+    member.grow(1)
+    member.archive(own)
+    assert last_index_at(member.chains()[0].pieces, idle_until - 2) == 3
+
+
+def test_the_journal_is_emptied_with_each_piece_and_only_synced_for_new_entries(
+    member: Member, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    own = member.open()
+    member.archive(own)
+    synced: list[int] = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(os.fstat(descriptor).st_size))
+    for new_entries in (1, 0, 0, 1):
+        member.grow(new_entries)
+        own.read()
+        own.write_journal()
+    own.write_journal()
+    assert [size > 0 for size in synced] == [True, True]
+    own.write()
+    assert [path.stat().st_size for path in member.backups.glob("etcd.log/times-*")] == [0]
+
+
+def run_archiver(configured: Config, clock: FakeClock, *steps: t.Callable[[], object]) -> None:
+    """Run the archiver, and take one step in each of its pauses, which lasts a second. Stop it after the last step."""
+    remaining = list(steps)
+
+    def wait(_seconds: float) -> bool:
+        clock.sleep(1)
+        if not remaining:
+            return True
+        remaining.pop(0)()
+        return False
+
+    archive(configured, mock.Mock(wait=wait))
+
+
+def idle() -> None:
+    """Let the archiver run for a second."""
+
+
+@pytest.fixture
+def helpers(monkeypatch: pytest.MonkeyPatch) -> mock.Mock:
+    """Replace the processes for the subcommand ``keep`` with a mock that never ends."""
+    started = mock.Mock(return_value=mock.Mock(poll=lambda: None))
+    monkeypatch.setattr(subprocess, "Popen", started)
+    return started
+
+
+@pytest.mark.usefixtures("helpers")
+def test_times_are_journaled_each_second_and_a_stop_writes_the_rest(
+    member: Member, tmp_path: Path, clock: FakeClock
+) -> None:
+    journaled: list[Observation] = []
+    journal = Journal(str(member.backups / "etcd.log"), "1f")
+    run_archiver(
+        config(member, tmp_path), clock, idle, lambda: member.grow(1), lambda: journaled.extend(journal.read())
+    )
+    assert [observation.time for observation in journaled] == [10_002]
+    assert [piece.last for piece in member.chains()[0].pieces] == [3, 4]
+
+
+@pytest.mark.usefixtures("helpers")
+def test_a_full_buffer_is_written_before_the_period_ends(
+    member: Member, tmp_path: Path, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(archiver, "_PIECE_BYTES", 1000)
+    run_archiver(config(member, tmp_path), clock, idle, lambda: member.grow(50), lambda: member.grow(1))
+    assert [piece.last for piece in member.chains()[0].pieces] == [3, 53, 54]
+
+
+def test_only_one_helper_runs_at_a_time_and_a_clock_that_is_set_back_ends_the_period(
+    member: Member, tmp_path: Path, clock: FakeClock, helpers: mock.Mock
+) -> None:
+    run_archiver(
+        config(member, tmp_path), clock, idle, lambda: (member.grow(1), clock.sleep(-3600)), lambda: member.grow(1)
+    )
+    assert ([piece.last for piece in member.chains()[0].pieces], helpers.call_count) == ([3, 4, 5], 1)
+
+
+@pytest.mark.usefixtures("helpers")
+def test_pieces_that_are_removed_while_the_archiver_runs_are_a_gap(
+    member: Member, tmp_path: Path, clock: FakeClock
+) -> None:
+    def remove_pieces() -> None:
+        remove(member.chains()[0].pieces)
+        clock.sleep(60)
+
+    with pytest.raises(Gap):
+        run_archiver(config(member, tmp_path), clock, idle, remove_pieces)
+
+
+@pytest.mark.usefixtures("helpers")
+def test_the_last_entries_before_a_gap_do_not_fill_the_disk(
+    member: Member, tmp_path: Path, clock: FakeClock, disk: FakeDisk
+) -> None:
+    with pytest.raises(SnapshotError, match="256 MiB"):
+        run_archiver(
+            config(member, tmp_path),
+            clock,
+            idle,
+            lambda: member.grow(1),
+            lambda: (restore(member), setattr(disk, "free", 0)),
+        )
+    assert [piece.last for piece in member.chains()[0].pieces] == [3]
+
+
+def test_the_directories_of_a_member_come_from_the_configuration_or_else_from_its_settings(tmp_path: Path) -> None:
+    for name in ("set/member/wal", "configured/member/wal", "wal"):
+        (tmp_path / name).mkdir(parents=True)
+    (tmp_path / "etcd.env").write_text(f"ETCD_DATA_DIR={tmp_path}/set\n")
+
+    def directories(**names: str) -> list[str]:
+        configured = Config(str(tmp_path / "backup.json"), {key: str(tmp_path / name) for key, name in names.items()})
+        return [os.path.relpath(path, tmp_path) for path in configured.wal_and_snap_directories]
+
+    assert directories() == ["set/member/wal", "set/member/snap"]
+    assert directories(data_dir="configured", wal_dir="wal") == ["wal", "configured/member/snap"]
+    with pytest.raises(SnapshotError, match="missing/member/wal"):
+        directories(data_dir="missing")
+
+
+def read_metrics(directory: Path) -> dict[str, float]:
+    """Return the values of the archive's metrics by the first word of their names, such as ``until``."""
+    text = (directory / "etcd_log_archive_.prom").read_text()
+    return {name: float(value) for name, value in re.findall(r"(?m)^etcd_log_archive_([a-z]+).* (\d+)$", text)}
+
+
+def test_the_metrics_show_a_gap_and_that_a_new_chain_cannot_be_restored_yet(member: Member, tmp_path: Path) -> None:
+    member.archive()
+    shutil.rmtree(member.log)
+    member.log.mkdir()
+    member.last = 0
+    member.grow(2)
+    add_raft_snapshot(member, 2)
+    own = member.open()
+    member.archive(own)
+    write_archive_metrics(config(member, tmp_path), own)
+    assert read_metrics(tmp_path) == {"until": 1020, "since": 0, "gap": 1020, "interval": 60}
+
+
+@pytest.fixture
+def maintained(archived: ArchivedMember, etcd: FakeEtcd, tmp_path: Path, clock: FakeClock) -> Config:
+    """Return the configuration of a member whose chain has no base snapshot, at a time when it has its turn."""
+    archived.archive(110, raft_snapshot=True)
+    clock.now = 0
+    paths = {"directory": str(archived.backups), "metrics": str(tmp_path), "config_dir": str(tmp_path)}
+    values = {"cluster": "etcd", "log_every": 60, "every": 3600, "offset": 0, "keep": 3600, **paths}
+    (tmp_path / "backup.json").write_text(json.dumps(values))
+    return Config(str(tmp_path / "backup.json"), values)
+
+
+@pytest.mark.parametrize(("now", "is_own_turn"), [(300, True), (240, False)])
+def test_the_member_whose_turn_it_is_takes_the_first_base_snapshot(
+    maintained: Config,
+    archived: ArchivedMember,
+    clock: FakeClock,
+    capsys: pytest.CaptureFixture[str],
+    now: float,
+    is_own_turn: bool,
+) -> None:
+    clock.now = now
+    archiver.main(["keep", maintained.path, "1f"])
+    taken = [snapshot.path for snapshot in list_local_snapshots(str(archived.backups))]
+    assert [line.partition(":")[0] for line in capsys.readouterr().out.splitlines()] == taken
+    assert len(taken) == is_own_turn
+
+
+def test_without_a_repository_a_chain_with_a_base_needs_no_cluster(
+    maintained: Config, archived: ArchivedMember, etcd: FakeEtcd
+) -> None:
+    archived.save_snapshot(110)
+    assert (maintain_archive(maintained, "1f"), etcd.calls) == ("", [])
+
+
+@pytest.mark.parametrize(("now", "entries"), [(300, 2), (10_800, 1)])
+def test_a_stored_archive_is_marked_and_replaced_entries_are_forgotten_once_in_60_periods(
+    maintained: Config,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
+    now: float,
+    entries: int,
+) -> None:
+    monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
+    archived.save_snapshot(110)
+    archived.upload_archive()
+    clock.now = now
+    maintain_archive(maintained, "1f")
+    assert len(restic.entries) == entries
+    assert (archived.backups / "etcd.log/stored-1f").exists()
+
+
+def test_maintenance_removes_outdated_and_replaced_pieces_with_their_directories(member: Member) -> None:
+    own = member.open()
+    for _period in range(4):
+        member.archive(own)
+    configured = Config("", {"cluster": "etcd", "directory": str(member.backups)})
+    remove_outdated(configured, 5000)
+    assert len(list(member.backups.rglob("*.gz"))) == 2
+    remove_outdated(configured, 2 * DAY)
+    assert os.listdir(member.backups / "etcd.log") == []
+
+
+def test_the_subcommand_snapshot_prints_its_result_or_exits_with_its_error(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(archiver, "take_snapshot", mock.Mock(side_effect=["taken", SnapshotError("no-quorum")]))
+    archiver.main(["snapshot", "backup.json"])
+    assert capsys.readouterr().out == "taken\n"
+    with pytest.raises(SystemExit, match="no-quorum"):
+        archiver.main(["snapshot", "backup.json"])
+
+
+def retry(monkeypatch: pytest.MonkeyPatch, clock: FakeClock, *failures: tuple[float, Exception]) -> list[float]:
+    """Let the archiver fail with each error after its number of seconds, and return the pauses between attempts."""
+    remaining = list(failures)
+    pauses: list[float] = []
+
+    def fail(*_arguments: object) -> None:
+        seconds, error = remaining.pop(0)
+        clock.sleep(seconds)
+        raise error
+
+    monkeypatch.setattr(archiver, "archive", fail)
+    archive_with_retries(Config("", {}), mock.Mock(is_set=lambda: not remaining, wait=pauses.append))
+    return pauses
+
+
+def test_a_repeated_error_is_only_printed_again_after_the_archiver_has_worked(
+    monkeypatch: pytest.MonkeyPatch, clock: FakeClock, capsys: pytest.CaptureFixture[str]
+) -> None:
+    first, second = SnapshotError("first"), OSError("second")
+    pauses = retry(monkeypatch, clock, (0, first), (5, first), (0, second), (6, second))
+    assert (capsys.readouterr().out.split(), pauses) == (["first", "second", "second"], [0.05, 0.1, 0.2, 0.05])
+
+
+def test_a_read_only_directory_ends_the_archiver_so_that_systemd_restarts_it(
+    monkeypatch: pytest.MonkeyPatch, clock: FakeClock
+) -> None:
+    with pytest.raises(OSError, match="read-only"):
+        retry(monkeypatch, clock, (0, OSError(errno.EROFS, "read-only")))
+
+
+def test_only_a_full_disk_starts_a_cleanup_and_at_most_once_a_minute(
+    monkeypatch: pytest.MonkeyPatch, clock: FakeClock
+) -> None:
+    cleanups: list[float] = []
+    monkeypatch.setattr(archiver, "remove_outdated", lambda _config, now: cleanups.append(now - 10_000))
+    full = SnapshotError("full", remedy=NO_SPACE_REMEDY)
+    retry(monkeypatch, clock, (1, Gap()), (1, SnapshotError("other")), (60, full), (1, full), (1, full))
+    assert cleanups == [62, 64]

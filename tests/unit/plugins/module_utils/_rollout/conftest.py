@@ -8,20 +8,24 @@ import os
 import socket
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import Host, first_start, update
 
 
+# The automatic fixtures do not use ``monkeypatch``. It would then outlive ``tmp_path``, whose removal needs the real
+# functions of ``os``.
 @pytest.fixture(autouse=True)
-def no_fsync(monkeypatch: pytest.MonkeyPatch) -> None:
+def no_fsync() -> t.Iterator[None]:
     """Skip the wait for the disk, because no test loses power."""
-    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
+    with mock.patch.object(os, "fsync", lambda _descriptor: None):
+        yield
 
 
 @pytest.fixture(autouse=True)
-def loopback_only(monkeypatch: pytest.MonkeyPatch) -> None:
+def loopback_only() -> t.Iterator[None]:
     """Make every host except 127.0.0.1 unresolvable, so that no DNS query or connection leaves the machine."""
     resolve = socket.getaddrinfo
 
@@ -30,7 +34,8 @@ def loopback_only(monkeypatch: pytest.MonkeyPatch) -> None:
             raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
         return resolve(host, *arguments, **options)
 
-    monkeypatch.setattr(socket, "getaddrinfo", resolve_loopback)
+    with mock.patch.object(socket, "getaddrinfo", resolve_loopback):
+        yield
 
 
 @pytest.fixture

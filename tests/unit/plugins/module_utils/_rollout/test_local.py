@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import typing as t
+from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import locks
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.local import run_locked
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
@@ -23,6 +25,11 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
 )
 
 OPTIONS = {"state": "started", "gate_timeout": 1.0, "start_timeout": 1.0}
+
+
+@pytest.fixture(autouse=True)
+def private_lock_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(locks, "LOCK_DIRECTORY", str(tmp_path / "locks"))
 
 
 def test_the_record_of_an_adoption_names_no_variables(host: Host) -> None:

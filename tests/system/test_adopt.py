@@ -266,8 +266,14 @@ def set_up_with_writer_certificate(cluster: Cluster, tool: Tool, directory: Path
     return {"etcd_release_sources": cluster.variables["etcd_release_sources"], "etcd_tls_dir": str(directory)}
 
 
+def back_up(cluster: Cluster) -> t.Mapping[str, t.Any]:
+    """Run ``quorum.etcd.backup``, and return the description of its snapshot."""
+    (backup,) = cluster.play("quorum.etcd.backup").changes
+    return dict(backup.result["snapshot"])
+
+
 @pytest.mark.parametrize("name", TOOLS)
-def test_it_is_adopted_with_one_command(hosts: Cluster, name: str, tmp_path: Path) -> None:
+def test_a_cluster_of_another_tool_is_adopted_and_unadopted(hosts: Cluster, name: str, tmp_path: Path) -> None:
     tool = TOOLS[name]
     variables = set_up_with_writer_certificate(hosts, tool, tmp_path / "pki")
     first = hosts.hosts["etcd1"]
@@ -302,8 +308,7 @@ def test_it_is_adopted_with_one_command(hosts: Cluster, name: str, tmp_path: Pat
         assert host.run("find /etc -name etcdctl.env") == ""
 
 
-def test_afterwards_it_is_managed_like_any_other(hosts: Cluster, tmp_path: Path) -> None:
-    """It gets its own authorities, a fourth member, another minor version and a backup."""
+def test_an_adopted_cluster_gets_new_cas_a_member_and_an_upgrade(hosts: Cluster, tmp_path: Path) -> None:
     variables = set_up_with_writer_certificate(hosts, TOOLS["kubespray"], tmp_path / "application")
     shutil.copytree(tmp_path / "application", tmp_path / "inventory")
     writer = Writer(hosts, tmp_path)
@@ -323,7 +328,7 @@ def test_afterwards_it_is_managed_like_any_other(hosts: Cluster, tmp_path: Path)
         hosts.variables["etcd_version"] = VERSION
         hosts.site()
         hosts.check()
-        assert "the same content as the members" in hosts.play("quorum.etcd.backup").output
+        assert back_up(hosts)["proven"]
         assert not hosts.site().changes
     finally:
         writer.stop()
@@ -334,8 +339,8 @@ def test_afterwards_it_is_managed_like_any_other(hosts: Cluster, tmp_path: Path)
     hosts.check()
 
 
-def test_a_member_of_debians_package(hosts: Cluster, tmp_path: Path) -> None:
-    """It runs as the package has started it, at localhost."""
+def test_the_server_of_debians_package_is_adopted_without_changes(hosts: Cluster, tmp_path: Path) -> None:
+    """The server runs as the package has started it, at localhost."""
     clear(hosts)
     host = hosts.hosts["etcd4"]
     host.run(f"userdel etcd; {APT} etcd-server etcd-client && systemctl start etcd")
@@ -352,7 +357,7 @@ def test_a_member_of_debians_package(hosts: Cluster, tmp_path: Path) -> None:
     assert host.run(read) == "adoption\n"
 
 
-def test_separate_cas_for_servers_and_clients(hosts: Cluster, tmp_path: Path) -> None:
+def test_a_cluster_with_separate_server_and_client_cas_is_adopted(hosts: Cluster, tmp_path: Path) -> None:
     """The server certificates lack 127.0.0.1, and are no client certificates. Each remedy is followed."""
     clear(hosts)
     server_ca, client_ca = Authority(tmp_path, "server-ca"), Authority(tmp_path, "client-ca")
@@ -379,7 +384,7 @@ def test_separate_cas_for_servers_and_clients(hosts: Cluster, tmp_path: Path) ->
     starts = [host.start("systemctl enable --now etcd") for host in former_members(hosts)]
     assert [start.wait() for start in starts] == [0, 0, 0]
     adopt = ["-i", "".join(f"{host.address}," for host in former_members(hosts)), "quorum.etcd.adopt"]
-    assert "Set etcd_connect_ca_path" in play(hosts, tmp_path / "user", *adopt).messages
+    assert "etcd_connect_ca_path" in play(hosts, tmp_path / "user", *adopt).messages
     files = {"ca_path": "server-ca.crt", "client_cert": "client.crt", "client_key": "client.key"}
     adopt += [f"--extra-vars=etcd_connect_{option}=/srv/tls/{name}" for option, name in files.items()]
     assert "python3-etcd3" in play(hosts, tmp_path / "user", *adopt).messages
@@ -391,4 +396,4 @@ def test_separate_cas_for_servers_and_clients(hosts: Cluster, tmp_path: Path) ->
     hosts.variables["etcd_release_sources"] = [f"http://{mirror}"]
     hosts.site()
     assert not hosts.site().changes
-    assert "the same content as the members" in hosts.play("quorum.etcd.backup").output
+    assert back_up(hosts)["proven"]

@@ -60,13 +60,15 @@ def test_members_with_only_local_clients_get_a_remedy_that_works(machines: Clust
         host.run(f"curl --silent {release}.tar.gz | tar -xz --strip-components=1 -C /usr/local/bin")
         start(name, "http://localhost:2379")
     wait_until_healthy()
-    assert "accepts clients only on its loopback address" in adopt(machines, fails=True).messages
+    refusal = adopt(machines, fails=True).messages
+    assert "[adoption-differs]" in refusal
+    assert "listen-client-urls" in refusal
 
     for name, host in machines.hosts.items():
         start(name, f"http://localhost:2379,http://{host.address}:2379")
         wait_until_healthy()
     adopt(machines)
-    assert "does not listen there" not in machines.site().output
+    assert "advertise-client-urls" not in machines.site().output, "no warning"
     machines.check()
     machines.reset()
 
@@ -94,7 +96,9 @@ def test_a_container_next_to_etcd_is_not_cut_off(machines: Cluster) -> None:
     start_watcher(host, "shop", "--network=shop", "--endpoints=http://kv:2379")
     wait_for_application("127.0.0.1:2379", "first", "Zmlyc3Q=")
     adopt(machines)
-    assert "shop on etcd1 would be cut off" in machines.site(fails=True).messages
+    refusal = machines.site(fails=True).messages
+    assert "[clients-would-be-cut-off]" in refusal
+    assert "shop" in refusal
 
     # The remedy. The port of the host differs from the port of the container.
     start_etcd("172.17.0.1:32769")
@@ -103,7 +107,7 @@ def test_a_container_next_to_etcd_is_not_cut_off(machines: Cluster) -> None:
     machines.add("etcd1")
     adopt(machines)
     output = machines.site().output
-    assert "does not listen there" not in output
+    assert "advertise-client-urls" not in output, "no warning"
     assert "is closed" not in output
     wait_for_application("172.17.0.1:32769", "third", "dGhpcmQ=")
     members = host.run("curl --silent http://172.17.0.1:32769/v3/cluster/member/list -d '{}'")

@@ -191,8 +191,8 @@ def test_members_in_containers_are_adopted(cluster: Cluster, writer: Writer) -> 
     pod = cluster.hosts["etcd3"]
     pod.run("systemctl stop kubelet")
     refused = cluster.site(fails=True)
-    assert "the kubelet is down" in refused.messages
-    assert "podman would start its container again at the next boot" in refused.messages
+    assert "systemctl start kubelet" in refused.messages
+    assert "podman-restart" in refused.messages
     assert not refused.changes
     pod.run("systemctl start kubelet")
     cluster.hosts["etcd2"].run("systemctl disable podman-restart.service")
@@ -216,7 +216,7 @@ def test_members_in_containers_are_adopted(cluster: Cluster, writer: Writer) -> 
 
 
 @soak
-def test_former_tools_that_run_again(cluster: Cluster, writer: Writer) -> None:
+def test_members_are_adopted_again_after_their_former_tools_have_run(cluster: Cluster, writer: Writer) -> None:
     """kubespray restarts its unit. kubeadm writes a manifest, whose pod fails beside the service, but is faster after a
     boot.
     """
@@ -224,19 +224,20 @@ def test_former_tools_that_run_again(cluster: Cluster, writer: Writer) -> None:
     run_by_unit(host, flags_of(host, cluster))
     host.run("systemctl daemon-reload; systemctl restart etcd")
     eventually(lambda: all(member.healthy for member in cluster.state().values()), "the container runs the member")
-    assert "is adopted again from docker" in cluster.site().output
+    cluster.site()
+    assert not in_containers(cluster)[0]
 
     pod = cluster.hosts["etcd3"]
     before = pod.server().pid
     pod.run(f"cp /etc/kubernetes/etcd.yaml {MANIFEST}")
-    assert "starts another server with the same data" in cluster.site().output
+    cluster.site()
     assert pod.run("ls /etc/kubernetes/manifests") == ""
     assert pod.server().pid == before
 
     pod.run(f"systemctl stop etcd; cp /etc/kubernetes/etcd.yaml {MANIFEST}")
     eventually(lambda: all(member.healthy for member in cluster.state().values()), "the pod runs the member")
     pod.run("systemctl start --no-block etcd")
-    assert "is adopted again from kubelet" in cluster.site().output
+    assert "kubelet" in cluster.site().output
     assert in_containers(cluster) == [False] * 3
     assert not cluster.site().changes
 
@@ -248,7 +249,7 @@ def test_members_go_back_into_their_containers(cluster: Cluster, writer: Writer)
     assert in_containers(cluster) == [False] * 3
 
 
-def test_their_certificates_are_replaced(cluster: Cluster, writer: Writer) -> None:
+def test_adopted_members_get_new_certificates_and_then_refuse_to_be_unadopted(cluster: Cluster, writer: Writer) -> None:
     cluster.variables.update(etcd_tls=True, etcd_settings={})
     refused = cluster.site(fails=True, etcd_tls_dir=str(cluster.directory / "empty"))
     assert "[authority-missing]" in refused.messages
@@ -257,5 +258,5 @@ def test_their_certificates_are_replaced(cluster: Cluster, writer: Writer) -> No
     cluster.site(etcd_tls_new_authority=True)
     assert not cluster.site().changes
     refused = cluster.play("quorum.etcd.unadopt", fails=True)
-    assert "With the certificates of its previous unit, etcd could not connect to" in refused.messages
+    assert "certificate" in refused.messages
     assert not refused.changes

@@ -56,7 +56,7 @@ def listeners(host: Host) -> set[str]:
     return {place for line in lines for place in line.split() if place.endswith((":2379", ":2380"))}
 
 
-def test_nobody_else_reaches_it_and_its_data_is_out_of_the_engines_reach(cluster: Cluster) -> None:
+def test_an_adopted_server_stays_local_and_its_data_leaves_the_volume(cluster: Cluster) -> None:
     host = cluster.hosts["etcd1"]
     assert listeners(host) == {"127.0.0.1:2379"}
     path = cluster.directory / "adopted.yml"

@@ -70,7 +70,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     return made
 
 
-def test_its_inventory_is_written(cluster: Cluster) -> None:
+def test_adopt_writes_an_inventory_with_the_settings_of_the_members(cluster: Cluster) -> None:
     common = {name: cluster.variables[name] for name in ("etcd_release_sources", "etcd_version")}
     run = cluster.play("quorum.etcd.adopt")
     (changed,) = run.changes
@@ -80,11 +80,14 @@ def test_its_inventory_is_written(cluster: Cluster) -> None:
     cluster.variables.update(common)
 
 
-def test_it_is_adopted_as_it_is(cluster: Cluster, writer: Writer) -> None:
+def test_the_members_are_adopted_with_their_settings_after_a_refusal_and_a_rollback(
+    cluster: Cluster, writer: Writer
+) -> None:
     before = cluster.servers()
     units = {host: cluster.hosts[host].run("systemctl cat etcd; ls /etc/etcd 2>/dev/null || true") for host in before}
     refused = cluster.site(fails=True, etcd_name="{{ inventory_hostname ~ '-new' }}")
-    assert "Set etcd_name to etcd1." in refused.messages
+    assert "[adoption-differs]" in refused.messages
+    assert "etcd_name" in refused.messages
     assert cluster.servers() == before
 
     failed = cluster.site(fails=True, etcd_settings=BAD_SETTINGS)

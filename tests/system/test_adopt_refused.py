@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 from pathlib import Path
 
@@ -48,7 +49,7 @@ def refusal(hosts: Cluster, *options: str) -> str:
     return run.messages
 
 
-def test_what_is_not_adopted_and_why(hosts: Cluster, tmp_path: Path) -> None:
+def test_adopt_refuses_incomplete_clusters_and_separates_two_clusters(hosts: Cluster, tmp_path: Path) -> None:
     first, second, third = hosts.hosts.values()
     assert "[no-server]" in refusal(hosts)
 
@@ -56,11 +57,11 @@ def test_what_is_not_adopted_and_why(hosts: Cluster, tmp_path: Path) -> None:
     third.run("useradd --create-home admin && cp -r /root/.ssh ~admin/ && chown -R admin ~admin/.ssh")
     message = refusal(hosts, "--extra-vars=ansible_user=admin", f"--limit={third.name}")
     assert "[not-root]" in message
-    assert "Add --become" in message
+    assert "--become" in message
 
     third.run("systemctl stop etcd")
     message = refusal(hosts)
-    assert "etcd3 has the data of a member in /var/lib/etcd, but its server does not run" in message
+    assert re.search(r"etcd3 .*/var/lib/etcd", message)
     assert "[unmanaged-member-down]" in message
 
     member = first.run("etcdctl member list | grep etcd3 | cut -d, -f1").strip()

@@ -216,7 +216,7 @@ def watch(cluster: Cluster) -> t.Iterator[Watch]:
         yield made
 
 
-def test_a_stopped_server_starts(cluster: Cluster, watch: Watch, writer: Writer) -> None:
+def test_a_stopped_server_is_started(cluster: Cluster, watch: Watch, writer: Writer) -> None:
     cluster.hosts[cluster.followers[0]].run("systemctl stop etcd")
     watch.heals("a stopped server", "etcdMemberDown")
 
@@ -226,7 +226,7 @@ def test_a_wiped_disk_is_replaced_unless_it_is_not_mounted(cluster: Cluster, wat
     victim.run(
         "systemctl stop etcd; rm -r /var/lib/etcd/member; echo '/dev/vdb /var/lib/etcd ext4 noauto' >>/etc/fstab"
     )
-    eventually(lambda: "should be mounted there, and is not" in watch.output, "the run refuses", within=HEALED)
+    eventually(lambda: "[member-data-lost]" in watch.output, "the run refuses", within=HEALED)
     assert cluster.state()[victim.name].id == before[victim.name].id
     victim.run("sed -i '$d' /etc/fstab")
     watch.heals("a wiped disk", "etcdMemberDown")
@@ -234,7 +234,7 @@ def test_a_wiped_disk_is_replaced_unless_it_is_not_mounted(cluster: Cluster, wat
     assert cluster.state()[victim.name].id != before[victim.name].id
 
 
-def test_a_machine_made_anew_joins(cluster: Cluster, watch: Watch, writer: Writer) -> None:
+def test_a_reinstalled_machine_joins_again(cluster: Cluster, watch: Watch, writer: Writer) -> None:
     subprocess.run([LAB / "reset", cluster.hosts[cluster.followers[0]].address], check=True)
     watch.heals("a machine made anew", "etcdMemberDown")
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 import shutil
 import sysconfig
 import typing as t
@@ -72,7 +73,7 @@ def use_modules(cluster: Cluster) -> dict[str, t.Any]:
 @pytest.mark.parametrize(
     "ansible", ["2.16", "2.22", *(pytest.param(name, marks=soak) for name in ("mitogen", "newest"))]
 )
-def test_a_cluster_with_tls_users_backups_and_fencing(cluster: Cluster, ansible: str) -> None:
+def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster: Cluster, ansible: str) -> None:
     if ansible == "mitogen":
         cluster.ansible_settings.update(MITOGEN)
     else:
@@ -110,16 +111,16 @@ def test_a_cluster_with_tls_users_backups_and_fencing(cluster: Cluster, ansible:
     eventually(lambda: voter.run("find /var/backups/etcd/etcd.log -type f", check=False), "the WAL is archived")
 
 
-def test_an_ansible_core_that_is_too_old_is_named(cluster: Cluster) -> None:
+def test_an_unsupported_ansible_core_is_refused(cluster: Cluster) -> None:
     use(cluster, environment.TOO_OLD)
     role = [{"hosts": "etcd", "gather_facts": False, "roles": ["quorum.etcd.etcd"]}]
     for playbook in (SITE, role):
         output = cluster.play(playbook, fails=True).output
-        assert "quorum.etcd needs ansible-core 2.16 or newer, and this is 2.15" in output
+        assert re.search(r"ansible-core 2\.16 .* 2\.15", output)
         assert "Unexpected Exception" not in output
 
 
-def test_tags_of_a_larger_playbook(cluster: Cluster) -> None:
+def test_the_tags_of_a_larger_playbook_select_the_role(cluster: Cluster) -> None:
     play, role = {"hosts": "etcd", "gather_facts": False}, "quorum.etcd.etcd"
     applied = {"ansible.builtin.include_role": {"name": role, "apply": {"tags": "etcd"}}, "tags": "etcd"}
     tagged = (
@@ -130,9 +131,9 @@ def test_tags_of_a_larger_playbook(cluster: Cluster) -> None:
     )
     del cluster.members["etcd2"]
     assert not cluster.play([tagged[0]], "--tags=web").remote_tasks("etcd1")
-    assert "Run without --skip-tags install" in cluster.site("--skip-tags=install", fails=True).messages
+    assert "--skip-tags install" in cluster.site("--skip-tags=install", fails=True).messages
     not_applied = {"ansible.builtin.include_role": {"name": role}, "tags": "etcd"}
-    assert "Add apply: {tags: etcd}" in cluster.play([{**play, "tasks": [not_applied]}], "--tags=etcd").output
+    assert "apply: {tags: etcd}" in cluster.play([{**play, "tasks": [not_applied]}], "--tags=etcd").output
     assert cluster.play([tagged[0]], "--tags=etcd").changes
     for playbook in tagged[1:]:
         assert cluster.play([playbook], "--tags=etcd", "--check", etcd_settings={"snapshot-count": 5000}).changes
@@ -157,7 +158,7 @@ def test_root_runs_no_file_of_another_user(cluster: Cluster) -> None:
 
 
 @soak
-def test_settings_of_ansible_reach_the_modules(cluster: Cluster) -> None:
+def test_no_target_syslog_reaches_the_modules(cluster: Cluster) -> None:
     del cluster.members["etcd2"]
     host = cluster.hosts["etcd1"]
 

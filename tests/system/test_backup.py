@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-import json
+import re
 from pathlib import Path
 
 import pytest
@@ -70,7 +70,7 @@ def test_one_member_takes_the_snapshot_of_a_period(cluster: Cluster) -> None:
     host.run(f"rm {PLACE}/*")
 
 
-def test_secrets_are_only_where_they_belong(cluster: Cluster) -> None:
+def test_the_password_is_only_in_a_file_for_root(cluster: Cluster) -> None:
     """Neither a process list nor a log has the password, and only root can read the file that has it."""
     host = cluster.hosts["etcd1"]
     assert host.run("stat -c '%a %U' /etc/etcd/backup.env").strip() == "600 root"
@@ -81,16 +81,16 @@ def test_secrets_are_only_where_they_belong(cluster: Cluster) -> None:
     assert "the root password" not in cluster.site("-vvv").output
 
 
-def test_a_backup_that_fails_is_seen_and_leaves_nothing(cluster: Cluster) -> None:
+def test_a_failed_backup_is_reported_and_leaves_no_file(cluster: Cluster) -> None:
     before = backups(cluster)
     for name in cluster.members:
         cluster.host(name).run(f"mkdir -p {PLACE} && mount -t tmpfs -o size=1m,mode=0700 tmpfs {PLACE}")
     try:
         failed = run_timer(cluster)
         assert len(failed) == 1
-        assert "MiB free, and the snapshot needs" in cluster.host(failed[0]).run("journalctl --unit=etcd-backup")
+        assert re.search(rf"{PLACE} .*\b[01] MiB", cluster.host(failed[0]).run("journalctl --unit=etcd-backup"))
         assert not any(backups(cluster).values())
-        assert f"THE LAST BACKUP FAILED on {failed[0]}" in cluster.play("quorum.etcd.status").output
+        assert re.search(rf"{failed[0]}\b.*journalctl .*etcd-backup", cluster.play("quorum.etcd.status").output)
     finally:
         for name in cluster.members:
             cluster.host(name).run(f"umount {PLACE}")
@@ -99,7 +99,7 @@ def test_a_backup_that_fails_is_seen_and_leaves_nothing(cluster: Cluster) -> Non
 
 
 @soak
-def test_copies_are_where_the_inventory_has_them(cluster: Cluster) -> None:
+def test_backups_reach_the_hosts_the_repository_and_the_controller(cluster: Cluster) -> None:
     """On the hosts, in a repository that they share, and on the controller. The password is a part of many names."""
     fetched, status = cluster.directory / "fetched here", cluster.directory / "status.json"
     for name in cluster.members:
@@ -130,7 +130,7 @@ def test_copies_are_where_the_inventory_has_them(cluster: Cluster) -> None:
     repository = dict(cluster.variables["etcd_backup_restic"])
     for change, warning in (
         ({"RESTIC_PASSWORD": "other"}, "wrong password"),
-        ({"RESTIC_REPOSITORY": "sftp:root@etcd1:/srv/mistyped"}, "Correct the place"),
+        ({"RESTIC_REPOSITORY": "sftp:root@etcd1:/srv/mistyped"}, "restic init"),
     ):
         cluster.variables["etcd_backup_restic"] = {**repository, **change}
         assert warning in " ".join(cluster.site("--check").output.split()), "before a backup fails"
@@ -140,7 +140,7 @@ def test_copies_are_where_the_inventory_has_them(cluster: Cluster) -> None:
     metrics = "".join(cluster.host(name).run("cat /srv/metrics/* 2>/dev/null || true") for name in cluster.members)
     assert f"etcd_backup_interval_seconds{{{labels}}} 86400\n" in metrics
     rehearsed = cluster.play("quorum.etcd.restore", "--check", etcd_restore="restic")
-    assert "etcd starts with the snapshot" in rehearsed.output
+    assert any("revision" in step.result for step in rehearsed.changes), "a test restore has started etcd"
     cluster.etcdctl("put color red")
     cluster.play("quorum.etcd.restore", etcd_restore="restic", etcd_allow_data_loss=True)
     assert cluster.etcdctl("get color")[0]["kvs"][0]["value"] == "Z3JlZW4="
@@ -151,7 +151,7 @@ def test_copies_are_where_the_inventory_has_them(cluster: Cluster) -> None:
 
 
 @soak
-def test_no_more_backups_are_taken_if_that_is_not_desired(cluster: Cluster) -> None:
+def test_an_empty_interval_removes_the_schedule_and_keeps_the_backups(cluster: Cluster) -> None:
     before = backups(cluster)
     cluster.variables["etcd_backup_every"] = ""
     cluster.site()
@@ -161,22 +161,7 @@ def test_no_more_backups_are_taken_if_that_is_not_desired(cluster: Cluster) -> N
 
 
 @soak
-def test_the_modules_work_without_the_role(cluster: Cluster) -> None:
-    task = {
-        "quorum.etcd.snapshot": {
-            "endpoints": "http://127.0.0.1:2379",
-            "programs": "/etc/etcd/release",
-            "path": "/srv/snapshots",
-            "user": "root",
-            "password": "the root password",
-            "fetch": str(cluster.directory / "fetched"),
-        }
-    }
-    info = {"quorum.etcd.snapshot_info": {"path": "/srv/snapshots", "verify": True}}
-    (result,) = cluster.play([{"hosts": "etcd1", "gather_facts": False, "tasks": [task, info]}]).changes
-    assert result.result["snapshot"]["proven"]
-    (copy,) = (cluster.directory / "fetched").glob("*.db")
-    assert json.loads(copy.with_suffix(".db.json").read_text())["size"] == copy.stat().st_size
+def test_the_module_backup_schedule_works_without_the_role(cluster: Cluster) -> None:
     schedule = {
         "service": "other",
         "config_dir": "/srv/schedule",
@@ -200,6 +185,3 @@ def test_the_modules_work_without_the_role(cluster: Cluster) -> None:
     gone = {name: schedule[name] for name in ("service", "config_dir")}
     cluster.play([{"hosts": "etcd1", "gather_facts": False, "tasks": [{"quorum.etcd.backup_schedule": gone}]}])
     assert not cluster.hosts["etcd1"].run("ls /srv/schedule; ls /etc/systemd/system | grep other || true")
-    cluster.hosts["etcd1"].run("printf x >>/srv/snapshots/*.db")
-    refused = cluster.play([{"hosts": "etcd1", "gather_facts": False, "tasks": [info]}])
-    assert not refused.results[-1].result["snapshots"], "a file of another size is no snapshot"

@@ -62,7 +62,7 @@ def cluster(make_cluster: MakeCluster, install: Install) -> Cluster:
     return made
 
 
-def test_an_authority_is_changed_in_three_steps(cluster: Cluster, writer: Writer, install: Install) -> None:
+def test_a_ca_is_replaced_in_three_steps_but_not_in_one(cluster: Cluster, writer: Writer, install: Install) -> None:
     install(cluster, ["new"], "new")
     refused = cluster.site(fails=True)
     assert not refused.changes

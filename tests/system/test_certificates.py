@@ -36,7 +36,7 @@ def change(cluster: Cluster, tls: bool | str) -> None:
     assert not cluster.site().changes
 
 
-def test_clients_are_served_on_the_way_to_tls(cluster: Cluster, tmp_path: Path) -> None:
+def test_clients_are_served_while_tls_is_being_enabled(cluster: Cluster, tmp_path: Path) -> None:
     plain = Writer(cluster, tmp_path)
     change(cluster, "optional")
     secure = Writer(cluster, cluster.directory)
@@ -59,7 +59,7 @@ def test_expired_certificates_are_replaced_without_quorum(cluster: Cluster) -> N
     cluster.check()
 
 
-def test_a_job_without_files(cluster: Cluster, tmp_path: Path) -> None:
+def test_cas_can_come_from_a_variable_instead_of_files(cluster: Cluster, tmp_path: Path) -> None:
     refused = cluster.site(fails=True, etcd_tls_dir=str(tmp_path))
     assert "[authority-missing]" in refused.messages
     assert not refused.changes
@@ -74,7 +74,7 @@ def test_a_job_without_files(cluster: Cluster, tmp_path: Path) -> None:
     assert not list(tmp_path.iterdir())
 
 
-def test_clients_are_served_on_the_way_back(cluster: Cluster, tmp_path: Path) -> None:
+def test_clients_are_served_while_tls_is_being_disabled(cluster: Cluster, tmp_path: Path) -> None:
     secure = Writer(cluster, tmp_path)
     change(cluster, "optional")
     secure.check()

@@ -48,7 +48,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     [(0, (12, 13, 11), False), (1, (11, 12, 13), True)],
     ids=["exchanged", "another subnet, and the run is killed"],
 )
-def test_a_cluster_moves(
+def test_members_reconnect_at_their_new_addresses(
     cluster: Cluster, writer: Writer, network: int, numbers: tuple[int, ...], *, killed: bool
 ) -> None:
     writer.max_gap_seconds = PLAY_TIMEOUT_SECONDS
@@ -58,6 +58,6 @@ def test_a_cluster_moves(
     give(cluster, network, *numbers)
     if killed:
         kill_at(cluster, CONNECTS)
-    assert "connects the members" in cluster.site().output
+    cluster.site()
     assert {name: member.id for name, member in cluster.state().items()} == ids
     assert not cluster.site().changes

@@ -63,7 +63,7 @@ def test_clusters_are_complete_and_separate(cluster: Cluster) -> None:
     assert shown.count("3 of 3 healthy") == 2
 
 
-def test_they_take_turns_side_by_side_and_only_one_fails(cluster: Cluster) -> None:
+def test_clusters_change_in_parallel_and_a_failure_stops_only_one(cluster: Cluster) -> None:
     give(cluster, {"snapshot-count": 20000}, {"snapshot-count": 20000})
     order = turns(cluster.site())
     for first, second in zip(order[::2], order[1::2]):

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 import typing as t
 
 import pytest
@@ -25,7 +26,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     with playbooks[0], playbooks[1]:
         refused = [run for run in (playbook.wait() for playbook in playbooks) if run.code]
     assert refused
-    assert all("Another run has set up" in run.messages or "authority-missing" in run.messages for run in refused)
+    assert all(re.search(r"Another run|\[authority-missing\]", run.messages) for run in refused)
     owners = [directory for directory in directories if not made.site(fails=None, etcd_tls_dir=directory).code]
     (made.variables["etcd_tls_dir"],) = owners
     return made
@@ -61,7 +62,7 @@ def test_two_members_are_never_down_at_once(cluster: Cluster, writer: Writer) ->
     with one, other:
         runs = one.wait(), other.wait()
     for run in runs:
-        assert run.code == 0 or "another run is updating the cluster" in run.output or "Run again" in run.output
+        assert run.code == 0 or re.search(r"another run|run again", run.output, re.IGNORECASE)
         assert "TASK [quorum.etcd.etcd : Take turn 1]" in run.output, "both had something to do"
     assert any(run.code for run in runs), "the changes of one are not there"
     found = downtimes(cluster)
@@ -78,5 +79,5 @@ def test_an_instance_that_another_run_has_locked_is_not_changed(cluster: Cluster
     run = cluster.site(fails=True, etcd_settings={"snapshot-count": 50000}, etcd_gate_timeout=1, etcd_start_timeout=1)
     for host in cluster.hosts.values():
         host.run("systemctl stop holder")
-    assert "Another run is updating the instance in /etc/etcd" in run.messages
+    assert re.search(r"/etc/etcd \(.*\d s\)", run.messages), "the locked directory, and how long the run has waited"
     assert cluster.servers() == before

@@ -100,7 +100,7 @@ def images(cluster: Cluster) -> set[str]:
     return found
 
 
-def test_another_image_and_what_etcd_exits_on(cluster: Cluster, writer: Writer) -> None:
+def test_a_new_image_is_rolled_out_and_a_bad_setting_is_rolled_back(cluster: Cluster, writer: Writer) -> None:
     leader, before = cluster.leader, cluster.servers()
     cluster.variables.update(etcd_version=NEW, etcd_settings={"snapshot-count": 20000})
     cluster.site()
@@ -116,7 +116,7 @@ def test_another_image_and_what_etcd_exits_on(cluster: Cluster, writer: Writer) 
     assert restarted(after, cluster.servers()) == run.failed_on
 
 
-def test_another_image_under_the_same_name(cluster: Cluster, writer: Writer) -> None:
+def test_a_changed_image_with_the_same_tag_restarts_its_member(cluster: Cluster, writer: Writer) -> None:
     cluster.variables["etcd_version"] = NEW
     cluster.site()
     before = cluster.servers()
@@ -129,7 +129,8 @@ def test_another_image_under_the_same_name(cluster: Cluster, writer: Writer) -> 
 
 def test_a_backup_is_restored_in_containers(cluster: Cluster) -> None:
     cluster.etcdctl("put color green")
-    assert "the same content as the members" in cluster.play("quorum.etcd.backup").output
+    (backup,) = cluster.play("quorum.etcd.backup").changes
+    assert backup.result["snapshot"]["proven"]
     cluster.etcdctl("put color red")
     cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
     assert cluster.etcdctl("get color")[0]["kvs"][0]["value"] == "Z3JlZW4="

@@ -54,8 +54,8 @@ def test_a_full_database_takes_writes_again_after_one_command(cluster: Cluster) 
     cluster.site(etcd_settings={"quota-backend-bytes": 60 * MIB})
     assert "database space exceeded" in fill(cluster, 80)
     status = cluster.play("quorum.etcd.status")
-    assert "WRITES ARE REJECTED (NOSPACE)" in status.output
-    assert "NOSPACE: run quorum.etcd.defragment" in status.output
+    assert "NOSPACE" in status.output
+    assert DEFRAGMENT in status.output
     cluster.play(DEFRAGMENT)
     assert fill(cluster, 1).strip() == "OK"
     assert "alarms" not in cluster.etcdctl("alarm list")[0]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 from pathlib import Path
 
@@ -49,7 +50,7 @@ def power(cluster: Cluster, host: str, *, on: bool) -> None:
 
 
 @soak
-def test_a_cluster_moves_for_good(make_cluster: MakeCluster, tmp_path: Path) -> None:
+def test_a_cluster_switches_over_fails_over_and_drops_a_data_center(make_cluster: MakeCluster, tmp_path: Path) -> None:
     image = tmp_path / "etcd.tar"
     subprocess.run([LAB / "image", "save", VERSION, image, f"{REPOSITORY}:v{VERSION}"], check=True)
     cluster = make_cluster(members=3, rolled_out=False, etcd_tls=True)
@@ -78,13 +79,14 @@ def test_a_cluster_moves_for_good(make_cluster: MakeCluster, tmp_path: Path) -> 
         "systemctl is-active etcd; podman ps --quiet; journalctl --unit=etcd", check=False
     )
     assert shown.startswith("inactive\n")
-    assert "The other data center serves now" in shown
+    new_id = cluster.etcdctl("member list", host="etcd2")[0]["header"]["cluster_id"]
+    assert f"{new_id:x}" in shown, "fencing names the cluster that serves now"
     cluster.site()
     assert voters(cluster, "etcd2") == {"etcd2", "etcd3"}
 
     cluster.play(SWITCHOVER, etcd_switchover_to="fra")
     run = cluster.play(SITE, etcd_remove_members=["etcd2", "etcd3"])
-    assert "a dead member leaves" not in run.output
+    assert not re.search(r"\bdead\b", run.output), "standby members are alive"
     for host in ("etcd2", "etcd3"):
         del cluster.members[host]
     del cluster.members["etcd1"]["etcd_datacenter"]

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import subprocess
 import time
 import typing as t
@@ -88,7 +89,7 @@ def written(cluster: Cluster, directory: Path) -> t.Iterator[None]:
 
 
 @soak
-def test_the_sides_change_there_and_back(sides: Cluster, tmp_path: Path) -> None:
+def test_a_switchover_and_a_switch_back_are_linearizable(sides: Cluster, tmp_path: Path) -> None:
     with written(sides, tmp_path), linearizable(sides):
         for to in ("ams", "fra"):
             sides.play(SWITCHOVER, etcd_switchover_to=to)
@@ -97,20 +98,22 @@ def test_the_sides_change_there_and_back(sides: Cluster, tmp_path: Path) -> None
 
 
 @soak
-def test_members_that_stand_by_show_what_they_do(sides: Cluster) -> None:
+def test_standby_members_serve_metrics_and_the_status_shows_a_cut_link(sides: Cluster) -> None:
     host = sides.hosts["etcd4"]
     metrics = sides.hosts["etcd1"].run(f"curl -sS http://{host.address}:2381/metrics")
     assert "etcd_server_is_learner 1" in metrics
     assert not host.run("ls /etc/systemd/system | grep etcd-backup", check=False), "a learner takes no backups"
     link(sides, "cut")
     try:
-        eventually(lambda: "0 of 3 members, cut off" in sides.play("quorum.etcd.status").output, "the link is missed")
+        eventually(
+            lambda: re.search(r"0 of 3 .*cut off", sides.play("quorum.etcd.status").output), "the link is missed"
+        )
     finally:
         link(sides, "mend")
 
 
 @soak
-def test_a_killed_run_is_run_again(sides: Cluster, tmp_path: Path) -> None:
+def test_a_killed_switchover_is_completed_by_the_next_run(sides: Cluster, tmp_path: Path) -> None:
     """While members restart with open ports, once the votes have changed, and while the former voters join again."""
     points = (
         KillPoint("the second member restarts", text="Take turn", times=2, modules=True),
@@ -127,8 +130,8 @@ def test_a_killed_run_is_run_again(sides: Cluster, tmp_path: Path) -> None:
 
 
 @soak
-def test_a_run_goes_on_once_the_link_is_back(sides: Cluster, tmp_path: Path) -> None:
-    """It is cut in each turn. A turn may fail, then the same command goes on."""
+def test_a_switchover_completes_although_the_link_is_cut_in_each_turn(sides: Cluster, tmp_path: Path) -> None:
+    """A turn may fail. The same command then continues the switchover."""
     to = other_side(sides)
     with written(sides, tmp_path):
         with sides.start(SWITCHOVER, etcd_switchover_to=to) as run:

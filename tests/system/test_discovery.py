@@ -63,17 +63,17 @@ def files_with_the_password(host: Host) -> str:
     return host.run(f"grep -rla --exclude-dir=journal '{pattern}' {places} 2>/dev/null", check=False)
 
 
-def test_a_first_start_that_failed_is_run_again(cluster: Cluster) -> None:
+def test_a_failed_discovery_is_repeated_and_leaves_no_token_or_password(cluster: Cluster) -> None:
     registry, third = cluster.hosts["etcd4"], cluster.hosts["etcd3"]
     cluster.site("--check")
     registry.run("systemctl kill --signal=STOP registry")
     run = cluster.site(fails=True)
-    assert "did not answer" in run.messages
+    assert f"https://{registry.address}:2379" in run.messages
     registry.run("systemctl kill --signal=CONT registry")
 
     third.run(f"ip route add blackhole {registry.address}")
     run = cluster.site(fails=True, etcd_start_timeout=8)
-    assert "failed to join discovery cluster" in run.messages
+    assert "discovery" in run.messages, "the error that etcd logged"
     for host in map(cluster.host, cluster.members):
         assert not host.run("pidof etcd; ls -d /var/lib/etcd/member/wal 2>/dev/null || true"), "it is left stopped"
         assert files_with_the_password(host).split() == ["/etc/etcd/bootstrap.env"]
@@ -91,7 +91,7 @@ def test_a_first_start_that_failed_is_run_again(cluster: Cluster) -> None:
     assert PASSWORD not in json.dumps([one.result for one in run.results])
 
 
-def test_members_before_3_6_use_the_old_protocol(cluster: Cluster) -> None:
+def test_members_before_3_6_use_v2_discovery(cluster: Cluster) -> None:
     registry = cluster.hosts["etcd4"]
     registry.run("systemctl stop registry")
     cluster.reset()

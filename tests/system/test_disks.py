@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, KillPoint, MakeCluster, Writer, kill_at
@@ -33,15 +35,15 @@ def test_a_disk_that_is_too_small_is_refused(cluster: Cluster) -> None:
     before = cluster.servers()
     refused = cluster.site(fails=True, etcd_settings={"wal-dir": f"{SMALL}/etcd/wal"})
     assert "[wal-dir-changed]" in refused.messages
-    assert "are needed" in refused.messages
+    assert SMALL in refused.messages
     assert cluster.servers() == before
 
 
-def test_the_log_moves_to_another_disk_and_back(cluster: Cluster, writer: Writer) -> None:
+def test_the_wal_moves_to_another_disk_and_back(cluster: Cluster, writer: Writer) -> None:
     members = cluster.state()
     for log, former in ((f"{DISK}/etcd/wal", f"{DATA}/member/wal"), (f"{DATA}/member/wal", f"{DISK}/etcd/wal")):
         cluster.variables["etcd_settings"] = {"wal-dir": log} if log.startswith(DISK) else {}
-        assert f"moves {former} to {log} (" in cluster.site("--check").output
+        assert re.search(f"{former} .*{log} ", cluster.site("--check").output)
         kill_at(cluster, KillPoint("a log is being copied", test=f"ls {log}/*.wal.tmp 2>/dev/null", modules=True))
         cluster.site()
         assert logs(cluster) == {log}

@@ -97,13 +97,13 @@ def test_every_host_serves_the_records(cluster: Cluster, how: t.Callable[..., t.
         assert cluster.hosts["etcd1"].address in host.run(f"getent ahosts etcd1.{DOMAIN}"), "the host itself asks it"
 
 
-def test_what_dnsmasq_does_not_accept_changes_nothing(cluster: Cluster) -> None:
+def test_an_invalid_dnsmasq_option_changes_nothing(cluster: Cluster) -> None:
     before = state_of(cluster.hosts["etcd4"])
     run_dnsmasq(cluster, "spare", fails=True, dnsmasq_records=["no-such-option"])
     assert state_of(cluster.hosts["etcd4"]) == before
 
 
-def test_a_first_start_waits_for_records_that_are_right(cluster: Cluster) -> None:
+def test_no_member_is_bootstrapped_while_a_record_is_missing(cluster: Cluster) -> None:
     cluster.site("--check")
     host = cluster.hosts["etcd2"]
     host.run(
@@ -111,7 +111,7 @@ def test_a_first_start_waits_for_records_that_are_right(cluster: Cluster) -> Non
         " systemctl restart dnsmasq"
     )
     failed = cluster.site(fails=True)
-    assert f"etcd1.{DOMAIN} has no address on this host" in failed.messages
+    assert f"etcd1.{DOMAIN}" in failed.messages
     assert failed.failed_on == ["etcd2"]
     for name in cluster.members:
         assert not cluster.hosts[name].run("pidof etcd; ls -d /var/lib/etcd 2>/dev/null || true")
@@ -130,7 +130,7 @@ def test_a_member_starts_again_while_there_is_no_dns(cluster: Cluster) -> None:
     host.run("systemctl start dnsmasq")
 
 
-def test_dns_is_removed_and_its_host_joins(cluster: Cluster) -> None:
+def test_dnsmasq_is_removed_from_a_host_that_then_joins(cluster: Cluster) -> None:
     run_dnsmasq(cluster, "spare", dnsmasq_state="absent")
     host = cluster.hosts["etcd4"]
     files = "/etc/dnsmasq-etcd* /etc/resolv.conf.previous /etc/systemd/resolved.conf.d/*quorum*"

@@ -35,7 +35,7 @@ def answers(host: Host) -> list[str]:
     return found
 
 
-def test_a_dnsmasq_that_serves_already_keeps_its_own(make_cluster: MakeCluster) -> None:
+def test_an_existing_dnsmasq_keeps_its_own_records(make_cluster: MakeCluster) -> None:
     made = make_cluster(1, rolled_out=False)
     host = made.hosts["etcd1"]
     host.run(

@@ -74,11 +74,11 @@ def test_a_slow_disk_is_named_before_the_first_start(cluster: Cluster) -> None:
         run = cluster.site()
     warnings = {result.host: str(result.result["warnings"]) for result in run.results if result.result.get("warnings")}
     assert list(warnings) == ["etcd2"]
-    assert f"writes in {DISK} took up to" in warnings["etcd2"]
+    assert DISK in warnings["etcd2"]
     assert "[disk-slow]" in warnings["etcd2"]
 
 
-def test_limits_of_memory_and_files(cluster: Cluster) -> None:
+def test_the_status_reports_limits_of_memory_and_open_files(cluster: Cluster) -> None:
     host = cluster.hosts["etcd2"]
     host.write("/run/systemd/system/etcd.service.d/files.conf", "[Service]\nLimitNOFILE=1024\n")
     host.run("systemctl daemon-reload; systemctl restart etcd")

@@ -43,10 +43,8 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 def test_ports_are_opened_in_ufw_and_firewalld(cluster: Cluster) -> None:
     run = cluster.site(fails=True)
-    assert (
-        "port 2380 of etcd1 is closed for etcd3 (timed out); port 2380 of etcd2 is closed for etcd3 (No route"
-        in run.messages
-    )
+    closed = {failure.host: failure.result["closed"] for failure in run.failures}
+    assert closed["etcd3"] == {"etcd1": "timed out", "etcd2": "No route to host"}
     cluster.variables["etcd_firewall"] = True
     cluster.site("--check")
     cluster.site()

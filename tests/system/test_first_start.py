@@ -59,13 +59,14 @@ dnf --quiet clean all
 """
 
 
-def test_a_host_with_dnf_lacks_a_repository(make_cluster: MakeCluster) -> None:
+def test_a_host_with_dnf_starts_once_a_repository_has_restic(make_cluster: MakeCluster) -> None:
     repository = {"RESTIC_REPOSITORY": "/srv/backups", "RESTIC_PASSWORD": "example"}
     cluster = make_cluster(1, rolled_out=False, etcd_backup_every="1h", etcd_backup_restic=repository)
     host = cluster.hosts["etcd1"]
     host.run(ROCKY)
     run = cluster.site(fails=True)
-    assert "Its package is in EPEL: enable that on the host, or put the binary into /usr/local/bin" in run.messages
+    assert "EPEL" in run.messages
+    assert "/usr/local/bin" in run.messages
     assert not host.run("ls -d /etc/etcd 2>/dev/null || true"), "no server was started"
     host.run(ADD_PACKAGE)
     cluster.site()
@@ -73,7 +74,7 @@ def test_a_host_with_dnf_lacks_a_repository(make_cluster: MakeCluster) -> None:
     assert not cluster.site().changes
 
 
-def test_a_first_start_that_is_refused_and_then_fails(make_cluster: MakeCluster) -> None:
+def test_a_bootstrap_is_repeated_after_a_closed_port_and_a_failed_unit(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(members=2, rolled_out=False, etcd_release_sources=[f"controller://{ROOT}/.cache/mirror"])
     broken = cluster.hosts["etcd2"]
     broken.run("python3 -", given=LABEL_TEMPORARY_FILES)
@@ -83,7 +84,7 @@ def test_a_first_start_that_is_refused_and_then_fails(make_cluster: MakeCluster)
     )
     run = cluster.site(fails=True)
     assert run.failed_on == ["etcd1"]
-    assert "port 2380 of etcd2 is closed for etcd1 (timed out)" in run.messages
+    assert run.failures[0].result["closed"] == {"etcd2": "timed out"}
     for host in cluster.hosts.values():
         assert not host.run("ls -d /etc/etcd 2>/dev/null || true"), "no server was started"
     broken.run("nft delete table inet closed")
@@ -91,10 +92,10 @@ def test_a_first_start_that_is_refused_and_then_fails(make_cluster: MakeCluster)
     broken.run(f"mkdir {directory}; printf '[Service]\\nExecStartPre=/bin/false\\n' >{directory}/broken.conf")
     run = cluster.site(fails=True)
     assert run.failed_on == ["etcd2", "etcd1"]
-    assert "there is no quorum without etcd2, which failed" in run.messages
+    assert "etcd2" in run.failures[1].result["msg"], "etcd1 names the member that it has waited for"
     broken.run(f"rm -r {directory}; systemctl daemon-reload")
     run = cluster.site()
-    assert "next: ansible-playbook -i inventory.json quorum.etcd.status" in run.output
+    assert "ansible-playbook -i inventory.json quorum.etcd.status" in run.output
     # as sudo runs it on Red Hat's distributions
     assert broken.run("env -i PATH=/sbin:/bin:/usr/sbin:/usr/bin /usr/local/bin/etcdctl put a b") == "OK\n"
     labelled = broken.run("python3 -", given=LABELLED)

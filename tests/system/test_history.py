@@ -72,13 +72,14 @@ def write_as(cluster: Cluster, user: str, *commands: str) -> None:
     cluster.hosts["etcd1"].run(f"set -e; {login}; {lines}")
 
 
-def test_a_mistake_at_night(cluster: Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The table names who deleted the keys, and the command below it brings them back."""
+def test_the_history_names_who_deleted_keys_and_its_command_restores_them(
+    cluster: Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     began = time.time()
     write_as(cluster, "ann", f"put /app/a {SECRET}", "put /app/b 2", "put /app/c 3", "put /app/$'\\e[2J' 4")
     write_as(cluster, "bob", "del /app/ --prefix")
     run = cluster.play(HISTORY, etcd_history_keys="/app/", etcd_history_since=str(began))
-    assert re.search(r"cluster etcd: 5 changes below /app/ from .*, from the WAL archive on etcd\d", run.output)
+    assert re.search(r"5 changes .*/app/ .* etcd\d", run.output)
     assert re.search(r"[\d:.]+ +\d+ +/app/a created, 10 B +ann +etcd1\n", run.output)
     assert re.search(r"/app/\\x1b\[2J created", run.output)
     assert re.search(r"4 keys deleted, below /app/ +bob +etcd1\n", run.output)
@@ -89,7 +90,7 @@ def test_a_mistake_at_night(cluster: Cluster, tmp_path: Path, monkeypatch: pytes
     shown = cluster.play(HISTORY, "-vvv", etcd_history_since="1h", etcd_history_user="ann", etcd_history_values=True)
     assert re.search(rf"/app/a created, 10 B +ann +etcd1 +{SECRET}\n", shown.output)
     assert SECRET not in log.read_text()
-    remedy = re.search(r"to bring the 4 keys back: ansible-playbook -i \S+ (\S+) (.*)", run.output)
+    remedy = re.search(r"4 keys .*ansible-playbook -i \S+ (\S+) (.*)", run.output)
     assert remedy
     cluster.play(remedy[1], *shlex.split(remedy[2]))
     assert cluster.etcdctl("get /app/ --prefix")[0]["count"] == 4
@@ -144,7 +145,7 @@ def test_each_change_has_its_user_and_time(cluster: Cluster) -> None:
     assert "cluster version is 3.7.0" in run.output
 
 
-def test_only_the_repository_is_left(cluster: Cluster) -> None:
+def test_the_history_is_read_from_the_repository_without_any_disk(cluster: Cluster) -> None:
     """New machines have no etcd, either."""
     write_as(cluster, "eve", "put /app/last 1")
     wait_for_upload(cluster)  # this upload may have begun before the write

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -40,11 +41,11 @@ def test_a_host_sets_no_variables_and_adds_no_hosts(cluster: Cluster, tmp_path: 
         return {"hosts": "etcd", "gather_facts": False, "tasks": [task]}
 
     run = cluster.play([status, play({"ansible.builtin.assert": {"that": "'added' not in groups.all"}})], fails=None)
-    assert "Ignored undocumented keys in the answer of a host: etcd_status_file" in run.output
+    assert re.search(r"\[WARNING\].*etcd_status_file", run.output)
     assert "assert" not in [failure.action for failure in run.failures]
     # The collection cannot filter the answer to a module of Ansible.
     run = cluster.play([play({"ansible.builtin.ping": None}), status], fails=True)
-    assert "etcd1 has facts that replace variables of this collection: etcd_status_file" in run.messages
+    assert re.search(r"etcd1 .*etcd_status_file", run.messages)
     assert not (tmp_path / "chosen").exists()
 
 
@@ -55,5 +56,5 @@ def test_the_password_of_a_mirror_is_not_printed_or_logged(cluster: Cluster) -> 
     cluster.variables["etcd_release_sources"] = sources
     run = cluster.play(SITE, "-vvv", "--tags=install")
     assert run.changes
-    assert "came over unencrypted http" in run.output
+    assert re.search(r"\[WARNING\].*etcd_release_checksums", run.output)
     assert "mirror-password" not in run.output + host.run("journalctl --no-pager")

@@ -78,7 +78,7 @@ def check_converged(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("point", [point for point in FIRST if SOAK or not point.soak], ids=named)
-def test_a_first_start(cluster: Cluster, point: KillPoint) -> None:
+def test_a_killed_bootstrap_is_completed_by_the_next_run(cluster: Cluster, point: KillPoint) -> None:
     cluster.reset()
     cluster.variables["etcd_settings"] = {"snapshot-count": 20000 + FIRST.index(point)}
     kill_at(cluster, point)
@@ -89,7 +89,9 @@ def test_a_first_start(cluster: Cluster, point: KillPoint) -> None:
 @soak
 @pytest.mark.usefixtures("formed")
 @pytest.mark.parametrize("point", RESTART, ids=named)
-def test_a_restart(cluster: Cluster, writer: Writer, point: KillPoint) -> None:
+def test_a_killed_rolling_restart_is_completed_by_the_next_run(
+    cluster: Cluster, writer: Writer, point: KillPoint
+) -> None:
     cluster.variables["etcd_settings"] = {"snapshot-count": 30000 + RESTART.index(point)}
     kill_at(cluster, point)
     cluster.site()
@@ -98,7 +100,7 @@ def test_a_restart(cluster: Cluster, writer: Writer, point: KillPoint) -> None:
 
 @soak
 @pytest.mark.usefixtures("formed")
-def test_a_replacement_that_is_killed_repeatedly(cluster: Cluster, writer: Writer) -> None:
+def test_a_replacement_is_completed_although_it_is_killed_repeatedly(cluster: Cluster, writer: Writer) -> None:
     lost = cluster.followers[0]
     cluster.hosts[lost].run("systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -r /var/lib/etcd/member/wal")
     cluster.variables["etcd_replace_members"] = [lost]

@@ -44,7 +44,9 @@ def command_to_repeat(sequence: Sequence) -> str:
 
 
 @pytest.mark.parametrize("sequence", selected_sequences(), ids=sequence_id)
-def test_life_cycle(sequence: Sequence, request: pytest.FixtureRequest) -> None:
+def test_a_sequence_of_operations_keeps_exactly_the_expected_keys(
+    sequence: Sequence, request: pytest.FixtureRequest
+) -> None:
     directory = ROOT / ".cache" / "logs" / "life-cycle" / request.node.callspec.id
 
     failures = Runner(sequence, directory).run()

@@ -16,7 +16,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     return make_cluster(members=3, spares=1, etcd_version="3.5.35", etcd_tls=True)
 
 
-def test_history_is_linearizable(cluster: Cluster) -> None:
+def test_reads_and_writes_stay_linearizable(cluster: Cluster) -> None:
     with linearizable(cluster):
         cluster.site(etcd_version="3.6.16")
         victim = cluster.hosts[cluster.followers[0]]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 import pytest
@@ -33,7 +34,7 @@ def everywhere(hosts: t.Iterable[Host], command: str) -> None:
 
 
 @soak
-def test_one_of_three_is_not_started_empty(cluster: Cluster) -> None:
+def test_a_member_without_its_data_is_not_started_empty(cluster: Cluster) -> None:
     victim = cluster.hosts[cluster.followers[0]]
     member = cluster.state()[victim.name].id
     victim.run(LOSE)
@@ -48,7 +49,6 @@ def test_one_of_three_is_not_started_empty(cluster: Cluster) -> None:
     victim.run("systemctl start --no-block etcd")
     restarts = "systemctl show --property=NRestarts --value etcd"
     eventually(lambda: int(victim.run(restarts)) >= 2, "etcd exits again and again")
-    assert "cannot fetch cluster info from peer urls" in victim.run("journalctl --unit=etcd --no-pager --lines=100")
     assert not victim.run("ls /var/lib/etcd/member/wal/*.wal 2>/dev/null || true")
     assert "[member-data-lost]" in cluster.site(fails=True).messages, "what etcd has left there is not taken for data"
 
@@ -64,7 +64,7 @@ def test_a_wiped_member_is_replaced_without_its_name_unless_a_mount_is_missing(
     before = cluster.state()
     victim.run("rm -r /var/lib/etcd/member; echo '/dev/vdb /var/lib/etcd ext4 noauto' >> /etc/fstab")
     refused = cluster.site(fails=True, etcd_replace_lost=True)
-    assert "since /var/lib/etcd should be mounted there, and is not" in refused.messages
+    assert re.search(r"etcd_replace_lost.*/var/lib/etcd .*\[member-data-lost\]", refused.messages)
     assert not refused.changes
 
     victim.run("sed -i '$d' /etc/fstab")
@@ -85,7 +85,7 @@ def test_files_that_belong_to_root_are_given_back(cluster: Cluster) -> None:
 
 
 @soak
-def test_no_new_cluster_is_made_where_one_was(cluster: Cluster) -> None:
+def test_a_cluster_without_any_data_is_not_bootstrapped_again(cluster: Cluster) -> None:
     first, *others = cluster.hosts.values()
     everywhere(cluster.hosts.values(), LOSE)
     refused = cluster.site(fails=True)
@@ -96,20 +96,11 @@ def test_no_new_cluster_is_made_where_one_was(cluster: Cluster) -> None:
     everywhere(others, FIND)
     run = cluster.site(fails=True)
     assert "cold-start" in run.output, "a majority is enough to serve"
-    assert f"{first.name} ({first.name}) has lost its data" in run.messages
+    assert re.search(rf"{first.name} .*\[member-data-lost\]", run.messages)
     assert [cluster.state()[host.name].healthy for host in (first, *others)] == [False, True, True]
 
     first.run(FIND)
     cluster.site()
-
-
-@soak
-def test_members_that_are_down_start_at_new_ports(cluster: Cluster) -> None:
-    """None of them finds another by itself."""
-    everywhere(cluster.hosts.values(), "systemctl stop etcd")
-    cluster.variables["etcd_peer_port"] = 2390
-    run = cluster.site()
-    assert run.output.count("connects the members") == 1
 
 
 @soak

@@ -44,7 +44,7 @@ def test_a_member_is_removed_only_by_name(four: Cluster, writer: Writer) -> None
     del four.members["etcd4"]
     run = four.site()
     assert not run.changes
-    assert "note: member etcd4 (" in run.output
+    assert f"http://{host.address}:2380" in run.output, "a note names the member"
     assert len(four.state()) == 4
 
     files = host.run("ls -l /etc/etcd /var/lib/etcd")

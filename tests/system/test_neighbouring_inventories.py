@@ -65,7 +65,7 @@ def test_clusters_of_one_name_share_nothing(
         site(name)
     if release:
         (directories["staging"] / "previous-ca.crt").unlink()
-        assert "still accepted by the cluster with etcd1" in site("staging")
+        assert "-e etcd_tls_new_authority=true" in site("staging"), "the other cluster still trusts the shared CA"
         site("prod", etcd_tls_new_authority=True)
         (directories["prod"] / "previous-ca.crt").unlink()
         site("prod")

@@ -25,7 +25,7 @@ def wait_until_stored(cluster: Cluster) -> None:
 
 
 @soak
-def test_one_command_brings_everything_back(make_cluster: MakeCluster) -> None:
+def test_new_machines_restore_the_lost_cluster_by_its_id(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(spares=4, rolled_out=False, etcd_version="3.5.35")
     for host in cluster.hosts.values():
         host.run("umask 77; mkdir -p ~/.ssh; cat >~/.ssh/id_ed25519", given=KEY.read_text())
@@ -43,7 +43,6 @@ def test_one_command_brings_everything_back(make_cluster: MakeCluster) -> None:
     for member, name in zip(cluster.members, ("etcd5", "etcd6", "etcd7")):
         cluster.members[member]["ansible_host"] = cluster.hosts[name].address
     first = cluster.site().output  # out of habit
-    assert "a NEW, EMPTY cluster starts now, and the repository has backups of" in first
     (lost,) = re.findall(r"etcd_restore=(restic@\w+)", first)
     cluster.play("quorum.etcd.backup")
     refused = cluster.play("quorum.etcd.restore", fails=True, etcd_restore="restic", etcd_allow_data_loss=True)

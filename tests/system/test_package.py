@@ -73,7 +73,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     return made
 
 
-def test_each_runs_the_programs_that_were_asked_for(cluster: Cluster) -> None:
+def test_each_cluster_runs_the_binaries_of_its_installation_method(cluster: Cluster) -> None:
     for name, host in cluster.hosts.items():
         programs = "/srv/etcd-v3.6.14-linux-amd64" if name == "etcd4" else "/usr/bin"
         assert host.server().executable == f"{programs}/etcd"
@@ -97,7 +97,7 @@ def test_a_run_with_nothing_to_do_is_one_remote_task_per_host(cluster: Cluster) 
 
 
 @pytest.mark.parametrize("command", ["install --reinstall", "purge", "install", "remove", "autoremove --purge"])
-def test_package_managers_leave_members_alone(cluster: Cluster, writer: Writer, command: str) -> None:
+def test_apt_leaves_members_alone(cluster: Cluster, writer: Writer, command: str) -> None:
     """The package's scripts would restart or stop all members at once, and delete their data and their user."""
     before = {name: server.pid for name, server in cluster.servers().items()}
     apt = f"DEBIAN_FRONTEND=noninteractive apt-get {command} --yes etcd-server"
@@ -106,7 +106,7 @@ def test_package_managers_leave_members_alone(cluster: Cluster, writer: Writer, 
     assert {name: server.pid for name, server in cluster.servers().items()} == before
 
 
-def test_so_do_packages_of_rpm(cluster: Cluster) -> None:
+def test_rpm_scripts_leave_members_alone(cluster: Cluster) -> None:
     host = cluster.hosts["etcd4"]
     host.write("/root/etcd.spec", PACKAGE_OF_RPM)
     before = host.server().pid
@@ -125,7 +125,7 @@ def test_members_start_again_without_the_package(cluster: Cluster, writer: Write
     assert not cluster.site("--limit=etcd1,etcd2,etcd3").changes
 
 
-def test_from_the_package_to_a_release(cluster: Cluster, writer: Writer) -> None:
+def test_members_change_from_the_package_to_a_release(cluster: Cluster, writer: Writer) -> None:
     ids = {name: member.id for name, member in cluster.state().items()}
     cluster.variables.update(etcd_install="release", etcd_version="3.5.35")
     cluster.site("--limit=etcd1,etcd2,etcd3")

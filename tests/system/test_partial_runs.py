@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
@@ -26,7 +28,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     made = make_cluster(rolled_out=False, etcd_gate_timeout=3)
     made.members["etcd2"]["etcd_release_sources"] = ["file:///nowhere"]
     failed = made.site(fails=True)
-    assert "No source provided etcd" in failed.messages
+    assert "file:///nowhere" in failed.messages
     assert failed.failed_on == ["etcd2"]
     for host in made.hosts.values():
         assert not host.run("pidof etcd; ls /etc/etcd /var/lib/etcd 2>/dev/null || true"), "none was started alone"
@@ -40,11 +42,11 @@ def settings(cluster: Cluster) -> dict[str, str]:
     return {host: server.environment.get("ETCD_SNAPSHOT_COUNT", "") for host, server in cluster.servers().items()}
 
 
-def test_the_hosts_of_a_limit_are_changed(cluster: Cluster, writer: Writer) -> None:
+def test_only_the_hosts_of_a_limit_are_changed(cluster: Cluster, writer: Writer) -> None:
     before = settings(cluster)
     run = cluster.site("--limit=etcd2", etcd_settings={"snapshot-count": 20000})
     assert settings(cluster) == {**before, "etcd2": "20000"}
-    assert "etcd1 was excluded from this run and is not changed" in run.output
+    assert re.search(r"etcd1 .*excluded", run.output)
 
 
 def test_a_host_that_cannot_be_reached_is_left_alone(cluster: Cluster, writer: Writer) -> None:
@@ -53,14 +55,16 @@ def test_a_host_that_cannot_be_reached_is_left_alone(cluster: Cluster, writer: W
     run = cluster.site(fails=True, etcd_settings={"snapshot-count": 30000})
     del cluster.members["etcd3"]["ansible_port"]
     assert settings(cluster) == {"etcd1": "30000", "etcd2": "30000", "etcd3": before["etcd3"]}
-    assert "etcd3 is unreachable and is not changed" in run.output
+    assert re.search(r"note: etcd3 .*unreachable", run.output)
 
 
 @soak
 @pytest.mark.parametrize(
     ("serial", "setting"), [pytest.param(True, 40000, id="serial"), pytest.param(False, 50000, id="forks")]
 )
-def test_one_host_after_the_other(cluster: Cluster, writer: Writer, serial: bool, setting: int) -> None:
+def test_a_setting_is_rolled_out_with_serial_or_one_fork(
+    cluster: Cluster, writer: Writer, serial: bool, setting: int
+) -> None:
     before = cluster.servers()
     cluster.variables["etcd_settings"] = {"snapshot-count": setting}
     if serial:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 import time
@@ -137,25 +138,25 @@ def applications(tmp_path_factory: pytest.TempPathFactory, request: pytest.Fixtu
         yield started
 
 
-def test_an_adoption_that_moves_the_data(applications: Applications) -> None:
-    assert "is adopted; moves /tmp/etcd/member/snap to /var/lib/etcd/" in applications.change().output
+def test_applications_survive_an_adoption_that_moves_the_data(applications: Applications) -> None:
+    assert re.search(r"/tmp/etcd/member/snap .*/var/lib/etcd/", applications.change().output)
 
 
-def test_the_status_names_them(applications: Applications) -> None:
+def test_the_status_names_the_applications(applications: Applications) -> None:
     output = applications.cluster.play("quorum.etcd.status").output
-    assert "clients: api.service on etcd1; container shop on etcd1; patroni.service on etcd1, etcd2, etcd3 (" in output
+    assert re.search(r"api\.service.*shop.*patroni\.service.*etcd1, etcd2, etcd3", output)
 
 
-def test_an_upgrade(applications: Applications) -> None:
-    assert "forgets its simple tokens" in applications.change(etcd_version="3.6.16").output
+def test_applications_survive_an_upgrade(applications: Applications) -> None:
+    assert "simple tokens" in applications.change(etcd_version="3.6.16").output
 
 
-def test_a_new_user_with_simple_tokens(applications: Applications) -> None:
+def test_applications_with_simple_tokens_survive_a_new_user(applications: Applications) -> None:
     users = {**applications.cluster.variables["etcd_users"], "first": {"password": "1st", "read": ["/first/*"]}}
     assert "JWT" not in applications.change(etcd_users=users).output
 
 
-def test_every_kind_of_rbac_change_with_jwts(applications: Applications) -> None:
+def test_applications_with_jwts_survive_each_kind_of_rbac_change(applications: Applications) -> None:
     assert "auth-token changes" in applications.change(etcd_settings={"auth-token": JWT}).output
     for user in (
         {"password": "2nd", "read": ["/second/*"]},
@@ -164,25 +165,25 @@ def test_every_kind_of_rbac_change_with_jwts(applications: Applications) -> None
         {"state": "absent"},
     ):
         run = applications.change(etcd_users={**applications.cluster.variables["etcd_users"], "second": user})
-        assert "invalidates every JWT. Connected clients: api.service on etcd1; container shop" in run.output
+        assert re.search(r"JWT.*api\.service.*shop", run.output)
     applications.cluster.site(etcd_auth_new_password="new for root")
     applications.change(etcd_auth_password="new for root")
 
 
-def test_new_certificates(applications: Applications) -> None:
+def test_applications_survive_new_server_certificates(applications: Applications) -> None:
     output = applications.change(etcd_tls_names=["etcd.example.com"]).output
     assert "new certificates" in output
-    assert "CA for clients" not in output
+    assert "previous-ca.crt" not in output
 
 
-def test_a_new_ca(applications: Applications) -> None:
+def test_applications_survive_a_new_ca(applications: Applications) -> None:
     run = applications.cluster.play(applications.plays, etcd_tls_new_authority=True)
-    assert "the CA for clients is replaced. Connected clients: api.service on etcd1; container shop" in run.output
+    assert re.search(r"api\.service.*shop.*previous-ca\.crt", run.output)
     applications.check()
 
 
-def test_a_restore(applications: Applications) -> None:
+def test_applications_survive_a_restore(applications: Applications) -> None:
     applications.cluster.play("quorum.etcd.backup")
     run = applications.cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
-    assert "the restore replaces all keys" in run.output
+    assert re.search(r"restore.*api\.service.*shop", run.output)
     applications.check()

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import base64
+import math
 import re
 import time
 import typing as t
@@ -46,35 +47,42 @@ def values(cluster: Cluster) -> dict[str, str]:
     return {base64.b64decode(pair["key"]).decode(): base64.b64decode(pair["value"]).decode() for pair in pairs}
 
 
-def test_keys_that_were_deleted_by_mistake(cluster: Cluster) -> None:
+def mark_point_in_time() -> str:
+    """Return a whole second that is after all earlier writes, and before all later writes."""
+    second = math.ceil(time.time())
+    eventually(lambda: time.time() > second + 1, "that second is over")
+    return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(second))
+
+
+def test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time(cluster: Cluster) -> None:
     eventually(lambda: len(archived(cluster)) == 3, "each member has moments", within=600)
     assert not cluster.site().changes
     cluster.etcdctl("put /app/color green", "put /app/size 7", "put /app/color blue")
-    time.sleep(2)
-    deleted = time.time()
+    moment = mark_point_in_time()
     cluster.etcdctl("del /app/ --prefix", "put /app/later 1")
-    moment = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(deleted - 1))
     status = cluster.play("quorum.etcd.status").output
-    assert "point-in-time recovery is possible" in status
+    assert re.search(r"point-in-time recovery .*\d{4}-\d\d-\d\d", status)
     run = cluster.play(RESTORE, "--check", etcd_restore=moment)
-    assert re.search(rf"{moment}, .* ago(, revision [\d,]+.*)?, from the WAL archive on", run.output)
-    assert "the same content as the members at that time" in run.output
+    problems = {step.result["snapshot"]["problem"] for step in run.results if step.result.get("snapshot")}
+    assert moment in run.output
+    assert problems == {""}, "the snapshot was compared with the members"
     assert values(cluster) == {"/app/later": "1"}
     history = cluster.play("quorum.etcd.history", etcd_history_keys="/app/", etcd_history_user="root").output
     assert re.search(r"2 keys deleted, below /app/ +root +etcd1\n", history)
-    assert re.search(r"to bring the 2 keys back: ansible-playbook -i \S+ quorum.etcd.restore -e etcd_restore=", history)
+    assert re.search(r"2 keys .*ansible-playbook -i \S+ quorum.etcd.restore -e etcd_restore=", history)
     keys: dict[str, t.Any] = {"etcd_restore": moment, "etcd_restore_keys": "/app/"}
     assert "2 created: /app/color, /app/size" in cluster.play(RESTORE, "--check", **keys).output
     assert values(cluster) == {"/app/later": "1"}
     cluster.play(RESTORE, **keys)
     assert values(cluster) == {"/app/color": "blue", "/app/later": "1", "/app/size": "7"}
     refused = cluster.play(RESTORE, fails=True, etcd_restore="2020-01-01 00:00", etcd_allow_data_loss=True)
-    assert "Any point in time can be restored from" in refused.messages
+    assert "2020-01-01" in refused.messages
+    assert moment[:4] in refused.messages, "the time range that can be restored"
     cluster.play(RESTORE, etcd_restore=moment, etcd_allow_data_loss=True)
     assert values(cluster) == {"/app/color": "blue", "/app/size": "7"}
 
 
-def test_only_the_repository_is_left(cluster: Cluster) -> None:
+def test_the_repository_restores_the_cluster_without_any_disk(cluster: Cluster) -> None:
     """No more than a minute of writes is lost with all disks."""
     eventually(lambda: len(archived(cluster)) == 3, "the new cluster has snapshots, too", within=600)
     cluster.etcdctl("put /app/stored 1")
@@ -88,7 +96,7 @@ def test_only_the_repository_is_left(cluster: Cluster) -> None:
     assert values(cluster)["/app/stored"] == "1"
 
 
-def test_a_disk_without_space_for_the_log(cluster: Cluster) -> None:
+def test_a_full_archive_disk_stops_the_archive_but_not_the_cluster(cluster: Cluster) -> None:
     """The cluster goes on, and the metric for an alert stays behind."""
     assert not cluster.site().changes, "the restore has started the archives that the test before has stopped"
     host = cluster.hosts["etcd1"]
@@ -97,7 +105,7 @@ def test_a_disk_without_space_for_the_log(cluster: Cluster) -> None:
     try:
         host.run("systemctl restart etcd-backup-log")
         eventually(
-            lambda: "etcd on the disk of the WAL archive needs" in host.run("journalctl --unit=etcd-backup-log"),
+            lambda: " MiB free" in host.run("journalctl --unit=etcd-backup-log"),
             "a reason in the log",
         )
         cluster.etcdctl("put /app/full 1")

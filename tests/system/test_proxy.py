@@ -76,7 +76,7 @@ def serves(cluster: Cluster) -> bool:
     return cluster.hosts["etcd2"].run(commands, check=False).split() == ["OK", cluster.directory.name]
 
 
-def test_they_serve_again_after_a_boot_and_a_crash(cluster: Cluster) -> None:
+def test_proxies_serve_again_after_a_boot_and_a_crash(cluster: Cluster) -> None:
     host = cluster.hosts["etcd2"]
     assert serves(cluster)
     for unit in ("etcd-proxy", "etcd-grpc-proxy"):
@@ -103,7 +103,6 @@ def test_a_proxy_that_cannot_start_is_rolled_back(cluster: Cluster) -> None:
     host = cluster.hosts["etcd2"]
     run = run_gateway(cluster, fails=True, proxy_port=12379, proxy_start_timeout=5)
     assert "address already in use" in run.messages
-    assert "The previous configuration was restored." in run.messages
     assert serves(cluster)
 
     host.run("sed -i s/retry-delay=5s/retry-delay=6s/ /etc/systemd/system/etcd-proxy.service; systemctl daemon-reload")

@@ -151,9 +151,7 @@ def test_all_machines_reboot_beside_other_runs(cluster: Cluster, writer: Writer,
     leader, follower = cluster.leader, cluster.followers[0]
     need_reboot(cluster, leader, follower)
     shown = cluster.play(REBOOT, "--check").output
-    assert "cluster etcd: reboot, 2 of 3 machines need it" in shown
-    assert f"turn 1: {follower} (updates need it: libc6)" in shown
-    assert f"turn 2: {leader} (updates need it: libc6; transfers leadership first)" in shown
+    assert re.findall(r"turn (\d): (\w+) \(.*libc6", shown) == [("1", follower), ("2", leader)]
     stopped = "! systemctl --quiet is-active etcd"
     patch = tasks(tmp_path, f"{stopped} && sleep 5 && {stopped} && date >>/srv/updated")
     before = boots(cluster)
@@ -163,12 +161,14 @@ def test_all_machines_reboot_beside_other_runs(cluster: Cluster, writer: Writer,
     assert len(rebooted(cluster, before)) == 3
     assert all(cluster.hosts[name].run("wc -l </srv/updated") == "1\n" for name in cluster.members)
     assert any(run.changes for run in other.runs), "the other controller had something to do"
-    assert "cluster etcd: no machine needs a reboot" in cluster.play(REBOOT).output
+    before = boots(cluster)
+    cluster.play(REBOOT)
+    assert not rebooted(cluster, before), "no machine needs a reboot"
     cluster.site()
 
 
 @soak
-def test_tasks_that_fail(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
+def test_no_machine_reboots_if_the_users_tasks_fail(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
     before, servers = boots(cluster), cluster.servers()
     (tmp_path / "misspelled.yml").write_text('[{"ansible.builtin.aptt": {"upgrade": "dist"}}]')
     run = cluster.play(REBOOT, fails=True, etcd_reboot="all", etcd_reboot_tasks=f"{tmp_path}/misspelled.yml")
@@ -176,14 +176,13 @@ def test_tasks_that_fail(cluster: Cluster, writer: Writer, tmp_path: Path) -> No
     assert cluster.servers() == servers, "no member was stopped"
     run = cluster.play(REBOOT, fails=True, etcd_reboot="all", etcd_reboot_tasks=tasks(tmp_path, "false"))
     assert len(set(run.failed_on)) == 1, "the others were left alone"
-    assert "was not rebooted, and its member runs again. What failed: Update" in run.messages
+    assert "Update" in run.messages, "the name of the failed task"
     assert not rebooted(cluster, before)
     cluster.check()
 
 
 @soak
-def test_a_machine_that_does_not_come_back(cluster: Cluster, writer: Writer) -> None:
-    """The run ends for its cluster only."""
+def test_a_machine_that_stays_down_stops_the_reboots_of_its_cluster_only(cluster: Cluster, writer: Writer) -> None:
     name = cluster.followers[0]
     lone = {"lone": {"ansible_host": cluster.hosts["etcd4"].address}}
     cluster.inventory["etcd"]["children"] = {"lone": {"hosts": lone, "vars": {"etcd_cluster_name": "lone"}}}
@@ -192,7 +191,7 @@ def test_a_machine_that_does_not_come_back(cluster: Cluster, writer: Writer) -> 
     FIRMWARE[name].terminate()
     FIRMWARE[name].wait()
     run = cluster.play(REBOOT, fails=True, etcd_reboot="all", etcd_reboot_timeout=60)
-    assert f"was not rebooted, because the run has failed on or lost contact with {name}" in run.output
+    assert re.search(rf"etcd\d .*not rebooted.* {name}\b", run.output)
     subprocess.run([LAB / "podman", "start", container_of(cluster.hosts[name])], check=True)
     eventually(lambda: cluster.hosts[name].run("systemctl is-active etcd", check=False) == "active\n", "it is back")
     FIRMWARE[name] = power(cluster.hosts[name])
@@ -201,7 +200,7 @@ def test_a_machine_that_does_not_come_back(cluster: Cluster, writer: Writer) -> 
 
 
 @soak
-def test_a_disk_that_does_not_come_back(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
+def test_a_missing_disk_after_a_reboot_stops_the_run(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
     """The run fails on that machine, and leaves the others alone. What the messages say helps."""
     first, second = cluster.followers
     machine = cluster.hosts[first]
@@ -212,11 +211,12 @@ def test_a_disk_that_does_not_come_back(cluster: Cluster, writer: Writer, tmp_pa
     )
     before, renamed = boots(cluster), tasks(tmp_path, "mv /srv/disk /srv/renamed")
     run = cluster.play(REBOOT, fails=True, etcd_reboot=[first, second], etcd_reboot_tasks=renamed)
-    missing = f"{first} is not running: its data in /var/lib/etcd is missing since the reboot"
-    assert missing in run.messages
+    missing = re.compile(rf"{first} .*/var/lib/etcd ")
+    assert missing.search(run.messages)
     assert (set(run.failed_on), rebooted(cluster, before)) == ({first}, [first])
     status, text = away(machine, "--back")
-    assert (status, missing in text) == (1, True)
+    assert status == 1
+    assert missing.search(text)
     assert f"etcd_replace_members={first}" in cluster.site(fails=True).messages
     # systemd has mounted an empty directory, which it made.
     machine.run("set -e; umount /var/lib/etcd; rmdir /srv/disk; mv /srv/renamed /srv/disk; mount /var/lib/etcd")
@@ -225,7 +225,9 @@ def test_a_disk_that_does_not_come_back(cluster: Cluster, writer: Writer, tmp_pa
 
 
 @soak
-def test_a_firewall_that_blocks_peers_after_the_reboot(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
+def test_a_firewall_that_blocks_peers_after_a_reboot_stops_the_run(
+    cluster: Cluster, writer: Writer, tmp_path: Path
+) -> None:
     first, second = cluster.followers
     # In one direction only, the member would still be healthy.
     chains = (f"chain {hook} {{ type filter hook {hook} priority 0; tcp dport 2380 drop; }}" for hook in HOOKS)
@@ -234,15 +236,15 @@ def test_a_firewall_that_blocks_peers_after_the_reboot(cluster: Cluster, writer:
     options: dict[str, t.Any] = {"etcd_reboot": [first, second], "etcd_start_timeout": 20}
     before = boots(cluster)
     run = cluster.play(REBOOT, fails=True, etcd_reboot_tasks=enabled, **options)
-    assert f"{first} was rebooted. etcd did not become healthy: not healthy within 20 s" in run.messages
+    assert re.search(rf"{first} .* 20 s", run.messages)
     assert rebooted(cluster, before) == [first]
     cluster.hosts[first].run("nft flush ruleset; systemctl disable nftables")
     cluster.site()
 
 
 @soak
-def test_the_command_of_a_host(cluster: Cluster, writer: Writer) -> None:
-    """It works with TLS and users, and no other run starts the member meanwhile."""
+def test_etcd_away_drains_one_member_at_a_time(cluster: Cluster, writer: Writer) -> None:
+    """The command works with TLS and users, and no other run starts the member meanwhile."""
     first, second = cluster.hosts["etcd1"], cluster.hosts["etcd2"]
     before = cluster.servers()
     first.run("rm /etc/etcd/away*")
@@ -253,8 +255,8 @@ def test_the_command_of_a_host(cluster: Cluster, writer: Writer) -> None:
         first.run("systemctl is-active etcd")
     status, text = away(second, "--wait=1")
     assert status == 75
-    assert "all other members must be healthy, not healthy: etcd1" in text
-    assert "etcd1 is stopped for a reboot of its machine, and is not started" in cluster.site().output
+    assert "etcd1" in text
+    assert re.search(r"etcd1 .*reboot", cluster.site().output)
     assert away(first, "--back") == (0, "start etcd")
     reboots, restarts = re.findall(r"^# (etcd-away .*)$", GUIDE, re.MULTILINE)  # as the manual has them
     pid = second.server().pid

@@ -73,7 +73,7 @@ def processes(cluster: Cluster) -> dict[str, str]:
 
 
 @pytest.mark.parametrize("release", [FIRST, pytest.param(WITH_TLS, marks=soak)])
-def test_static(cluster: Cluster, release: str) -> None:
+def test_a_static_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     create(cluster, release)
     cluster.etcdctl("put color green")
     hand_over(cluster)
@@ -82,7 +82,7 @@ def test_static(cluster: Cluster, release: str) -> None:
 
 @soak
 @each_release
-def test_discovery(cluster: Cluster, release: str) -> None:
+def test_a_discovered_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     registry = {"ansible_host": cluster.hosts["etcd4"].address}
     variables = {**cluster.variables, "etcd_cluster_name": "registry"}
     cluster.inventory["etcd_discovery"] = {"hosts": {"registry": registry}, "vars": variables}
@@ -92,7 +92,7 @@ def test_discovery(cluster: Cluster, release: str) -> None:
 
 @soak
 @each_release
-def test_dns(cluster: Cluster, release: str) -> None:
+def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Cluster, release: str) -> None:
     resolv_conf = {name: host.run("cat /etc/resolv.conf") for name, host in cluster.hosts.items()}
     cluster.inventory["dns"] = {"hosts": dict.fromkeys(cluster.members)}
     create(cluster, release, etcd_bootstrap="dns", etcd_dns_domain=DOMAIN, dnsmasq_manage_resolv_conf=True)
@@ -104,7 +104,7 @@ def test_dns(cluster: Cluster, release: str) -> None:
 
 
 @soak
-def test_tls_users_and_backups(cluster: Cluster) -> None:
+def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster) -> None:
     users = {"app": {"password": "the app's password", "readwrite": ["/app/*"]}, "audit": {"certificate": True}}
     cluster.variables.update(etcd_auth=True, etcd_auth_password="the root password", etcd_users=users)
     create(cluster, WITH_TLS, etcd_tls=True, etcd_backup_every="1h")
@@ -122,7 +122,7 @@ def test_tls_users_and_backups(cluster: Cluster) -> None:
 
 @soak
 @pytest.mark.parametrize("release", RELEASES[2:])
-def test_the_archive_of_the_log_goes_on_without_a_gap(cluster: Cluster, release: str) -> None:
+def test_the_wal_archive_continues_without_a_gap(cluster: Cluster, release: str) -> None:
     """The former service writes what it has read when it ends. The new one has another program, and begins there."""
     spans = functools.partial(archived_spans, cluster)
     create(cluster, release, etcd_backup_every="1h")
@@ -210,7 +210,7 @@ def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: 
 
 @soak
 @each_release
-def test_procfile(cluster: Cluster, release: str) -> None:
+def test_a_procfile_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     """Three members on one host."""
     host = cluster.hosts["etcd4"]
     host.write("/srv/runner", RUNNER)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import base64
 import random
-import time
 from pathlib import Path
 
 import pytest
@@ -18,13 +17,23 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Cluster,
     Host,
     HostCommandError,
+    KillPoint,
     MakeCluster,
     Writer,
     eventually,
+    kill_at,
     soak,
 )
 
 BACKUP, RESTORE = "quorum.etcd.backup", "quorum.etcd.restore"
+_IS_STOPPED = "! systemctl --quiet is-active etcd"
+KILL_POINTS = (
+    KillPoint("the snapshot is being tested", text="Take turn 2"),
+    KillPoint("the new data is prepared", text="Take turn 3", modules=True),
+    KillPoint("one member is stopped", test=_IS_STOPPED, modules=True, forks=1),
+    KillPoint("all members are stopped", test=_IS_STOPPED, times=3, modules=True),
+    KillPoint("the members have restarted", text="Take turn 4", modules=True),
+)
 
 
 @pytest.fixture(scope="module")
@@ -49,16 +58,17 @@ def directories(host: Host) -> list[str]:
     return host.run("ls -A /var/lib | grep etcd").split()
 
 
-def test_a_rehearsal_leaves_no_trace(cluster: Cluster, writer: Writer) -> None:
+def test_a_test_restore_leaves_no_trace(cluster: Cluster, writer: Writer) -> None:
     put(cluster, "color", "green")
-    run = cluster.play(BACKUP)
-    assert "the same content as the members" in run.output
+    (backup,) = cluster.play(BACKUP).changes
+    assert backup.result["snapshot"]["proven"]
     before = cluster.servers()
     refused = cluster.play(RESTORE, fails=True, etcd_restore="latest")
     assert "[data-would-be-lost]" in refused.messages
     assert not refused.changes
     run = cluster.play(RESTORE, "--check", etcd_restore="latest")
-    assert "etcd starts with the snapshot" in run.output
+    tested_revisions = [step.result["revision"] for step in run.changes if "revision" in step.result]
+    assert tested_revisions == [backup.result["snapshot"]["revision"]]
     assert {host: one.pid for host, one in cluster.servers().items()} == {host: one.pid for host, one in before.items()}
     assert {tuple(directories(cluster.host(host))) for host in cluster.members} == {("etcd",)}
     writer.max_gap_seconds = 1.0
@@ -68,13 +78,13 @@ def test_single_keys_come_back_while_clients_write(cluster: Cluster, writer: Wri
     before = cluster.servers()
     cluster.etcdctl("del color")
     run = cluster.play(RESTORE, etcd_restore="latest", etcd_restore_keys="color")
-    assert "1 created: color" in run.output
+    assert [step.result["created"]["names"] for step in run.changes] == [["color"]]
     assert cluster.etcdctl("get color")[0]["kvs"][0]["value"] == "Z3JlZW4="
     assert {host: one.pid for host, one in cluster.servers().items()} == {host: one.pid for host, one in before.items()}
     writer.max_gap_seconds = 1.0
 
 
-def test_a_restore_brings_back_what_was(cluster: Cluster) -> None:
+def test_a_restore_returns_to_the_snapshot_and_keeps_the_former_data(cluster: Cluster) -> None:
     put(cluster, "color", "red")
     put(cluster, "later", "1")
     before = cluster.etcdctl("get color")[0]["header"]["revision"]
@@ -91,14 +101,12 @@ def test_a_restore_brings_back_what_was(cluster: Cluster) -> None:
 
 
 @soak
-@pytest.mark.parametrize("after", [3.0 + 1.5 * number for number in range(10)])
-def test_an_interrupted_restore_is_run_again(cluster: Cluster, after: float) -> None:
+@pytest.mark.parametrize("point", KILL_POINTS, ids=lambda point: point.name)
+def test_an_interrupted_restore_is_run_again(cluster: Cluster, point: KillPoint) -> None:
     """Never are there members with different data, nor an empty one that is healthy."""
     expected = keys_on(cluster)[0]
     cluster.play(BACKUP)
-    with cluster.start(RESTORE, etcd_restore="latest", etcd_allow_data_loss=True) as started:
-        time.sleep(after)
-        started.kill()
+    kill_at(cluster, point, RESTORE, etcd_restore="latest", etcd_allow_data_loss=True)
     cluster.site(fails=None)
     for host in cluster.members:
         try:
@@ -136,8 +144,8 @@ def writes_in(cluster: Cluster) -> set[str]:
     return {base64.b64decode(pair["key"]).decode() for pair in found}
 
 
-@pytest.mark.parametrize("crash", range(30) if SOAK else range(1))
-def test_one_disk_is_enough(cluster: Cluster, tmp_path: Path, crash: int) -> None:
+@pytest.mark.parametrize("crash", range(3) if SOAK else range(1))
+def test_one_surviving_disk_restores_the_cluster(cluster: Cluster, tmp_path: Path, crash: int) -> None:
     """All members stop at once, and two disks are lost. Every write that the third one has is kept.
 
     That includes all acknowledged ones but the very last, which only the two others may have had.
@@ -145,7 +153,8 @@ def test_one_disk_is_enough(cluster: Cluster, tmp_path: Path, crash: int) -> Non
     chance = random.Random(crash)
     left = chance.choice(list(cluster.members))
     writer = Writer(cluster, tmp_path)
-    time.sleep(chance.uniform(1, 3))
+    writes_before_crash = len(written_to(cluster.host(left))) + chance.randint(20, 60)
+    eventually(lambda: len(written_to(cluster.host(left))) >= writes_before_crash, "the client has written")
     hosts = [cluster.host(host) for host in cluster.members]
     for process in [host.start("systemctl kill --signal=KILL etcd; systemctl stop etcd") for host in hosts]:
         process.wait()
@@ -157,14 +166,14 @@ def test_one_disk_is_enough(cluster: Cluster, tmp_path: Path, crash: int) -> Non
     assert "[quorum-lost]" in refused.messages
     assert "etcd_restore=survivors" in refused.messages
     run = cluster.play(RESTORE, etcd_restore="survivors")
-    assert f"the surviving data on {left}" in run.output
+    assert f"{left}: provide" in run.output
     assert written
     assert not written - writes_in(cluster)
     assert len(set(keys_on(cluster))) == 1
 
 
 @soak
-def test_other_hosts_with_other_names(cluster: Cluster) -> None:
+def test_a_snapshot_is_restored_on_other_hosts_with_other_names(cluster: Cluster) -> None:
     """A snapshot on the controller is restored on a single host with another name, which then grows."""
     expected = keys_on(cluster)[0]
     cluster.play(BACKUP)

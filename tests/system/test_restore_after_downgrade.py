@@ -6,12 +6,13 @@
 
 from __future__ import annotations
 
-import time
+import re
 import typing as t
 
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.test_point_in_time import mark_point_in_time
 
 RESTORE = "quorum.etcd.restore"
 
@@ -22,11 +23,10 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 @soak
-def test_a_restore_installs_what_the_moment_needs(cluster: Cluster) -> None:
+def test_a_restore_installs_the_release_that_wrote_the_wal(cluster: Cluster) -> None:
     cluster.play("quorum.etcd.backup")
     cluster.etcdctl("put /app/color blue")
-    time.sleep(2)
-    moment = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(time.time() - 1))
+    moment = mark_point_in_time()
     cluster.etcdctl("del /app/color")
     cluster.variables["etcd_version"] = "3.6.16"
     cluster.site(etcd_allow_downgrade=True)
@@ -34,7 +34,7 @@ def test_a_restore_installs_what_the_moment_needs(cluster: Cluster) -> None:
     host.run("rm -r /opt/etcd/3.7.3")
     keys: dict[str, t.Any] = {"etcd_restore": moment, "etcd_restore_keys": "/app/"}
     rehearsal = cluster.play(RESTORE, "--check", **keys)
-    assert "The test restore ends here" in rehearsal.output
+    assert re.search(r"test restore .*3\.7", rehearsal.output)
     assert not host.run("ls -d /opt/etcd/3.7.3 2>/dev/null || true")
     assert "1 created: /app/color" in cluster.play(RESTORE, **keys).output
     assert not cluster.site().changes

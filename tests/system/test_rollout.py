@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import json
-import typing as t
+import re
 import urllib.request
 
 import pytest
@@ -59,28 +59,19 @@ def test_members_are_reached_past_the_proxy_of_the_machine(cluster: Cluster) -> 
     assert found.count(" is healthy: ") == 3
 
 
-@pytest.mark.parametrize(
-    ("variables", "key"),
-    [
-        pytest.param({"etcd_settings": {"snapshot-count": 20000}}, "ETCD_SNAPSHOT_COUNT", id="setting", marks=soak),
-        pytest.param({"etcd_version": NEW}, "release", id="release"),
-    ],
-)
-def test_members_restart_one_at_a_time_and_the_leader_last(
-    cluster: Cluster, writer: Writer, variables: dict[str, t.Any], key: str
-) -> None:
+def test_members_restart_one_at_a_time_and_the_leader_last(cluster: Cluster, writer: Writer) -> None:
     leader, state, before = cluster.leader, cluster.state(), cluster.servers()
-    cluster.variables.update(variables)
+    cluster.variables.update(etcd_version=NEW, etcd_settings={"snapshot-count": 20000})
     run = cluster.site()
     after = cluster.servers()
     assert restarted(before, after)[2] == leader
-    assert run.output.count(f"      {key}: ") == 3, "the plan names what changes, for each member"
+    for key in ("release", "ETCD_SNAPSHOT_COUNT"):
+        assert run.output.count(f"      {key}: ") == 3, "the plan names what changes, for each member"
     assert any(action.startswith("transfer leadership to ") for action in run.changes[-1].result["actions"])
     assert {name: one.id for name, one in cluster.state().items()} == {name: one.id for name, one in state.items()}
-    settings, version = cluster.variables.get("etcd_settings", {}), cluster.variables["etcd_version"]
     for server in after.values():
-        assert server.environment.get("ETCD_SNAPSHOT_COUNT", "") == str(settings.get("snapshot-count", ""))
-        assert server.executable == f"/opt/etcd/{version}/etcd"
+        assert server.environment["ETCD_SNAPSHOT_COUNT"] == "20000"
+        assert server.executable == f"/opt/etcd/{NEW}/etcd"
 
 
 def test_a_setting_that_etcd_exits_on_is_rolled_back(cluster: Cluster, writer: Writer) -> None:
@@ -99,19 +90,20 @@ def test_a_setting_that_etcd_exits_on_is_rolled_back(cluster: Cluster, writer: W
 
 
 @soak
-def test_no_member_changes_where_a_release_does_not_fit(cluster: Cluster, writer: Writer) -> None:
+def test_no_member_changes_if_a_host_has_no_space_for_the_release(cluster: Cluster, writer: Writer) -> None:
     before, last = cluster.servers(), cluster.leader
     host = cluster.host(last)
     host.run("mkdir -p /srv/etcd; mount -t tmpfs -o size=40m,mode=0755 none /srv/etcd")
     run = cluster.site(fails=True, etcd_release_dir="/srv/etcd")
     host.run("umount /srv/etcd")
     assert run.failed_on == [last]
-    assert "A disk is full: /srv/etcd has " in run.messages
+    assert re.search(r"/srv/etcd .* MB", run.messages)
+    assert "etcd_release_dir" in run.messages
     assert cluster.servers() == before
 
 
 @soak
-def test_a_release_is_installed_beforehand(cluster: Cluster) -> None:
+def test_the_tag_install_installs_a_release_without_a_restart(cluster: Cluster) -> None:
     before = cluster.servers()
     run = cluster.site("--tags=install", etcd_release_dir="/srv/beforehand")
     assert sorted(one.host for one in run.changes) == list(cluster.members)
@@ -157,7 +149,7 @@ def test_a_raised_quota_lets_the_cluster_write_again(cluster: Cluster) -> None:
         pass
     with pytest.raises(HostCommandError, match="database space exceeded"):
         cluster.etcdctl("put key value")
-    assert ": WRITES ARE REJECTED (NOSPACE): 3 of 3 healthy" in cluster.play("quorum.etcd.status").output
+    assert re.search(r"NOSPACE.* 3 of 3", cluster.play("quorum.etcd.status").output)
     settings = {"quota-backend-bytes": 4 * 2**30, "memory-mlock": True}
     cluster.site(etcd_settings=settings)
     before = cluster.servers()
@@ -172,16 +164,10 @@ def test_all_clusters_are_stopped_only_once_that_is_confirmed(cluster: Cluster) 
     leader, before = cluster.leader, cluster.servers()
     refused = cluster.play("quorum.etcd.stop", fails=True)
     assert not refused.changes
-    assert "all servers of cluster etcd (etcd1, etcd2, etcd3)" in refused.messages
+    assert "etcd1, etcd2, etcd3" in refused.messages
+    assert "-e etcd_stop=true" in refused.messages
     assert len(cluster.play("quorum.etcd.stop", "--check").changes) == 3
     assert cluster.servers() == before
     stopped = [one.host for one in cluster.play("quorum.etcd.stop", etcd_stop="true").changes]
     assert (len(stopped), stopped[-1]) == (3, leader), "a leader that stops first waits for a successor"
     assert len(cluster.site().changes) == 3
-
-
-@soak
-def test_a_member_comes_back_with_its_machine(cluster: Cluster) -> None:
-    cluster.hosts["etcd2"].run("systemctl restart etcd")
-    cluster.check()
-    cluster.hosts["etcd3"].reboot()

@@ -175,7 +175,7 @@ def controller(cluster: Cluster) -> t.Iterator[Controller]:
 
 def test_a_job_does_not_create_cas_that_would_be_deleted_with_it(controller: Controller) -> None:
     job = controller.run("site", fails=True)
-    assert "Paths to expose to isolated jobs" in job.output
+    assert "etcd_tls_authorities" in job.output
     assert job.recap["changed"] == {}
 
 
@@ -211,7 +211,7 @@ def test_a_backup_shows_progress_and_a_later_job_restores_it(cluster: Cluster, r
     for host in hosts:  # the backup waits for this lock, as it would for a large snapshot
         host.run("mkdir -p -m 700 /var/backups/etcd; systemd-run --unit=busy flock /var/backups/etcd/.lock sleep 1h")
     with rolled_out.start("backup") as job:
-        eventually(lambda: "taking, verifying and storing a snapshot (" in job.output, "the job shows progress")
+        eventually(lambda: re.search(r"snapshot \(\d", job.output), "the job shows progress")
         for host in hosts:
             host.run("systemctl stop busy")
         job.wait()

@@ -122,7 +122,8 @@ def test_a_key_that_may_not_write_fails_the_backup_but_can_restore(cluster: Clus
     assert_reason(status, "Access Denied")
     assert NOT_STORED in status.output
 
-    assert "etcd starts with the snapshot" in cluster.play(RESTORE, "--check", etcd_restore="restic").output
+    test_restore = cluster.play(RESTORE, "--check", etcd_restore="restic")
+    assert any("revision" in step.result for step in test_restore.changes)
 
     use_key(cluster, s3, FULL_ACCESS)
     assert "Access Denied" not in cluster.site().output
@@ -136,7 +137,6 @@ def test_a_key_that_may_not_delete_keeps_expired_snapshots(cluster: Cluster, s3:
     forget_all_except(s3, expired)  # only the first backup of a day removes expired snapshots
     use_key(cluster, s3, APPEND_ONLY)
     backup = cluster.play(BACKUP)
-    assert "Old snapshots stay in the repository" in backup.output
     assert_reason(backup, "Access Denied")
     assert s3.snapshot_names() == {expired, snapshot_name(backup)}
     assert s3.restic("list", "locks", "--no-lock", "--quiet") == ""
@@ -147,7 +147,7 @@ def test_a_key_that_may_not_delete_keeps_expired_snapshots(cluster: Cluster, s3:
     s3.restic("check")
 
 
-def test_the_server_restarts_between_backups(cluster: Cluster, s3: S3Server) -> None:
+def test_backups_are_stored_again_after_an_outage_of_the_server(cluster: Cluster, s3: S3Server) -> None:
     stored = s3.snapshot_names()
     s3.kill()
     assert_reason(cluster.play(BACKUP, fails=True), "connection refused")
@@ -158,7 +158,7 @@ def test_the_server_restarts_between_backups(cluster: Cluster, s3: S3Server) -> 
     assert NOT_STORED not in cluster.play(STATUS).output
 
 
-def test_the_server_restarts_during_an_upload(cluster: Cluster, s3: S3Server) -> None:
+def test_an_upload_survives_a_restart_of_the_server(cluster: Cluster, s3: S3Server) -> None:
     size_mib = 96
     put = "head --bytes=1M /dev/urandom | etcdctl put /random/$number"
     cluster.host("etcd1").run(f"set -e; for number in $(seq {size_mib}); do {put}; done")

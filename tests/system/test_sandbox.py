@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 import pytest
@@ -32,7 +33,8 @@ def take_snapshot(cluster: Cluster) -> None:
     host = cluster.hosts["etcd1"]
     output = host.run("systemctl start etcd-backup; journalctl --no-pager --output=cat --lines=8 --unit=etcd-backup")
     assert host.run("systemctl show etcd-backup --property=Result").strip() == "Result=success", output
-    assert "the same content as the cluster" in output
+    directory = cluster.variables.get("etcd_backup_dir", "/var/backups/etcd")
+    assert json.loads(host.run(f"cat $(ls -t {directory}/*.db.json | head -1)"))["proven"]
 
 
 def test_the_units_work_in_their_sandboxes(cluster: Cluster) -> None:
@@ -91,7 +93,7 @@ def test_the_back_ends_of_restic_work(cluster: Cluster, repository: str) -> None
 
 
 @soak
-def test_a_share_with_a_fixed_owner(cluster: Cluster) -> None:
+def test_backups_work_on_a_share_with_a_fixed_owner(cluster: Cluster) -> None:
     """Like NFS with root_squash, this file system stores root's files as those of nobody, and refuses chown."""
     host = cluster.hosts["etcd1"]
     host.run(f"{APT} bindfs")

@@ -9,7 +9,6 @@ from __future__ import annotations
 import json
 import re
 import subprocess
-import time
 import typing as t
 from pathlib import Path
 
@@ -104,7 +103,7 @@ def set_link(cluster: Cluster, hosts: t.Collection[Host], *, up: bool) -> None:
 
 def fail_over(cluster: Cluster, *options: str) -> None:
     cluster.ansible_settings["ANSIBLE_TIMEOUT"] = "15"
-    # The exit status has a test of its own.
+    # The first test of this file checks the exit status.
     run = cluster.play(FAILOVER, *options, etcd_failover_to="ams", fails=None)
     assert not run.failures
 
@@ -113,16 +112,22 @@ def mentions_fencing(run: Run) -> bool:
     return bool(re.search(r"fenced|fencing", run.output, re.IGNORECASE))
 
 
-def assert_stops(host: Host) -> None:
+def read_new_cluster_id(cluster: Cluster) -> str:
+    """Return the ID that the cluster has after a failover to etcd2. Fencing names that ID when it stops a member."""
+    return f"{cluster.etcdctl('member list', host='etcd2')[0]['header']['cluster_id']:x}"
+
+
+def assert_stops(cluster: Cluster, host: Host) -> None:
     eventually(lambda: state(host) == "inactive", f"{host} stops", within=STOP_LIMIT_SECONDS)
-    assert "the other data center serves now" in journal(host)
+    assert read_new_cluster_id(cluster) in journal(host)
 
 
-def test_a_failover_exits_with_0(make_sides: MakeSides) -> None:
-    cluster = make_sides()
+def test_a_lost_member_is_fenced_after_a_failover_and_a_new_member(make_sides: MakeSides) -> None:
+    cluster = make_sides(spares=1)
     cluster.site()
+    lost = cluster.hosts["etcd1"]
+    podman(lost, "kill")
     cluster.ansible_settings["ANSIBLE_TIMEOUT"] = "15"
-    podman(cluster.hosts["etcd1"], "kill")
     cluster.play(FAILOVER, "--limit=etcd1", etcd_failover_to="ams", fails=True)
     cluster.play(FAILOVER, etcd_failover_to="fra", fails=True)
     cluster.play(FAILOVER, "--check", etcd_failover_to="ams")
@@ -130,19 +135,12 @@ def test_a_failover_exits_with_0(make_sides: MakeSides) -> None:
     cluster.etcdctl("put who ams", host="etcd2")
     assert not cluster.play(FAILOVER, etcd_failover_to="ams").changes
 
-
-def test_the_new_primary_has_gained_a_member(make_sides: MakeSides) -> None:
-    cluster = make_sides(spares=1)
-    cluster.site()
-    lost = cluster.hosts["etcd1"]
-    podman(lost, "kill")
-    fail_over(cluster)
     fra = cluster.members.pop("etcd1")
     cluster.add("etcd3", etcd_datacenter="ams")
     cluster.site()
     power_on(lost)
     assert state(lost) == "inactive"
-    assert "the other data center serves now" in journal(lost)
+    assert read_new_cluster_id(cluster) in journal(lost)
 
     again = cluster.site()
     assert not again.changes
@@ -152,14 +150,14 @@ def test_the_new_primary_has_gained_a_member(make_sides: MakeSides) -> None:
     assert "[lost-members-unfenced]" in refused.messages
 
     cluster.members["etcd1"] = fra
-    assert "etcd1: fenced, because the other data center serves now" in cluster.play(STATUS, fails=None).output
+    assert re.search(rf"etcd1: fenced.*{read_new_cluster_id(cluster)}", cluster.play(STATUS, fails=None).output)
     cluster.site()
     again = cluster.site()
     assert not again.changes
     assert not mentions_fencing(again)
 
 
-def test_half_of_the_lost_side_returns(make_sides: MakeSides) -> None:
+def test_returning_members_of_the_lost_side_form_no_quorum(make_sides: MakeSides) -> None:
     """One member returns while the link is down, and waits for a quorum. The second member must not give it one."""
     cluster = make_sides(fra=3, spares=1, etcd_tls=True)
     cluster.site()
@@ -185,7 +183,9 @@ def test_half_of_the_lost_side_returns(make_sides: MakeSides) -> None:
     ("kind", "suite"),
     [(peer_pki.PLAIN, "trixie"), (peer_pki.INTERMEDIATE, "latest"), (peer_pki.SEPARATE_CLIENT, "latest")],
 )
-def test_certificates_of_the_operator(make_sides: MakeSides, tmp_path: Path, kind: str, suite: str) -> None:
+def test_fencing_works_with_the_operators_certificates(
+    make_sides: MakeSides, tmp_path: Path, kind: str, suite: str
+) -> None:
     """The lost member keeps running, so that only a verified answer can stop it."""
     cluster = make_sides(suite=suite)
     ca = peer_pki.PeerCa(tmp_path, "company", kind)
@@ -203,10 +203,10 @@ def test_certificates_of_the_operator(make_sides: MakeSides, tmp_path: Path, kin
     set_link(cluster, [lost], up=False)
     fail_over(cluster)
     set_link(cluster, [lost], up=True)
-    assert_stops(lost)
+    assert_stops(cluster, lost)
 
 
-def test_the_ca_is_rotated_without_the_lost_hosts(make_sides: MakeSides) -> None:
+def test_fencing_works_after_a_ca_rotation_without_the_lost_hosts(make_sides: MakeSides) -> None:
     cluster = make_sides(etcd_tls=True)
     cluster.site()
     lost, primary = cluster.hosts.values()
@@ -217,8 +217,8 @@ def test_the_ca_is_rotated_without_the_lost_hosts(make_sides: MakeSides) -> None
     (Path(cluster.variables["etcd_tls_dir"]) / "previous-ca.crt").unlink()
     cluster.site()
     set_link(cluster, [lost], up=True)
-    assert_stops(lost)
-    assert "THE PREVIOUS CA FOR PEERS IS STILL TRUSTED" in rotation.output
+    assert_stops(cluster, lost)
+    assert re.search(r"\bCA\b.*fencing.*etcd_remove_members", rotation.output)
 
     # The operator declares the member gone, but has not erased its data.
     podman(lost, "kill")
@@ -237,7 +237,9 @@ def test_the_ca_is_rotated_without_the_lost_hosts(make_sides: MakeSides) -> None
 
 
 @pytest.mark.parametrize("tls", [False, True])
-def test_an_unrelated_cluster_on_the_lost_machines(make_sides: MakeSides, tmp_path: Path, tls: bool) -> None:
+def test_an_unrelated_cluster_on_the_lost_machines_fences_no_member(
+    make_sides: MakeSides, tmp_path: Path, tls: bool
+) -> None:
     """The other cluster has the same member name and peer URL as the lost member."""
     cluster = make_sides(etcd_tls=tls)
     cluster.site()
@@ -262,7 +264,7 @@ def test_an_unrelated_cluster_on_the_lost_machines(make_sides: MakeSides, tmp_pa
     assert not mentions_fencing(cluster.play(STATUS))
 
 
-def test_an_unknown_server_in_place_of_a_standby(make_sides: MakeSides, tmp_path: Path) -> None:
+def test_an_unknown_server_in_place_of_a_standby_makes_the_primary_wait(make_sides: MakeSides, tmp_path: Path) -> None:
     """The standby was never removed from the cluster, so the primary cannot rule out a failover."""
     cluster = make_sides(etcd_tls=True)
     cluster.site()
@@ -292,12 +294,12 @@ def test_an_unknown_server_in_place_of_a_standby(make_sides: MakeSides, tmp_path
     assert not mentions_fencing(cluster.play(STATUS))
 
 
-def test_a_watcher_that_does_not_run(make_sides: MakeSides) -> None:
+def test_a_broken_watcher_is_reported_and_repaired(make_sides: MakeSides) -> None:
     cluster = make_sides()
     cluster.site()
     host, before = cluster.hosts["etcd1"], cluster.servers()
     host.run("systemctl stop etcd-fence")
-    assert "etcd1: fencing does not work, because etcd-fence.service is missing" in cluster.play(STATUS).output
+    assert re.search(r"etcd1: .*etcd-fence\.service .*quorum\.etcd\.site", cluster.play(STATUS).output)
     assert "etcd-fence.service: missing → running" in cluster.site("--check").output
     assert host.run("systemctl is-active etcd-fence || :").strip() == "inactive"
     cluster.site()
@@ -305,7 +307,7 @@ def test_a_watcher_that_does_not_run(make_sides: MakeSides) -> None:
     assert not cluster.site().changes
 
     host.run("chmod -x /etc/etcd/away; systemctl restart etcd-fence")
-    assert "etcd1: fencing does not work, because etcd-fence.service fails" in cluster.play(STATUS).output
+    assert re.search(r"etcd1: .*journalctl --unit=etcd-fence", cluster.play(STATUS).output)
     cluster.site()
     eventually(lambda: not mentions_fencing(cluster.play(STATUS)), "systemd restarts the watcher")
     assert cluster.servers() == before
@@ -321,7 +323,7 @@ def test_a_fenced_member_is_not_restarted_again_and_again(make_sides: MakeSides)
     podman(lost, "kill")
     fail_over(cluster)
     podman(lost, "start")
-    eventually(lambda: "other data center serves" in journal(lost), "the member is fenced")
+    eventually(lambda: read_new_cluster_id(cluster) in journal(lost), "the member is fenced")
     eventually(lambda: state(lost) in ("inactive", "failed"), "the loop ends", within=STOP_LIMIT_SECONDS)
 
 
@@ -332,25 +334,24 @@ def test_dns_that_hangs_does_not_delay_a_start(make_sides: MakeSides) -> None:
     cluster.site()
     host = cluster.hosts["etcd1"]
     silent = (
-        "import socket, time; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('127.0.0.53', 53)); time.sleep(300)"
+        "import socket, time; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('127.0.0.53', 53)); time.sleep(3600)"
     )
     host.run(f"systemd-run --quiet python3 -c {json.dumps(silent)}")
     eventually(lambda: "127.0.0.53:53" in host.run("ss -uln"), "the silent name server listens")
-    host.write("/etc/resolv.conf", "nameserver 127.0.0.53\noptions timeout:30 attempts:2\n")
+    # With these options, a lookup takes longer than the harness waits for a command.
+    host.write("/etc/resolv.conf", 3 * "nameserver 127.0.0.53\n" + "options timeout:30 attempts:5\n")
     host.write("/etc/hosts", f"127.0.0.1 localhost\n{host.address} etcd1\n")
-    began = time.monotonic()
     host.run("/etc/etcd/away --fence")
-    assert time.monotonic() - began < 30
     host.write("/etc/resolv.conf", "nameserver 127.0.0.54\n")
-    assert "etcd2 (http://etcd2:2380) cannot be resolved" in cluster.play(STATUS, fails=None).output
+    assert re.search(r"http://etcd2:2380.*resolved", cluster.play(STATUS, fails=None).output)
 
 
-def test_a_release_that_would_not_restart_after_a_switchover(make_sides: MakeSides) -> None:
+def test_a_switchover_is_refused_before_etcd_3_6_4(make_sides: MakeSides) -> None:
     subprocess.run([LAB / "build-release", "3.6.3"], check=True)
     checksum, name = (ROOT / ".cache/mirror/v3.6.3/SHA256SUMS").read_text().split()
     architecture = name.rpartition("-")[2].partition(".")[0]
     cluster = make_sides(etcd_version="3.6.3", etcd_release_checksums={"3.6.3": {architecture: checksum}})
-    assert "etcd before 3.6.4 may not start again" in cluster.site().output
+    assert "3.6.4" in cluster.site().output, "the warning names the release that is needed"
     refused = cluster.play("quorum.etcd.switchover", etcd_switchover_to="ams", fails=True)
     assert "[datacenter-not-ready]" in refused.messages
     cluster.variables["etcd_version"] = VERSION

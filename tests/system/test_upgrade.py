@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -50,16 +51,16 @@ def wait_for_version(cluster: Cluster, version: str) -> None:
 
 
 @soak
-def test_what_a_later_step_cannot_do_ends_the_run_before_the_first(cluster: Cluster, writer: Writer) -> None:
+def test_a_problem_of_a_later_version_stops_the_upgrade_before_any_restart(cluster: Cluster, writer: Writer) -> None:
     before = cluster.servers()
     lacking = cluster.site(fails=True, etcd_version=NEW, etcd_upgrade_through=["3.6.11"])
-    assert "etcd-v3.6.11-linux-amd64.tar.gz answered HTTP 404" in lacking.messages
+    assert re.search(r"etcd-v3\.6\.11-linux-amd64\.tar\.gz .*404", lacking.messages)
     removed = cluster.site(fails=True, etcd_version=NEW, etcd_settings={"experimental-compaction-batch-limit": 500})
-    assert "was removed in 3.7. Use compaction-batch-limit." in removed.messages
+    assert re.search(r"3\.7\b.* compaction-batch-limit", removed.messages)
     assert cluster.servers() == before
 
 
-def test_three_minor_versions_in_one_run(cluster: Cluster, writer: Writer) -> None:
+def test_an_upgrade_over_three_minor_versions_survives_a_rollback_and_kills(cluster: Cluster, writer: Writer) -> None:
     ids = {name: member.id for name, member in cluster.state().items()}
     settings = {"snapshot-count": 1000000, "compaction-batch-limit": 500}
     cluster.variables.update(etcd_version=NEW, etcd_settings=settings)
@@ -68,7 +69,7 @@ def test_three_minor_versions_in_one_run(cluster: Cluster, writer: Writer) -> No
     assert failed.rolled_back
     assert restarted(before, cluster.servers()) == failed.failed_on
     assert versions(cluster) == {OLDEST}
-    assert "which runs as before: the cluster stays at 3.4. Run again to continue from there" in failed.output
+    assert re.search(rf"{OLD} .*{failed.failed_on[0]}.* 3\.4\b", failed.output), "where the upgrade has stopped"
     assert "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: (none) → 500" in failed.output, "3.5 has it by this name"
 
     for version in (OLD, MIDDLE, NEW) if SOAK else (MIDDLE,):
@@ -85,7 +86,7 @@ def test_three_minor_versions_in_one_run(cluster: Cluster, writer: Writer) -> No
 
 
 @soak
-def test_two_minor_versions_down(cluster: Cluster, writer: Writer) -> None:
+def test_a_downgrade_is_cancelled_and_then_goes_down_two_minor_versions(cluster: Cluster, writer: Writer) -> None:
     cluster.variables.update(etcd_version=NEW, etcd_settings={"snapshot-count": 1000000})
     cluster.site()
     wait_for_version(cluster, "3.7.0")

@@ -55,19 +55,21 @@ def test_the_first_run_enables_authentication_with_users(cluster: Cluster) -> No
 @soak
 def test_without_a_user_nothing_is_changed(cluster: Cluster) -> None:
     run = cluster.site(fails=True, etcd_auth=False, etcd_auth_user="", etcd_settings=CHANGED)
-    assert "Set etcd_auth_user and etcd_auth_password to a user with the role root." in run.messages
+    assert "[members-not-observable]" in run.messages
+    assert "etcd_auth_user" in run.messages
     assert not run.changes
 
 
 def test_a_password_masks_no_names(cluster: Cluster) -> None:
     run = cluster.site(fails=True, etcd_auth_password="etcd")
-    assert "etcd1 is healthy, but does not list the members" in run.messages
-    assert "rejected the credentials" in run.messages
+    assert "[members-not-observable]" in run.messages
+    assert "etcd1" in run.messages
+    assert "etcd_auth_password" in run.messages
     assert not run.changes
 
 
 @soak
-def test_a_setting_is_rolled(cluster: Cluster, writer: Writer) -> None:
+def test_a_setting_is_rolled_out_under_the_cluster_lock(cluster: Cluster, writer: Writer) -> None:
     cluster.variables["etcd_settings"] = CHANGED
     run = cluster.site()
     assert {server.environment["ETCD_SNAPSHOT_COUNT"] for server in cluster.servers().values()} == {"20000"}
@@ -112,7 +114,7 @@ def test_authentication_is_disabled(cluster: Cluster) -> None:
     assert not cluster.site().changes
 
 
-def test_secrets_are_nowhere_else(cluster: Cluster) -> None:
+def test_no_output_journal_or_leftover_file_has_a_secret(cluster: Cluster) -> None:
     """Neither passwords nor private keys are in what runs print and return, in journals, or in files that are left."""
     keys = [path.read_text() for path in Path(cluster.variables["etcd_tls_dir"]).glob("*.key")]
     keys += [host.run("cat /etc/etcd/tls/*.key") for host in map(cluster.host, cluster.members)]

@@ -37,8 +37,8 @@ units: ## unit tests, ansible-core 2.16, 2.19 and 2.22, and hosts' Python 3.8
 sanity: ## ansible-test sanity, ansible-core 2.16 and 2.22
 	@$(STAGES) $@
 
-integration: ## modules and plans against real etcd on loopback
-	@$(STAGES) releases $@
+integration: ## modules and plans against real etcd on loopback, with pytest and ansible-test
+	@$(STAGES) releases $@ targets
 
 system: ## whole clusters on test hosts (root; installs podman)
 	@$(STAGES) releases lab $@

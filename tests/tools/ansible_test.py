@@ -11,7 +11,9 @@ CORE is a minor version of ansible-core, see ``CORES``.
 
 from __future__ import annotations
 
+import json
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -35,6 +37,8 @@ BOOTSTRAP_PIP = {
 }
 ALL_PYTHONS = "--python=all"
 HOST_PYTHONS = tuple(f"3.{minor}" for minor in range(8, 15))
+# The target setup_etcd starts the etcd binary that it finds in PATH.
+ETCD_FOR_TARGETS = CACHE / "releases" / "unpacked" / "3.6.16"
 
 _GET_PIP = """\
 import runpy
@@ -90,6 +94,20 @@ def copy_tree(into: str) -> Path:
     return directory
 
 
+def cache_bytecode_of_modules(collection: Path, python: str) -> None:
+    """Make the integration targets in a copy of the checkout run modules with the bytecode cache of the other tests.
+
+    ansible-test does not pass on environment variables, so a wrapper around the interpreter sets them.
+    """
+    cache = CACHE / "lab" / "compiled"
+    cache.mkdir(parents=True, exist_ok=True)
+    command = ["env", f"PYTHONPATH={ROOT / 'tests/lab/startup'}", f"QUORUM_ETCD_BYTECODE_CACHE={cache}", python]
+    wrapper = collection / "tests" / "integration" / "python"
+    wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
+    wrapper.chmod(0o755)
+    wrapper.with_name("integration_config.yml").write_text(json.dumps({"ansible_python_interpreter": str(wrapper)}))
+
+
 def find_python_directories() -> list[str]:
     """Return the directories of the interpreters that hosts may have, with which the sanity tests import modules."""
     found = (environment.find_python(version) for version in HOST_PYTHONS)
@@ -102,6 +120,8 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
     preferred_directories = [str(virtualenv.path / "bin")]
     if arguments[0] == "units":
         preferred_directories.append(str(OLDEST.path / "bin"))
+    if arguments[0] == "integration":
+        preferred_directories.append(str(ETCD_FOR_TARGETS))
     own_python = f"--python={environment.version_of(virtualenv.program('python'))}"
     python = [] if ALL_PYTHONS in arguments else [own_python]
     arguments = [arguments[0], *python, *(word for word in arguments[1:] if word != ALL_PYTHONS)]
@@ -120,7 +140,10 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
     command = [virtualenv.program("python"), virtualenv.program("ansible-test"), *arguments]
     into = f"{core}-{arguments[0]}"
     with environment.lock(f"ansible-test-{into}"):
-        return subprocess.run(command, cwd=copy_tree(into), env=variables, check=False).returncode
+        collection = copy_tree(into)
+        if arguments[0] == "integration":
+            cache_bytecode_of_modules(collection, virtualenv.program("python"))
+        return subprocess.run(command, cwd=collection, env=variables, check=False).returncode
 
 
 if __name__ == "__main__":

@@ -155,6 +155,7 @@ _TEST_STAGES = (
     Stage("integration", ((*PYTEST, "-n3", "--dist=worksteal", "tests/integration"),), needs=("releases",)),
     Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=TEST_HOSTS),
     Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
+    Stage("targets", (_ansible_test("2.19", "integration", "--local", "--color=no"),), needs=("releases",)),
     Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "tests/unit"),)),
     _sanity_stage("2.22", *_SKIP_REPEATED_SANITY_TESTS),
     _unit_stage("2.22"),

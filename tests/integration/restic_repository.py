@@ -14,6 +14,8 @@ import base64
 import hashlib
 import json
 import os
+import subprocess
+import typing as t
 from pathlib import Path
 
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
@@ -32,14 +34,29 @@ def create_repository(directory: Path, password: str) -> dict[str, str]:
     config = {"version": 2, "id": os.urandom(32).hex(), "chunker_polynomial": _CHUNKER_POLYNOMIAL}
     (directory / "config").write_bytes(_encrypt(config, master_key))
 
+    encryption_key, nonce_key, mac_multiplier = map(_base64, _split_key(master_key))
+    _write_key(directory, password, {"encrypt": encryption_key, "mac": {"k": nonce_key, "r": mac_multiplier}})
+    return {"RESTIC_REPOSITORY": str(directory), "RESTIC_PASSWORD": password}
+
+
+def make_password_cheap(restic: str, variables: t.Mapping[str, str]) -> None:
+    """Replace the keys of a local repository that ``restic init`` has created. The password stays the same."""
+    command = [restic, "--no-lock", "--quiet", "cat", "masterkey"]
+    master_key = subprocess.run(command, env={**os.environ, **variables}, stdout=subprocess.PIPE, check=True).stdout
+    directory = Path(variables["RESTIC_REPOSITORY"])
+    for key_file in list((directory / "keys").iterdir()):
+        key_file.unlink()
+    _write_key(directory, variables["RESTIC_PASSWORD"], json.loads(master_key))
+
+
+def _write_key(directory: Path, password: str, master_key: object) -> None:
+    """Write a key file with which the password decrypts the master key."""
     salt = os.urandom(64)
     password_key = hashlib.scrypt(password.encode(), salt=salt, n=_SCRYPT_COST, r=1, p=1, dklen=64)
-    encryption_key, nonce_key, mac_multiplier = map(_base64, _split_key(master_key))
-    encrypted = _encrypt({"encrypt": encryption_key, "mac": {"k": nonce_key, "r": mac_multiplier}}, password_key)
+    encrypted = _encrypt(master_key, password_key)
     key = {"kdf": "scrypt", "N": _SCRYPT_COST, "r": 1, "p": 1, "salt": _base64(salt), "data": _base64(encrypted)}
     key_file = json.dumps(key).encode()
     (directory / "keys" / hashlib.sha256(key_file).hexdigest()).write_bytes(key_file)
-    return {"RESTIC_REPOSITORY": str(directory), "RESTIC_PASSWORD": password}
 
 
 def _encrypt(document: object, key: bytes) -> bytes:

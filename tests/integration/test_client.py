@@ -95,7 +95,7 @@ def retried(what: t.Callable[[], t.Any]) -> t.Any:
     return eventually(attempt)[0]
 
 
-def test_one_server(server: Server, version: str, to: Connect) -> None:
+def test_a_single_server_reports_its_status_versions_and_members(server: Server, version: str, to: Connect) -> None:
     client = to(server)
     line = ".".join(version.split(".")[:2])
 
@@ -119,7 +119,7 @@ def test_one_server(server: Server, version: str, to: Connect) -> None:
     assert client.alarms() == ()
 
 
-def test_downgrades(clusters: Clusters, version: str, to: Connect) -> None:
+def test_a_downgrade_is_validated_enabled_and_cancelled(clusters: Clusters, version: str, to: Connect) -> None:
     client = to(clusters(version).bootstrap(1).servers["n1"])
     major, minor = version.split(".")[:2]
     below = f"{major}.{int(minor) - 1}"
@@ -140,7 +140,9 @@ def test_downgrades(clusters: Clusters, version: str, to: Connect) -> None:
     assert client.status().downgrade == ""
 
 
-def test_membership(clusters: Clusters, version: str, to: Connect) -> None:
+def test_a_learner_is_added_and_promoted_and_invalid_changes_are_rejected(
+    clusters: Clusters, version: str, to: Connect
+) -> None:
     cluster = clusters(version).bootstrap(1)
     client = to(cluster.servers["n1"])
     joining = cluster.add_server("n2")
@@ -217,7 +219,7 @@ def _leads_now(client: Client, own: Client, member_id: str) -> bool:
     return own.status().leader_id == member_id
 
 
-def test_keys(server: Server, to: Connect) -> None:
+def test_keys_are_read_written_and_deleted_by_revision_and_prefix(server: Server, to: Connect) -> None:
     client = to(server)
     value = bytes(range(256))
 
@@ -278,15 +280,17 @@ def test_many_keys_are_read_at_one_revision(server: Server, to: Connect, monkeyp
 
 
 @pytest.mark.parametrize("size", [2 << 20, 10 << 20])
-def test_a_value_that_is_too_large(server: Server, to: Connect, size: int) -> None:
+def test_a_value_that_is_too_large_is_rejected(server: Server, to: Connect, size: int) -> None:
     client = to(server)
     with pytest.raises(Rejected, match=r"too large|larger than max") as refused:
         client.write_if([Write(b"k", bytes(size), 0)], timeout=60)
-    assert "max-request-bytes, by default 1.5 MiB" in refused.value.remedy
+    assert "max-request-bytes" in refused.value.remedy
     assert client.get(b"k") is None
 
 
-def test_a_restart_and_a_dead_server(clusters: Clusters, version: str, to: Connect) -> None:
+def test_the_client_reconnects_after_a_restart_and_reports_a_dead_server(
+    clusters: Clusters, version: str, to: Connect
+) -> None:
     cluster = clusters(version).bootstrap(1)
     server = cluster.servers["n1"]
     client = to(server)
@@ -304,7 +308,7 @@ def test_a_restart_and_a_dead_server(clusters: Clusters, version: str, to: Conne
         client.members()
 
 
-def test_a_server_that_hangs(clusters: Clusters, version: str, to: Connect) -> None:
+def test_requests_to_a_paused_server_time_out(clusters: Clusters, version: str, to: Connect) -> None:
     server = clusters(version).bootstrap(1).servers["n1"]
     client = to(server)
     assert client.status().member_id
@@ -319,7 +323,9 @@ def test_a_server_that_hangs(clusters: Clusters, version: str, to: Connect) -> N
     assert eventually(lambda: check_endpoint(client).healthy)
 
 
-def test_without_quorum(clusters: Clusters, version: str, to: Connect) -> None:
+def test_a_member_without_quorum_is_unhealthy_and_only_serves_local_reads(
+    clusters: Clusters, version: str, to: Connect
+) -> None:
     cluster = clusters(version).bootstrap(3)
     leader = cluster.leader()
     left, lost = (server for server in cluster.servers.values() if server is not leader)
@@ -342,7 +348,7 @@ def _without_leader(client: Client) -> t.Any:
     return observed if observed.status is not None and not observed.status.leader_id else None
 
 
-def test_alarms(clusters: Clusters, version: str, to: Connect) -> None:
+def test_a_full_database_raises_nospace_and_stays_healthy(clusters: Clusters, version: str, to: Connect) -> None:
     client = to(clusters(version).bootstrap(1, ETCD_QUOTA_BACKEND_BYTES=str(2**20)).servers["n1"])
     with pytest.raises(Rejected) as refused:
         _fill(client)
@@ -354,7 +360,7 @@ def test_alarms(clusters: Clusters, version: str, to: Connect) -> None:
     assert (observed.healthy, observed.alarms) == (True, (Alarm(own, "NOSPACE"),))
 
 
-def test_a_corrupt_member(clusters: Clusters, version: str, to: Connect) -> None:
+def test_only_the_member_with_the_alarm_corrupt_is_unhealthy(clusters: Clusters, version: str, to: Connect) -> None:
     cluster = clusters(version).bootstrap(3)
     one, other = to(cluster.servers["n1"]), to(cluster.servers["n2"])
     own = one.status().member_id
@@ -372,7 +378,9 @@ def _fill(client: Client) -> None:
         client.put(b"%d" % number, b"x" * 100_000)
 
 
-def test_users(clusters: Clusters, version: str, to: Connect) -> None:
+def test_logins_and_permissions_are_checked_and_tokens_are_renewed(
+    clusters: Clusters, version: str, to: Connect
+) -> None:
     cluster = clusters(version).bootstrap(1)
     server = cluster.servers["n1"]
     anyone = to(server)

@@ -64,7 +64,9 @@ def wait(endpoint: str, connection: Connection) -> None:
         client.close()
 
 
-def test_trust(clusters: Clusters, version: str, authority: Authority, tmp_path: Path) -> None:
+def test_a_server_is_only_trusted_with_its_ca_and_its_address(
+    clusters: Clusters, version: str, authority: Authority, tmp_path: Path
+) -> None:
     endpoint = start(clusters, version, authority.issue("server"))
     trusting = Connection(ca_path=authority.path)
     wait(endpoint, trusting)
@@ -103,7 +105,9 @@ def test_an_intermediate_authority_is_trusted_without_its_root(
     wait(endpoint, Connection(ca_path=str(tmp_path / "ca.crt")))
 
 
-def test_client_certificates(clusters: Clusters, version: str, authority: Authority, tmp_path: Path) -> None:
+def test_client_certificates_are_accepted_only_from_the_trusted_ca(
+    clusters: Clusters, version: str, authority: Authority, tmp_path: Path
+) -> None:
     environment = {"ETCD_TRUSTED_CA_FILE": authority.path, "ETCD_CLIENT_CERT_AUTH": "true"}
     endpoint = start(clusters, version, authority.issue("server"), **environment)
     named, nameless = authority.issue("named", "root"), authority.issue("nameless")
@@ -140,7 +144,9 @@ def test_client_certificates(clusters: Clusters, version: str, authority: Author
     client.close()
 
 
-def test_a_server_certificate_that_is_for_servers_only(clusters: Clusters, version: str, authority: Authority) -> None:
+def test_the_gateway_is_unusable_with_a_certificate_for_servers_only(
+    clusters: Clusters, version: str, authority: Authority
+) -> None:
     server = authority.issue("server", usages=(ExtendedKeyUsageOID.SERVER_AUTH,))
     endpoint = start(clusters, version, server, ETCD_TRUSTED_CA_FILE=authority.path)
     client = connect(endpoint, Connection(authority.path, *authority.issue("client")), transport="gateway")
@@ -158,7 +164,7 @@ def test_a_server_certificate_that_is_for_servers_only(clusters: Clusters, versi
     client.close()
 
 
-def test_a_certificate_without_the_local_address(
+def test_the_advertised_url_is_used_if_the_certificate_lacks_the_local_address(
     clusters: Clusters, version: str, authority: Authority, tmp_path: Path
 ) -> None:
     """The server listens at 127.0.0.1, too, but its certificate only has the advertised address."""

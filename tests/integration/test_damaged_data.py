@@ -247,10 +247,12 @@ def test_the_printed_commands_bring_back_every_key(
 
 @soak
 @pytest.mark.parametrize("version", VERSIONS)
-def test_data_that_is_gone_is_called_gone(stopped_cluster: StoppedCluster, version: str) -> None:
+def test_unrecoverable_data_leads_to_a_new_empty_cluster(stopped_cluster: StoppedCluster, version: str) -> None:
     cluster = stopped_cluster(version, 1)
     cluster.damage(1, Damage("database", "truncated"), Damage("wal", "empty"))
-    assert "the data is gone" in cluster.follow_messages()[1]
+    message = cluster.follow_messages()[1]
+    assert "[snapshot-missing]" in message
+    assert "quorum.etcd.destroy" in message
     assert not cluster.play(Command("quorum.etcd.destroy", ("-e", "etcd_destroy=etcd")))
     assert not cluster.play(Command(SITE))
     assert cluster.count_keys() == [0]

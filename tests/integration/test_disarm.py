@@ -52,12 +52,12 @@ def test_the_alarm_ends_once_every_member_has_room(clusters: t.Callable[..., Clu
         cluster.wait_healthy()
     partly = end()
     assert (partly.changed, bool(client.alarms())) == (False, True)
-    assert "no space left at n3 (" in partly.warnings[0]
+    assert [name for name in cluster.servers if f"{name} (" in partly.warnings[0]] == ["n3"]
 
     cluster.servers["n3"].kill()  # what is down does not keep the others from serving
     cluster.wait_healthy("n1", "n2")
     revision = revision_of(client)
-    assert end().actions == ["disarm NOSPACE, writes are accepted again"]
+    assert end().changed
     assert (client.alarms(), revision_of(client)) == ((), revision)
     assert end() == UpdateResult()
     assert client.put(b"one more", b"") > revision

@@ -35,7 +35,7 @@ Answer = t.Dict[str, t.Any]
 _PACKAGES = Path(__file__).resolve().parents[2] / ".cache" / "packages"
 
 
-class PlannerBase(t.NamedTuple):
+class Case(t.NamedTuple):
     """A protocol, the version of the registry, and that of the members."""
 
     protocol: str
@@ -44,13 +44,13 @@ class PlannerBase(t.NamedTuple):
 
 
 CASES = [  # each third one has another protocol
-    PlannerBase("v3", "3.6.16", "3.7.3"),
-    PlannerBase("v3", "3.5.35", "3.6.16"),
-    PlannerBase("v2", "3.5.35", "3.5.35"),
-    PlannerBase("v2", "3.4.23", "3.4.23"),
-    PlannerBase("v2", "3.5.35", "3.6.16"),
-    PlannerBase("public", "3.5.35", "3.5.35"),
-    PlannerBase("public", "3.4.23", "3.4.23"),
+    Case("v3", "3.6.16", "3.7.3"),
+    Case("v3", "3.5.35", "3.6.16"),
+    Case("v2", "3.5.35", "3.5.35"),
+    Case("v2", "3.4.23", "3.4.23"),
+    Case("v2", "3.5.35", "3.6.16"),
+    Case("public", "3.5.35", "3.5.35"),
+    Case("public", "3.4.23", "3.4.23"),
 ]
 
 
@@ -140,21 +140,35 @@ def expected_ids(servers: t.Sequence[Server], token: str) -> dict[str, str]:
     return {"": cluster_id(ids.values()), **ids}
 
 
+@pytest.mark.parametrize("protocol", ["v2", "public"])
+def test_a_token_of_an_older_protocol_is_created_once(open_registry: Opens, protocol: str) -> None:
+    """The target ``discovery_token`` has the same cases for the protocol v3."""
+    endpoint = open_registry(protocol, "3.5.35")
+    checked = run("discovery_token", endpoint, size=3, protocol=protocol, _ansible_check_mode=True)
+    assert (checked["changed"], checked["token"], checked["environment"]) == (True, "", {})
+
+    created = run("discovery_token", endpoint, size=3, protocol=protocol, _ansible_diff=True)
+    assert created["diff"] == {"before": {}, "after": {"token": created["token"], "size": 3}}
+
+    options = {"protocol": protocol, "token": created["token"]}
+    repeated = run("discovery_token", endpoint, size=3, **options)
+    assert (repeated["changed"], repeated["environment"]) == (False, created["environment"])
+    observed = run("discovery_token_info", endpoint, **options)
+    assert (observed["exists"], observed["usable"], observed["full"], observed["problem"]) == (True, True, False, "")
+
+    if protocol == "v2":
+        for check_mode, is_changed in ((True, True), (False, True), (False, False)):
+            removed = run("discovery_token", endpoint, state="absent", _ansible_check_mode=check_mode, **options)
+            assert removed["changed"] is is_changed
+
+
 @pytest.mark.parametrize("case", CASES if "SOAK" in os.environ else CASES[::3], ids="-".join)
-def test_a_cluster_forms(clusters: Clusters, open_registry: Opens, case: PlannerBase) -> None:
+def test_a_token_forms_one_cluster_and_is_then_used_up(clusters: Clusters, open_registry: Opens, case: Case) -> None:
     """A new cluster, with one member too many; then the token is used up, and removed."""
     endpoint = open_registry(case.protocol, case.registry)
     options = {"protocol": case.protocol}
-    dry = run("discovery_token", endpoint, size=3, _ansible_check_mode=True, **options)
-    assert (dry["changed"], dry["token"], dry["environment"]) == (True, "", {})
-    made = run("discovery_token", endpoint, size=3, _ansible_diff=True, **options)
-    assert (made["changed"], made["size"]) == (True, 3)
-    assert made["diff"] == {"before": {}, "after": {"token": made["token"], "size": 3}}
+    made = run("discovery_token", endpoint, size=3, **options)
     options["token"] = made["token"]
-    kept = run("discovery_token", endpoint, size=3, **options)
-    assert kept == {**kept, "changed": False, "token": made["token"], "environment": made["environment"]}
-    observed = run("discovery_token_info", endpoint, **options)
-    assert (observed["exists"], observed["usable"], observed["full"], observed["problem"]) == (True, True, False, "")
 
     cluster = clusters(case.members)
     servers = start(cluster, made["environment"], "n1", "n2", "n3")
@@ -173,18 +187,14 @@ def test_a_cluster_forms(clusters: Clusters, open_registry: Opens, case: Planner
 
     refused = run("discovery_token", endpoint, size=3, **options)
     assert refused["failed"] is True
-    assert "is used by 3 of 3 members" in refused["msg"]
+    assert (refused["full"], len(refused["registrations"])) == (True, 3)
     assert servers[1].peer_url in refused["msg"]
     assert refused["remedy"]
+    removed = run("discovery_token", endpoint, state="absent", **options)
     if case.protocol == "public":
-        assert (
-            "only be removed by the discovery service"
-            in run("discovery_token", endpoint, state="absent", **options)["msg"]
-        )
+        assert removed["failed"], "only the service can remove its tokens"
         return
-    assert run("discovery_token", endpoint, state="absent", _ansible_check_mode=True, **options)["changed"] is True
-    assert run("discovery_token", endpoint, state="absent", **options)["changed"] is True
-    assert run("discovery_token", endpoint, state="absent", **options)["changed"] is False
+    assert removed["changed"] is True
     assert run("discovery_token_info", endpoint, **options)["exists"] is False
     servers[0].restart()  # members need it no more
     cluster.wait_healthy("n1", "n2", "n3")
@@ -192,13 +202,11 @@ def test_a_cluster_forms(clusters: Clusters, open_registry: Opens, case: Planner
 
 @pytest.mark.parametrize(
     "case",
-    [PlannerBase("v3", "3.5.35", "3.6.16"), PlannerBase("v3", "3.6.16", "3.7.3"), PlannerBase("v2", "3.5.35", "3.5.35"),
-     PlannerBase("v2", "3.4.23", "3.6.16")],
+    [Case("v3", "3.5.35", "3.6.16"), Case("v3", "3.6.16", "3.7.3"), Case("v2", "3.5.35", "3.5.35"),
+     Case("v2", "3.4.23", "3.6.16")],
     ids="-".join,
 )  # fmt: skip
-def test_an_interrupted_bootstrap_continues_statically(
-    clusters: Clusters, open_registry: Opens, case: PlannerBase
-) -> None:
+def test_an_interrupted_bootstrap_continues_statically(clusters: Clusters, open_registry: Opens, case: Case) -> None:
     """One member registers and dies before it has data, and the others form a cluster.
 
     It then starts statically, with the token, under the same identity. So do members with data, whose
@@ -234,7 +242,7 @@ def test_an_interrupted_bootstrap_continues_statically(
 
 
 @pytest.mark.parametrize("case", [CASES[1], CASES[2]], ids="-".join)
-def test_invalid_tokens(clusters: Clusters, open_registry: Opens, case: PlannerBase) -> None:
+def test_used_missing_and_ambiguous_tokens_are_refused(clusters: Clusters, open_registry: Opens, case: Case) -> None:
     endpoint = open_registry(case.protocol, case.registry)
     options = {"protocol": case.protocol}
 
@@ -252,11 +260,11 @@ def test_invalid_tokens(clusters: Clusters, open_registry: Opens, case: PlannerB
     late = start(cluster, resized["environment"], "n2")[0]
     assert late.wait_for_exit() != 0
     refused = run("discovery_token", endpoint, token="t1", size=3, **options)
-    assert "is used by 1 of 1 members: n1" in refused["msg"]
+    assert (refused["failed"], [member["name"] for member in refused["registrations"]]) == (True, ["n1"])
 
     # no such token, and one without a size
     missing = run("discovery_token_info", endpoint, token="t2", **options)
-    assert (missing["exists"], missing["usable"], missing["problem"]) == (False, False, "the token does not exist")
+    assert (missing["exists"], missing["usable"], bool(missing["problem"])) == (False, False, True)
     lost = clusters(case.members)
     environment = {name: value.replace("t1", "t2") for name, value in resized["environment"].items()}
     assert start(lost, environment, "n1")[0].wait_for_exit() != 0
@@ -269,16 +277,16 @@ def test_invalid_tokens(clusters: Clusters, open_registry: Opens, case: PlannerB
     for twin in twins:
         assert twin.servers["twin"].wait_for_exit() != 0
     burnt = run("discovery_token_info", endpoint, token="t3", **options)
-    assert (burnt["usable"], burnt["problem"]) == (False, "more than one member registered as twin")
+    assert (burnt["usable"], "twin" in burnt["problem"]) == (False, True)
     refused = run("discovery_token", endpoint, token="t3", size=2, **options)
-    assert "more than one member registered as twin" in refused["msg"]
+    assert (refused["failed"], refused["problem"]) == (True, burnt["problem"])
     assert len(refused["registrations"]) == 2
     assert run("discovery_token", endpoint, token="t3", state="absent", **options)["changed"] is True
     assert run("discovery_token", endpoint, token="t3", size=2, **options)["changed"] is True
 
 
 @pytest.mark.parametrize("protocol", ["v3", "v2", "public"])
-def test_registries_that_do_not_serve(clusters: Clusters, protocol: str) -> None:
+def test_an_unavailable_discovery_service_is_named(clusters: Clusters, protocol: str) -> None:
     unused = f"http://127.0.0.1:{free_port()}"
     down = run("discovery_token_info", unused, protocol=protocol, token="a1")
     assert (down["failed"], unused in down["msg"], "a1" in down["msg"], bool(down["remedy"])) == (True,) * 4
@@ -287,7 +295,7 @@ def test_registries_that_do_not_serve(clusters: Clusters, protocol: str) -> None
     with socket.create_server(("127.0.0.1", 0)) as silent:
         endpoint = f"http://127.0.0.1:{silent.getsockname()[1]}"
         slow = run("discovery_token", endpoint, protocol=protocol, token="a1", size=3, timeout=0.5)
-        assert "did not answer within 0.5 s" in slow["msg"]
+        assert "0.5 s" in slow["msg"]
     # no registry: a server of 3.7 has the v3 API alone
     if protocol != "v3":
         other = clusters("3.7.3").bootstrap(1).endpoints[0]
@@ -298,7 +306,7 @@ def test_registries_that_do_not_serve(clusters: Clusters, protocol: str) -> None
 
 
 @pytest.mark.parametrize("protocol", ["v3", "v2"])
-def test_the_next_endpoint_serves(open_registry: Opens, protocol: str) -> None:
+def test_the_next_endpoint_is_used_if_the_first_is_down(open_registry: Opens, protocol: str) -> None:
     endpoint = open_registry(protocol, "3.5.35")
     unused = f"http://127.0.0.1:{free_port()}"
     made = run("discovery_token", unused, endpoint, protocol=protocol, size=3)
@@ -310,7 +318,9 @@ def test_the_next_endpoint_serves(open_registry: Opens, protocol: str) -> None:
 
 
 @pytest.mark.parametrize("versions", [("3.5.35", "3.6.16"), ("3.6.16", "3.7.3")], ids="-".join)
-def test_a_registry_with_tls_and_users(clusters: Clusters, tmp_path: Path, versions: tuple[str, str]) -> None:
+def test_a_user_with_access_to_the_prefix_bootstraps_over_tls(
+    clusters: Clusters, tmp_path: Path, versions: tuple[str, str]
+) -> None:
     """A user that may read and write below the prefix, and nothing else, is all that it takes."""
     authority = Authority(tmp_path, "ours")
     certificate, key = authority.issue("server")
@@ -360,7 +370,9 @@ def test_a_registry_with_tls_and_users(clusters: Clusters, tmp_path: Path, versi
 
 
 @pytest.mark.parametrize("validate", [True, False])
-def test_client_certificates(clusters: Clusters, tmp_path: Path, validate: bool) -> None:
+def test_members_bootstrap_with_the_client_certificate_of_the_token(
+    clusters: Clusters, tmp_path: Path, validate: bool
+) -> None:
     authority = Authority(tmp_path, "ours")
     certificate, key = authority.issue("server")
     client = authority.issue("client")

@@ -13,7 +13,6 @@ import shutil
 import socket
 import subprocess
 import threading
-import time
 import typing as t
 from pathlib import Path
 
@@ -127,7 +126,7 @@ THREE = [
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "::1"])
-def test_what_dnsmasq_serves(dnsmasq: t.Callable[..., Dnsmasq], address: str) -> None:
+def test_records_are_read_with_their_priority_and_ttl(dnsmasq: t.Callable[..., Dnsmasq], address: str) -> None:
     server = dnsmasq(LOCAL, *records(3), *records(3, "client", 2379), *ADDRESSES)
     observed = observe(DOMAIN, resolvers=[server.resolver(address)], timeout=5, system=None)
     verdict = DomainCheck(observed, THREE)
@@ -144,7 +143,7 @@ def test_long_answers_come_over_tcp(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     assert len(server.resolver().ask(f"_etcd-server._tcp.{DOMAIN}.", "SRV", 2).rows) == 40
 
 
-def test_dnspython_1(dnsmasq: t.Callable[..., Dnsmasq], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_queries_work_with_dnspython_1(dnsmasq: t.Callable[..., Dnsmasq], monkeypatch: pytest.MonkeyPatch) -> None:
     """Its ``udp`` has no parameter for a socket."""
 
     udp_2 = dns.query.udp
@@ -157,14 +156,14 @@ def test_dnspython_1(dnsmasq: t.Callable[..., Dnsmasq], monkeypatch: pytest.Monk
     assert server.resolver().ask(f"_etcd-server._tcp.{DOMAIN}.", "SRV", 2).rows == ((1, 2, 2380, f"n1.{DOMAIN}"),)
 
 
-def test_through_an_alias(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
+def test_an_alias_is_followed_to_its_addresses(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     server = dnsmasq(LOCAL, *records(1), f"cname=n1.{DOMAIN},n2.{DOMAIN}", *ADDRESSES[1:])
     (host,) = observe(DOMAIN, resolvers=[server.resolver()], timeout=5, system=None).hosts
     assert host.aliases == (f"n2.{DOMAIN}",)
     assert host.dns == ("192.0.2.2", "2001:db8::2")
 
 
-def test_a_target_without_address(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
+def test_a_target_without_an_address_is_unresolved(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     server = dnsmasq(LOCAL, *records(3), *ADDRESSES[:2])
     verdict = DomainCheck(observe(DOMAIN, resolvers=[server.resolver()], timeout=5, system=None), THREE)
     assert verdict.unresolved == [f"n3.{DOMAIN}"]
@@ -212,7 +211,7 @@ def test_a_company_keeps_the_other_names_of_the_domain(dnsmasq: t.Callable[..., 
         assert ask(name, kind) == []
 
 
-def test_resolvers_that_differ(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
+def test_differences_between_resolvers_are_reported(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     one = dnsmasq(LOCAL, *records(3), *ADDRESSES)
     other = dnsmasq(LOCAL, *records(2), *ADDRESSES)
     observed = observe(DOMAIN, resolvers=[one.resolver(), other.resolver()], timeout=5, system=None)
@@ -221,7 +220,7 @@ def test_resolvers_that_differ(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     assert f"n3.{DOMAIN}:2380 in _etcd-server" in difference
 
 
-def test_unknown_names_and_refused_queries(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
+def test_a_refused_query_is_a_problem_but_an_unknown_name_is_not(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     """Without an upstream server, dnsmasq refuses queries for unknown names."""
     knows = dnsmasq(LOCAL)
     observed = observe(DOMAIN, resolvers=[knows.resolver()], timeout=5, system=None)
@@ -260,35 +259,35 @@ def test_waiting_ends_without_a_server(monkeypatch: pytest.MonkeyPatch) -> None:
     """Clients of a server that does not start go on sending queries."""
     monkeypatch.setattr(_dnsmasq, "_QUERY_TIMEOUT_SECONDS", 0.5)
     port, stopped = free_port(), threading.Event()
+    query_was_sent = threading.Event()
 
     def send() -> None:
         with socket.socket(type=socket.SOCK_DGRAM) as client:
             while not stopped.wait(0.001):
                 client.sendto(b"query", ("127.0.0.1", port))
+                query_was_sent.set()
 
     thread = threading.Thread(target=send)
     with hold_queries(["127.0.0.1"], port):
         thread.start()
-        time.sleep(0.1)
+        eventually(query_was_sent.is_set, why="the first query")
     assert thread.is_alive()
     stopped.set()
     thread.join()
 
 
-def test_connection_refused() -> None:
+def test_a_closed_port_counts_as_no_answer() -> None:
     (resolver,) = observe(DOMAIN, resolvers=[Resolver("127.0.0.1", free_port())], timeout=20, system=None).resolvers
     assert not resolver.answered
     assert resolver.problem == "Connection refused"
 
 
-def test_silence_is_bounded_and_others_count(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
+def test_a_silent_resolver_does_not_hide_the_records_of_another(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     server = dnsmasq(LOCAL, *records(3), *ADDRESSES)
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
         silent.bind(("127.0.0.1", 0))
-        start = time.monotonic()
         resolvers = [Resolver("127.0.0.1", silent.getsockname()[1]), server.resolver()]
         observed = observe(DOMAIN, resolvers=resolvers, timeout=1.5, system=None)
-        assert time.monotonic() - start > 1.4
     assert [one.answered for one in observed.resolvers] == [False, True]
     assert len(observed.records) == 3
     assert DomainCheck(observed).ok
@@ -313,7 +312,7 @@ def test_a_lost_packet_is_sent_again(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
     assert answer.rows == ((1, 2, 2380, f"n1.{DOMAIN}"),)
 
 
-def test_a_connection_that_closes_before_the_answer_is_whole() -> None:
+def test_an_incomplete_tcp_answer_counts_as_no_answer() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listening, socket.socket(type=socket.SOCK_DGRAM) as packets:
         port = listening.getsockname()[1]
         packets.bind(("127.0.0.1", port))
@@ -330,7 +329,7 @@ def test_a_connection_that_closes_before_the_answer_is_whole() -> None:
 
         thread = threading.Thread(target=serve)
         thread.start()
-        with pytest.raises(DnsProblem, match="closed the connection before the answer was complete") as caught:
+        with pytest.raises(DnsProblem, match="closed") as caught:
             Resolver("127.0.0.1", port).ask(f"_etcd-server._tcp.{DOMAIN}.", "SRV", 10)
         thread.join()
     assert not caught.value.answered

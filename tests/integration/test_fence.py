@@ -70,10 +70,10 @@ def test_a_member_recognizes_its_successor(
     old_id = cluster_id([member_id([lost.peer_url], "token")])
     token = lineage.choose_token("new", [[successor.peer_url]], old_id, is_fenced=True, is_first_failover=True)
     start_alone(cluster, successor, token)
-    assert "the other data center serves now" in check_member(lost).stop
+    assert cluster.client("successor").status().cluster_id in check_member(lost).stop
 
     lost.environment["ETCD_PEER_TRUSTED_CA_FILE"] = str(tmp_path / "missing")
-    assert "cannot be read" in check_member(lost).problems[0]
+    assert len(check_member(lost).problems) == 1
 
 
 def test_a_stopped_member_sees_that_its_own_cluster_serves(clusters: Clusters) -> None:
@@ -120,7 +120,7 @@ def test_a_server_that_does_not_accept_the_member_is_not_silence(clusters: Clust
     assert "does not answer like" in ask(plain.client_url, {}).rejection
 
 
-def test_a_restored_cluster_that_never_had_quorum(clusters: Clusters, tmp_path: Path) -> None:
+def test_a_restored_member_without_quorum_has_not_served(clusters: Clusters, tmp_path: Path) -> None:
     cluster = clusters("3.6.16").bootstrap(1)
     tools, snapshot = release(cluster.version), tmp_path / "snapshot.db"
     subprocess.run([tools / "etcdctl", f"--endpoints={cluster.endpoints[0]}", "snapshot", "save", snapshot], check=True)

@@ -154,13 +154,13 @@ def cluster(clusters: t.Callable[..., Cluster]) -> Cluster:
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.5.35", "3.7.3"])
-def test_healthy_members_under_load_have_none(clusters: t.Callable[..., Cluster], version: str) -> None:
+def test_healthy_members_under_load_have_no_findings(clusters: t.Callable[..., Cluster], version: str) -> None:
     cluster = clusters(version).bootstrap(3)
     with writes(cluster):
         expect(cluster)
 
 
-def test_busy_processors(cluster: Cluster) -> None:
+def test_busy_cpus_are_found(cluster: Cluster) -> None:
     """Three other programs on the only processor that a member may use."""
     server = cluster.servers["n1"]
     assert server.process is not None
@@ -174,7 +174,7 @@ def test_busy_processors(cluster: Cluster) -> None:
         assert ("processors-busy", "n1") in codes(cluster, without="")
 
 
-def test_a_slow_disk(cluster: Cluster) -> None:
+def test_a_slow_disk_and_a_lagging_member_are_found(cluster: Cluster) -> None:
     server = next(server for server in cluster.servers.values() if server is not cluster.leader())
     server.stop()
     server.start(ETCD_UNSAFE_NO_FSYNC="false")
@@ -186,7 +186,7 @@ def test_a_slow_disk(cluster: Cluster) -> None:
             eventually(lambda: ("member-lags", server.name) in codes(cluster), why="a member that lags")
 
 
-def test_a_slow_network_and_a_wrong_clock(cluster: Cluster) -> None:
+def test_a_slow_network_and_a_wrong_clock_are_found(cluster: Cluster) -> None:
     def change(answer: bytes) -> bytes:
         return re.sub(rb'(?<="Now":")\d{4}', b"2020", answer)
 
@@ -196,7 +196,7 @@ def test_a_slow_network_and_a_wrong_clock(cluster: Cluster) -> None:
         expect(cluster, ("network-slow", "main"), ("clock-differs", "n3"))
 
 
-def test_a_leader_that_changes(cluster: Cluster) -> None:
+def test_an_unstable_leader_is_found(cluster: Cluster) -> None:
     for _number in range(5):
         leader = cluster.leader()
         client = cluster.client(leader.name)
@@ -206,7 +206,7 @@ def test_a_leader_that_changes(cluster: Cluster) -> None:
     expect(cluster, ("leader-unstable", "main"))
 
 
-def test_a_history_that_is_kept(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_long_history_is_found_until_it_is_compacted(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_findings, "MAX_HISTORY_REVISIONS", 50)
     revision = 0
     for _number in range(60):
@@ -216,7 +216,7 @@ def test_a_history_that_is_kept(cluster: Cluster, monkeypatch: pytest.MonkeyPatc
     expect(cluster)
 
 
-def test_different_versions_and_settings_and_too_few_files(cluster: Cluster) -> None:
+def test_different_versions_and_settings_and_a_low_file_limit_are_found(cluster: Cluster) -> None:
     server = cluster.servers["n2"]
     server.stop()
     server.version = "3.6.14"

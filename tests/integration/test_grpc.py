@@ -72,7 +72,7 @@ def switch_users_on(client: Client, *others: str) -> None:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_user_by_the_name_of_its_certificate(
+def test_a_user_logs_in_with_the_common_name_of_its_certificate(
     clusters: Clusters, version: str, authority: Authority, to: Connect, tmp_path: Path
 ) -> None:
     endpoint = secure(
@@ -110,7 +110,7 @@ def test_a_user_by_the_name_of_its_certificate(
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_the_gateway_is_off(clusters: Clusters, version: str, to: Connect) -> None:
+def test_grpc_is_used_if_the_gateway_is_off(clusters: Clusters, version: str, to: Connect) -> None:
     cluster = clusters(version).bootstrap(1, healthy=False, ETCD_ENABLE_GRPC_GATEWAY="false")
     endpoint = cluster.servers["n1"].client_url
     client = to(endpoint, transport="auto")
@@ -123,7 +123,9 @@ def test_the_gateway_is_off(clusters: Clusters, version: str, to: Connect) -> No
     assert "enable-grpc-gateway" in refused.value.remedy
 
 
-def test_a_server_certificate_that_is_for_servers_only(clusters: Clusters, authority: Authority, to: Connect) -> None:
+def test_grpc_is_used_if_the_server_certificate_is_for_servers_only(
+    clusters: Clusters, authority: Authority, to: Connect
+) -> None:
     server = authority.issue("server", usages=(ExtendedKeyUsageOID.SERVER_AUTH,))
     endpoint = secure(clusters, "3.6.16", server, ETCD_TRUSTED_CA_FILE=authority.path)
     client = to(endpoint, Connection(authority.path, *authority.issue("client")), "auto")
@@ -131,7 +133,9 @@ def test_a_server_certificate_that_is_for_servers_only(clusters: Clusters, autho
     assert check_endpoint(client).members is not None
 
 
-def test_trust(clusters: Clusters, authority: Authority, to: Connect, tmp_path: Path) -> None:
+def test_a_server_is_only_trusted_with_its_ca_and_its_address(
+    clusters: Clusters, authority: Authority, to: Connect, tmp_path: Path
+) -> None:
     endpoint = secure(clusters, "3.6.16", authority.issue("server"))
     client = to(endpoint, Connection(authority.path))
     assert eventually(lambda: check_endpoint(client).healthy)
@@ -147,7 +151,7 @@ def test_trust(clusters: Clusters, authority: Authority, to: Connect, tmp_path: 
         to(endpoint.replace("https", "http")).status()
 
 
-def test_names_and_ipv6(clusters: Clusters, to: Connect) -> None:
+def test_endpoints_can_have_names_and_ipv6_addresses(clusters: Clusters, to: Connect) -> None:
     port = free_port()
     cluster = clusters("3.6.16")
     server = cluster.add_server("n1")
@@ -160,7 +164,7 @@ def test_names_and_ipv6(clusters: Clusters, to: Connect) -> None:
         to("http://name.invalid:2379").status()
 
 
-def test_back_at_once_after_an_outage(clusters: Clusters, to: Connect) -> None:
+def test_the_first_request_after_an_outage_succeeds(clusters: Clusters, to: Connect) -> None:
     """However often a dead server was asked in vain, the first answer is not waited for longer than it takes."""
     cluster = clusters("3.6.16").bootstrap(1)
     server = cluster.servers["n1"]
@@ -175,14 +179,14 @@ def test_back_at_once_after_an_outage(clusters: Clusters, to: Connect) -> None:
     assert client.status(timeout=1.0).leader_id
 
 
-def test_every_call_is_known() -> None:
+def test_every_call_of_the_gateway_has_grpc_messages() -> None:
     messages = Messages()
     for rpc in PATHS:
         method = messages.method(rpc)
         assert method.decode(method.encode({})) == {}
 
 
-def test_the_shape_of_messages() -> None:
+def test_messages_are_encoded_as_protobuf_and_decoded_like_the_gateways() -> None:
     messages = Messages()
     answer = messages.method("Maintenance/Status").decode(
         # version "3.6.0", leader 2**63, errors ["e"], isLearner, downgradeInfo {enabled}
@@ -201,7 +205,7 @@ def test_the_shape_of_messages() -> None:
     assert revoke({"role": "r", "key": "/w==", "range_end": "AA=="}) == b"\x0a\x01r\x12\x01\xff\x1a\x01\x00"
 
 
-def test_the_library_itself_is_left_alone() -> None:
+def test_the_messages_of_the_library_etcd3_are_not_changed() -> None:
     code = (
         "from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc_proto import Messages\n"
         "Messages()\n"

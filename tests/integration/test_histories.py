@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import time
 import typing as t
@@ -108,13 +109,13 @@ def test_all_disks_gone_is_refused_and_all_come_back(site: Site) -> None:
 
     refused = site.verified_run().refusal
 
-    assert all(f"{host} ({host}) has lost its data" in refused for host in site.names)
+    assert all(re.search(rf"{host} .*\[member-data-lost\]", refused) for host in site.names)
     site.bring_back("n2")
     assert "[quorum-lost]" in site.verified_run().refusal
     site.run_until_stable()
 
 
-def test_all_data_was_moved_to_another_disk_by_hand(site: Site) -> None:
+def test_data_that_was_moved_by_hand_is_cold_started(site: Site) -> None:
     """``etcd.env`` still has the former directory on each host."""
     site.verified_run()
     site.writer.wait_for(50)
@@ -145,7 +146,7 @@ def test_an_old_disk_that_comes_back_does_not_harm_a_new_cluster(site: Site) -> 
     old["n1"].rename(site.data("n1"))
     site.service("n1").start()
 
-    assert "n1 has the data of member" in site.run().refusal
+    assert re.search(r"n1 .*\[data-of-another-member\]", site.run().refusal)
     site.writer.wait_for(20)
     site.service("n1").stop()
     shutil.rmtree(site.data("n1"))
@@ -153,7 +154,7 @@ def test_an_old_disk_that_comes_back_does_not_harm_a_new_cluster(site: Site) -> 
     site.run_until_stable()
 
 
-def test_a_cold_start_of_two_while_the_third_is_guarded(site: Site) -> None:
+def test_two_members_are_cold_started_while_a_wiped_member_stays_down(site: Site) -> None:
     site.verified_run()
     site.writer.wait_for(20)
     site.outage()
@@ -164,7 +165,7 @@ def test_a_cold_start_of_two_while_the_third_is_guarded(site: Site) -> None:
     assert result.kind == "cold-start"
     assert result.plan is not None
     assert {step.host for turn in result.plan.turns for step in turn.steps} == {"n1", "n2"}
-    assert any("n3 (n3) has lost its data" in warning for warning in result.plan.warnings)
+    assert any(warning.startswith("n3 ") for warning in result.plan.warnings)
     since = time.time()
     site.service("n3").start()
     eventually(lambda: site.service("n3").log(since=since), why="a wiped member does not start")
@@ -176,7 +177,7 @@ def test_a_cold_start_of_two_while_the_third_is_guarded(site: Site) -> None:
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_random_history(make_site: t.Callable[..., Site], seed: int) -> None:
+def test_a_random_history_loses_no_acknowledged_write(make_site: t.Callable[..., Site], seed: int) -> None:
     """Repeat one with ``-k "random_history and [SEED]"``."""
     version, size = VERSIONS[seed % len(VERSIONS)], SIZES[seed // len(VERSIONS) % len(SIZES)]
     print(f"seed {seed}: {size} members of {version}")

@@ -218,11 +218,11 @@ def test_a_long_log_is_read_in_portions(
         for _pair in range(pairs):
             for writer in writers:
                 writer.put(b"/app/a", b"same")
-                time.sleep(0.04)
         archiver.wait()
 
     archiver.wait()
-    write(50)
+    for _piece in range(2):
+        write(25)
     since = time.time() + 2  # names of pieces have whole seconds
     archiver.wait(since + 1)
     write(10)
@@ -320,7 +320,7 @@ def test_members_that_have_left_keep_their_names(
     assert changes[-1].text == "member n2 removed"
 
 
-def test_a_log_that_begins_late_and_one_after_a_restore(
+def test_a_late_archive_and_a_restore_keep_exact_revisions(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """The first begins after raft snapshots. The other has entries that begin anew, and much higher revisions."""
@@ -405,9 +405,9 @@ def test_the_module_filters_orders_and_limits_changes(
     assert result["more"]
     assert [change["key_changes"][0]["former_value"] for change in result["changes"]] == ["secret", "1234"]
     assert ask(order="oldest", limit=1)[1] == everything[:1]
-    assert ask(kinds=["compactions"])[1] == ["history before revision 4 discarded"]
+    assert [re.findall(r"\d+", text) for text in ask(kinds=["compactions"])[1]] == [["4"]]
     assert ask(user="ann")[1] == []
     archiver.stop()
     assert ask(since="1d")[0]["gaps"] == []  # the log begins with the cluster
-    with pytest.raises(InvalidInput, match="not a time"):
+    with pytest.raises(InvalidInput, match="yesterday"):
         ask(since="yesterday")

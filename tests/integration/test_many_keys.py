@@ -93,10 +93,10 @@ def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str
     assert content(client) == {**before, b"/app/later": b"new", b"/other": b"new"}
     assert (restored["surplus"]["names"], restored["unleased"]["names"]) == (["/app/later"], ["/app/lock"])
     again = run("restore_keys", *cluster.endpoints, **options)
-    assert (again["changed"], again["msg"].splitlines()[0]) == (False, "no key has to be changed")
+    assert (again["changed"], again["created"]["count"], again["updated"]["count"]) == (False, 0, 0)
 
 
-def test_limits_of_the_cluster(clusters: Clusters, tmp_path: Path) -> None:
+def test_keys_are_restored_within_the_request_limits_of_the_cluster(clusters: Clusters, tmp_path: Path) -> None:
     """What does not fit into a transaction of the new cluster is written in smaller ones, or named."""
     former = clusters("3.6.16").bootstrap(1)
     for number in range(50):
@@ -119,7 +119,7 @@ def test_a_damaged_snapshot_is_refused(clusters: Clusters, tmp_path: Path) -> No
     assert (refused["failed"], "is damaged" in refused["msg"]) == (True, True)
 
 
-def test_what_fills_a_database(clusters: Clusters, tmp_path: Path) -> None:
+def test_usage_info_finds_the_largest_prefixes_in_a_cluster_and_a_snapshot(clusters: Clusters, tmp_path: Path) -> None:
     """A follower and a snapshot show the same keys, and the snapshot their history, too."""
     cluster = clusters("3.6.16").bootstrap(1)
     client = cluster.client()

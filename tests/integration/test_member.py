@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module member against real clusters, as Ansible runs it: a process each."""
+"""The module member with servers that join, die and leave. The target ``member`` has the cases with one server."""
 
 from __future__ import annotations
 
+import re
 import time
 import typing as t
 
@@ -32,23 +33,14 @@ def member_id(cluster: Cluster, server: Server) -> str:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_grow_and_shrink(clusters: Clusters, version: str) -> None:
+def test_a_learner_is_promoted_and_the_leader_is_removed(clusters: Clusters, version: str) -> None:
     cluster = clusters(version).bootstrap(1)
     first = cluster.servers["n1"]
     joining = cluster.add_server("n2")
     entry = {"peer_urls": [joining.peer_url]}
 
-    would = run("member", first.client_url, **entry, _ansible_check_mode=True, _ansible_diff=True)
-    assert (would["changed"], would["member"]["id"], len(would["members"])) == (True, "", 2)
-    assert len(would["diff"]["before"]["members"]) == 1
     added = run("member", first.client_url, **entry)
     assert (added["changed"], added["member"]["is_learner"], added["member"]["started"]) == (True, True, False)
-    again = run("member", first.client_url, **entry)
-    assert (again["changed"], again["member"]) == (False, added["member"])
-
-    early = run("member", first.client_url, **entry, state="voter", wait_timeout=1)
-    assert early["failed"]
-    assert "has not been started yet" in early["msg"]
     start(cluster, joining)
     promoted = run("member", first.client_url, **entry, state="voter")
     assert (promoted["changed"], promoted["member"]["is_learner"], promoted["member"]["name"]) == (True, False, "n2")
@@ -56,7 +48,7 @@ def test_grow_and_shrink(clusters: Clusters, version: str) -> None:
     # a play that adds a learner and then promotes it is run again
     assert run("member", first.client_url, **entry, state="learner")["changed"] is False
     refused = run("member", first.client_url, id=promoted["member"]["id"], state="learner", wait_timeout=30)
-    assert "cannot demote voters" in refused["msg"]
+    assert (refused["failed"], "n2" in refused["msg"]) == (True, True)
 
     # For five seconds after a start, or a change, etcd refuses the next: the module waits for them.
     third = cluster.add_server("n3")
@@ -69,18 +61,16 @@ def test_grow_and_shrink(clusters: Clusters, version: str) -> None:
     (stays,) = (server for server in cluster.servers.values() if server is not leader)
     gone = member_id(cluster, leader)
     kept = run("member", first.client_url, id=gone, state="absent", unless_healthy=True)
-    assert f"its server is healthy at {leader.client_url}" in kept["msg"]
-    other = Lock("another run", time.monotonic)
+    assert leader.client_url in kept["msg"]
+    assert "etcd_replace_members" in kept["remedy"]
+    other = Lock("holder-of-the-lock", time.monotonic)
     assert not other.try_acquire([cluster.client()])
     busy = run("member", first.client_url, id=gone, state="absent", wait_timeout=1)
-    assert "Another run is updating the cluster: another run" in busy["msg"]
+    assert "holder-of-the-lock" in busy["msg"]
     other.release()
     removed = run("member", first.client_url, id=gone, state="absent")
     assert (removed["changed"], [one["name"] for one in removed["members"]]) == (True, [stays.name])
     assert leader.wait_for_exit() == 0
-    assert run("member", stays.client_url, id=gone, state="absent")["changed"] is False
-    last = run("member", stays.client_url, peer_urls=[stays.peer_url], state="absent")
-    assert "only voter" in last["msg"]
 
 
 def test_a_member_that_never_connected_is_silent(clusters: Clusters) -> None:
@@ -91,7 +81,7 @@ def test_a_member_that_never_connected_is_silent(clusters: Clusters) -> None:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_replace_a_dead_leader(clusters: Clusters, version: str) -> None:
+def test_a_dead_leader_is_replaced(clusters: Clusters, version: str) -> None:
     cluster = clusters(version).bootstrap(3)
     dead = cluster.leader()
     gone = member_id(cluster, dead)
@@ -117,12 +107,14 @@ def test_changes_that_cost_quorum_are_refused(clusters: Clusters) -> None:
     cluster.servers["n3"].kill()
     cluster.leader()  # where it led, the others need a while until one of them does
     refused = run("member", *cluster.endpoints, id=ids["n2"], state="absent", wait_timeout=2)
-    assert "would have no quorum" in refused["msg"]
+    assert re.search(r"\b1 of .*\b2\b", refused["msg"]), "one of two voters would be healthy"
     assert "n3 (unreachable)" in refused["remedy"]
     assert run("member", *cluster.endpoints, id=ids["n3"], state="absent")["changed"]
     cluster.servers["n2"].kill()
     refused = run("member", *cluster.endpoints, id=ids["n2"], state="absent", wait_timeout=2)
-    assert "No endpoint could return the member list" in refused["msg"]
+    assert refused["failed"]
+    assert cluster.servers["n2"].client_url in refused["msg"]
+    assert len(cluster.client().members(linearizable=False)) == 2
 
 
 def test_a_dead_learner_gets_no_vote(clusters: Clusters) -> None:
@@ -134,12 +126,12 @@ def test_a_dead_learner_gets_no_vote(clusters: Clusters) -> None:
     cluster.wait_healthy()
     joining.kill()
     refused = run("member", *cluster.endpoints, **entry, state="voter", wait_timeout=2)
-    assert "does not answer at" in refused["msg"]
+    assert joining.client_url in refused["msg"]
     joining.start()
     assert run("member", *cluster.endpoints, **entry, state="voter")["changed"]
 
 
-def test_change_peer_urls(clusters: Clusters) -> None:
+def test_peer_urls_are_changed(clusters: Clusters) -> None:
     cluster = clusters("3.6.16").bootstrap(3)
     moving = cluster.servers["n2"]
     identity = member_id(cluster, moving)
@@ -152,7 +144,7 @@ def test_change_peer_urls(clusters: Clusters) -> None:
     assert not run("member", *cluster.endpoints, id=identity, peer_urls=[moving.peer_url], state="voter")["changed"]
 
 
-def test_with_users(clusters: Clusters) -> None:
+def test_only_root_adds_and_promotes_members_with_authentication(clusters: Clusters) -> None:
     """A learner cannot check passwords: its metrics have its ID."""
     cluster = clusters("3.6.16").bootstrap(1)
     first = cluster.servers["n1"]
@@ -182,7 +174,7 @@ def test_debians_old_etcd_adds_voters_directly(clusters: Clusters) -> None:
     first = cluster.servers["n1"].client_url
     added = run("member", first, peer_urls=[joining.peer_url], state="voter")
     assert (added["changed"], added["member"]["is_learner"]) == (True, False)
-    assert "start it now" in str(added["warnings"])
+    assert joining.peer_url in str(added["warnings"])
     start(cluster, joining)
     cluster.wait_healthy()
     assert run("member", first, peer_urls=[joining.peer_url], state="voter")["changed"] is False

@@ -70,6 +70,11 @@ class Writer(threading.Thread):
             self._client.put(key, value)
             self.writes.append(Acknowledged(began, time.time(), key, value))
 
+    def wait_for_writes(self, count: int) -> None:
+        """Wait until ``count`` more writes are acknowledged."""
+        total = len(self.writes) + count
+        eventually(lambda: len(self.writes) >= total, why=f"{count} more writes")
+
     def stop(self) -> None:
         self._stopping.set()
         self.join()
@@ -123,21 +128,22 @@ def test_each_key_has_the_value_that_was_acknowledged_last(
     writer.start()
     eventually(lambda: len(writer.writes) > 700, why="two raft snapshots")
     cluster.client().compact(cluster.client().status().revision - 100)
-    time.sleep(chance.uniform(1.5, 2.5))
-    mistaken = time.time()
+    writer.wait_for_writes(chance.randrange(100, 200))
+    moment = time.time()
+    eventually(lambda: writer.writes[-1].began > moment + 2 * LAG, why="writes that are clearly after that time")
     cluster.client().delete(b"/app/", prefix=True)
-    time.sleep(0.2)
+    writer.wait_for_writes(10)
     writer.stop()
     later = cluster.client().get_prefix(b"/app/").entries
     for archiver in own:
         archiver.wait()
-    best = max(own, key=lambda archiver: archiver.reached(mistaken - 1))
-    values = restored(best, version, tmp_path, mistaken - 1)
-    assert values in list(writer.possible(mistaken - 1))
+    best = max(own, key=lambda archiver: archiver.reached(moment))
+    values = restored(best, version, tmp_path, moment)
+    assert values in list(writer.possible(moment))
 
     names = ("ca_path", "client_cert", "client_key", "user", "password")
     options = {name: getattr(cluster.connection, name) for name in names}
-    options.update(moment=str(mistaken - 1), path=str(best.backups), config_dir=str(best.config_dir))
+    options.update(moment=str(moment), path=str(best.backups), config_dir=str(best.config_dir))
     options.update(prefixes=["/app/"], overwrite=False)
     for check_mode in (True, False):
         assert cluster.client().get_prefix(b"/app/").entries == later

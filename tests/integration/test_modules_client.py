@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The modules cluster_info, leader and kv against real clusters, as Ansible runs them: a process each."""
+"""The modules cluster_info and leader against real clusters, and the option cluster_id of several modules."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def run(module: str, *endpoints: str, **options: t.Any) -> Answer:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_cluster_and_its_leader(clusters: Clusters, version: str) -> None:
+def test_cluster_info_follows_leadership_transfers_and_a_dead_member(clusters: Clusters, version: str) -> None:
     cluster = clusters(version).bootstrap(3)
     first, *_others = cluster.endpoints
 
@@ -65,18 +65,20 @@ def test_a_cluster_and_its_leader(clusters: Clusters, version: str) -> None:
     assert observed["endpoints"][0]["healthy"] is False
     refused = run("leader", *cluster.endpoints, to=target, wait_timeout=0.5)
     assert refused["failed"] is True
-    assert "not healthy" in refused["msg"]
+    assert target in refused["msg"]
 
 
 @pytest.mark.parametrize("version", VERSIONS[1:])
-def test_no_quorum_and_two_clusters(clusters: Clusters, version: str) -> None:
+def test_cluster_info_reports_a_lost_quorum_and_an_endpoint_of_another_cluster(
+    clusters: Clusters, version: str
+) -> None:
     cluster = clusters(version).bootstrap(3)
     cluster.servers["n1"].kill()
     cluster.servers["n2"].kill()
     other = clusters(version).bootstrap(1)
     observed = run("cluster_info", *cluster.endpoints, wait_for="quorum", wait_timeout=5)
     assert observed["failed"] is True
-    assert "There is no quorum: 0 of 3 voters are healthy, 2 are needed." in observed["msg"]
+    assert (observed["quorum"], observed["healthy"]) == (False, False)
     assert [row["role"] for row in sorted(observed["members"], key=lambda row: str(row["name"]))] == [
         "unreachable",
         "unreachable",
@@ -86,26 +88,12 @@ def test_no_quorum_and_two_clusters(clusters: Clusters, version: str) -> None:
     cluster.wait_healthy("n1", "n3")
     observed = run("cluster_info", cluster.servers["n1"].client_url, other.endpoints[0])
     assert (observed["quorum"], observed["healthy"]) == (True, False)
-    assert any("belongs to cluster" in problem for problem in observed["problems"])
-
-
-@pytest.mark.parametrize("version", VERSIONS)
-def test_keys(clusters: Clusters, version: str) -> None:
-    cluster = clusters(version).bootstrap(1)
-    (endpoint,) = cluster.endpoints
-    unused = f"http://127.0.0.1:{free_port()}"
-    assert run("kv", unused, endpoint, key="k", value="v", _ansible_check_mode=True)["changed"] is True
-    assert cluster.client().get(b"k") is None
-    assert run("kv", unused, endpoint, key="k", value="v")["changed"] is True
-    assert run("kv", unused, endpoint, key="k", value="v")["changed"] is False
-    assert run("kv", endpoint, key="k", value="w", show_values=True)["previous"] == "v"
-    assert run("kv", endpoint, key="k", state="absent", prefix=True)["deleted"] == ["k"]
-    assert cluster.client().get(b"k") is None
-    assert run("kv", unused, key="k", value="v")["failed"] is True
+    other_id = other.client().status().cluster_id
+    assert any(other_id in problem for problem in observed["problems"])
 
 
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
-def test_another_cluster_than_the_one_that_is_meant(clusters: Clusters, transport: str) -> None:
+def test_modules_do_not_change_a_cluster_with_another_id(clusters: Clusters, transport: str) -> None:
     ours, other = clusters("3.6.16").bootstrap(1), clusters("3.6.16").bootstrap(1)
     meant = {"cluster_id": ours.client("n1").status().cluster_id, "transport": transport}
     calls: dict[str, Answer] = {
@@ -117,7 +105,7 @@ def test_another_cluster_than_the_one_that_is_meant(clusters: Clusters, transpor
     for module, options in calls.items():
         refused = run(module, *other.endpoints, **meant, **options)
         assert refused.get("failed"), module
-        assert f"belongs to cluster {other.client('n1').status().cluster_id}, not to" in refused["msg"]
+        assert other.client("n1").status().cluster_id in refused["msg"]
     assert len(other.client("n1").members()) == 1
     assert other.client("n1").get_prefix(b"").count == 0
     assert run("kv", *other.endpoints, *ours.endpoints, **meant, **calls["kv"])["changed"] is True

@@ -287,7 +287,7 @@ def test_every_key_has_the_value_of_that_moment(
     assert restored(archiver, version, tmp_path) == moments.values
     for moment, values in moments.noted:
         assert restored(archiver, version, tmp_path, moment) == values
-    with pytest.raises(SnapshotError, match="has no snapshot and WAL archive from which 1970-01-01 00:00:05 UTC"):
+    with pytest.raises(SnapshotError, match="1970-01-01 00:00:05 UTC"):
         restored(archiver, version, tmp_path, 5.0)
     archiver.stop()
     archiver.configure(cluster="renamed")
@@ -297,7 +297,7 @@ def test_every_key_has_the_value_of_that_moment(
     assert restored(archiver, version, tmp_path, moment, "renamed") == values
 
 
-def test_moments_before_between_and_after_two_upgrades(
+def test_times_before_between_and_after_two_upgrades_are_restored(
     clusters: t.Callable[..., Cluster],
     archivers: t.Callable[..., Archiver],
     tmp_path: Path,
@@ -327,7 +327,7 @@ def test_moments_before_between_and_after_two_upgrades(
         assert restored(archiver, "3.7.3", tmp_path, moment) == values
 
 
-def test_a_server_that_the_role_has_not_set_up(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
+def test_the_host_tool_backs_up_an_unmanaged_server(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
     """The programs as they are on hosts, without Ansible."""
     cluster = clusters("3.6.16").bootstrap(1)
     cluster.client().put(b"a", b"b")
@@ -347,8 +347,8 @@ def test_a_server_that_the_role_has_not_set_up(clusters: t.Callable[..., Cluster
     )
     with subprocess.Popen(archive, env={"PATH": os.defpath}) as process:
         try:
-            eventually(lambda: list_local_snapshots(str(backups), "etcd"), why="the first snapshot")
-            time.sleep(1)  # names of files have whole seconds
+            (first,) = eventually(lambda: list_local_snapshots(str(backups), "etcd"), why="the first snapshot")
+            eventually(lambda: time.time() > first.time + 2, why="a later second, since file names have whole seconds")
         finally:
             process.send_signal(signal.SIGINT)
     assert restorable_spans(list_chains(str(backups), "etcd"), list_local_snapshots(str(backups), "etcd"))
@@ -418,7 +418,7 @@ def test_moments_outlive_what_happens_to_the_members(
 
 
 @SOAK
-def test_the_repository_is_enough(
+def test_the_repository_restores_any_time_without_a_disk(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """All disks are lost, and with them less than the last piece of the log."""

@@ -157,7 +157,7 @@ def test_the_dashboard_shows_values(cluster: Cluster, prometheus: Prometheus) ->
             eventually(functools.partial(prometheus.value, query), why=f"{panel['title']}: {query}")
 
 
-def test_alerts_of_a_full_database_end_with_it(cluster: Cluster, prometheus: Prometheus) -> None:
+def test_alerts_of_a_full_database_end_after_a_defragmentation(cluster: Cluster, prometheus: Prometheus) -> None:
     client = cluster.client("n1")
 
     def fires_on_writes() -> bool:
@@ -214,7 +214,7 @@ def test_every_alert_has_a_test() -> None:
     assert [name for name in rules if f'"{name}"' not in tests] == []
 
 
-def test_rules_that_need_time(tmp_path: Path) -> None:
+def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
     def series(name: str, values: str) -> dict[str, str]:
         return {"series": f'{name}{{job="etcd",cluster="a",instance="n1"}}', "values": values}
 

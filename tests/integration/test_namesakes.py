@@ -84,7 +84,7 @@ def test_each_member_has_its_newest_log(tmp_path: Path, where: dict[str, str]) -
         assert Path(backups, "etcd.log", "newest").read_text() == newest
 
 
-def test_each_cluster_gets_back_its_own(tmp_path: Path, where: dict[str, str]) -> None:
+def test_each_cluster_fetches_its_own_snapshots(tmp_path: Path, where: dict[str, str]) -> None:
     """Also what is from before it was restored. All data is lost where a cluster has no ID."""
     restic, now = debian_program("restic"), float(int(time.time()))
     for name, age, values in (
@@ -109,7 +109,7 @@ def test_each_cluster_gets_back_its_own(tmp_path: Path, where: dict[str, str]) -
     assert fetched(members=("prod1",)) == 1
     with pytest.raises(SnapshotError, match="etcd_restore=restic@ID"):
         fetched(members=("prod1", "test1"))
-    with pytest.raises(SnapshotError, match="no snapshot of the cluster"):
+    with pytest.raises(SnapshotError, match="no snapshot"):
         fetched(ids=("new",))
 
 
@@ -137,14 +137,14 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
         ("events", ("5a5a",), 3),
     ]
     Restic("etcd", where, restic).store(taken(tmp_path / "new", now, **NEW), 0)
-    with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\), 2 days old, revision 53,201.*=restic@ID"):
+    with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\).*2 days.*53,201.*=restic@ID"):
         backups(ids=("e3e3e",), **HOSTS).find_own_cluster()
-    with pytest.raises(SnapshotError, match=r"from before that time. It has snapshots of etcd \(10577, etcd1\)"):
+    with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\)"):
         backups(ids=("e3e3e",)).fetch(str(tmp_path / "x"), now - DAY)
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")
     history = open_repository(HistoryRequest(restic=where, cluster="etcd"), ("e3e3e",))
     (hint,) = other_cluster_warnings(history, [(now - 3 * DAY, now - DAY)])
-    assert re.search(r"also has backups of etcd \(10577, .*=ID$", hint)
+    assert re.search(r"etcd \(10577, .*=ID$", hint)
     assert "etcd_history_cluster_id" in hint
     assert not other_cluster_warnings(history, [(now - DAY, now - 10)]), "it has nothing from then"
     lost = backups(ids=("10577",))

@@ -147,8 +147,10 @@ def home(tmp_path: Path) -> t.Iterator[t.Callable[..., Home]]:
 
 
 @pytest.mark.parametrize("version", _VERSIONS)
-def test_a_bootstrap_from_waiting_to_formed(home: t.Callable[..., Home], version: str) -> None:
-    cluster = home(version, 3)
+def test_a_member_is_observed_while_it_waits_serves_dies_and_is_wiped(
+    home: t.Callable[..., Home], version: str
+) -> None:
+    cluster, began = home(version, 3), time.time()
     assert cluster.observe("m1").data.state == "absent"
     member_ids = {name: member_id([url], cluster.token) for name, url in cluster.peer_urls.items()}
     whole = cluster_id(member_ids.values())
@@ -176,7 +178,8 @@ def test_a_bootstrap_from_waiting_to_formed(home: t.Callable[..., Home], version
     assert {member.id for member in formed.local.members} == set(member_ids.values())
     assert formed.process.executable == str(release(version) / "etcd")
     assert formed.process.environment["ETCD_INITIAL_CLUSTER_TOKEN"] == cluster.token
-    assert abs(formed.process.started - time.time()) < 60
+    # The kernel's boot time, from which the start time is computed, has whole seconds.
+    assert began - 2 < formed.process.started < time.time() + 2
     assert [release_seen.version for release_seen in formed.releases] == [version]
     assert formed.data.path == str(cluster.directory / "m2" / "data")
     assert formed.files.unit == cluster.service("m2").unit()
@@ -276,7 +279,7 @@ def test_a_stale_pid_file_is_not_believed(home: t.Callable[..., Home], pid: str)
     assert cluster.server("m1")
 
 
-def test_one_of_a_procfile_that_is_run_whole_is_seen_but_not_stopped(home: t.Callable[..., Home]) -> None:
+def test_a_member_under_a_shared_runner_is_observed_but_not_stopped(home: t.Callable[..., Home]) -> None:
     cluster = home()
     with subprocess.Popen(
         [_HONCHO, "start"], cwd=cluster.directory, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
@@ -284,14 +287,15 @@ def test_one_of_a_procfile_that_is_run_whole_is_seen_but_not_stopped(home: t.Cal
         try:
             cluster.wait_healthy()
             server = cluster.server("m1")
-            with pytest.raises(ServiceError, match=f"process {whole.pid}, which runs all entries of"):
+            with pytest.raises(ServiceError, match=rf"\b{whole.pid}\b") as refused:
                 cluster.service("m1").stop()
+            assert f"kill -INT {whole.pid}" in refused.value.remedy
             assert cluster.service("m1").observed().main_pid == server
         finally:
             whole.terminate()
 
 
-def test_many_define_their_lines_at_once(tmp_path: Path) -> None:
+def test_concurrent_writers_keep_all_lines_of_a_procfile(tmp_path: Path) -> None:
     services = [ProcfileService(str(tmp_path), f"m{number}", run, _HONCHO) for number in range(12)]
     threads = [threading.Thread(target=service.write_unit, args=(f"{service.name}: exec ./x",)) for service in services]
     for thread in threads:

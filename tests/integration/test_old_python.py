@@ -31,5 +31,6 @@ def test_a_host_with_python_3_6_is_told_what_to_do(tmp_path: Path) -> None:
         check=False,
     )
     assert done.returncode
-    assert "Install a newer Python, such as the package python3.11, and set ansible_python_interpreter" in done.stdout
+    assert "python3.11" in done.stdout
+    assert "ansible_python_interpreter" in done.stdout
     assert "Traceback" not in done.stdout + done.stderr

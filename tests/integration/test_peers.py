@@ -22,7 +22,9 @@ Clusters = t.Callable[..., Cluster]
 
 
 @pytest.mark.parametrize("version", ["3.5.35", "3.7.3"])
-def test_peers_that_would_reject_each_other_after_a_restart(clusters: Clusters, version: str, tmp_path: Path) -> None:
+def test_peers_that_would_reject_each_other_after_a_restart_are_found(
+    clusters: Clusters, version: str, tmp_path: Path
+) -> None:
     previous, new = Authority(tmp_path, "previous"), Authority(tmp_path, "new")
     trust, both = tmp_path / "trust.pem", tmp_path / "both.pem"
     shutil.copy(previous.path, trust)
@@ -51,12 +53,12 @@ def test_peers_that_would_reject_each_other_after_a_restart(clusters: Clusters, 
     (peer,) = probe_peers([Member("1", "n1", (url,))], files, str)
     assert (peer.id, 0 < peer.round_trip < 1, abs(peer.ahead) < 1) == ("1", True, True)
     assert probe_peers([Member("1", "n1", (url,))], {}, str) == ()
-    assert "has a certificate that is not trusted" in reasons(new.path, ours)["n1"]
-    assert "rejects the client certificate" in reasons(both, theirs)["n1"]
+    assert "not trusted" in reasons(new.path, ours)["n1"]
+    assert "rejects" in reasons(both, theirs)["n1"]
     assert reasons(previous.path, ours) == reasons(both, ours) == {}
 
     server_only = previous.issue("server-only", usages=(ExtendedKeyUsageOID.SERVER_AUTH,))
-    assert "rejects the client certificate" in reasons(previous.path, server_only)["n1"]
+    assert "rejects" in reasons(previous.path, server_only)["n1"]
     client = {"ETCD_PEER_CLIENT_CERT_FILE": ours[0], "ETCD_PEER_CLIENT_KEY_FILE": ours[1]}
     files = {**files, "ETCD_PEER_CERT_FILE": server_only[0], "ETCD_PEER_KEY_FILE": server_only[1], **client}
     assert check_peer_tls([Member("1", "n1", (url,))], files, str) == {}
@@ -65,8 +67,8 @@ def test_peers_that_would_reject_each_other_after_a_restart(clusters: Clusters, 
     shutil.copy(both, trust)
     for source, target in zip(new.issue("replaced"), (certificate, key)):
         shutil.copy(source, target)
-    assert "rejects the client certificate" in reasons(both, theirs)["n1"]
-    assert "has a certificate that is not trusted" in reasons(previous.path, ours)["n1"]
+    assert "rejects" in reasons(both, theirs)["n1"]
+    assert "not trusted" in reasons(previous.path, ours)["n1"]
     assert reasons(both, ours) == {}
 
     server.stop()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keys and members, as playbooks and inventories read them."""
+"""The lookup and the inventory plugin read ``ETCDCTL_ENDPOINTS``. The target ``lookup_kv`` has the other cases."""
 
 from __future__ import annotations
 
@@ -18,18 +18,15 @@ import pytest
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
 
 ROOT = Path(__file__).resolve().parents[2]
-LOOKUP = "{{ lookup('quorum.etcd.kv', %s) }}"
 
 
 @pytest.fixture
 def cluster(clusters: t.Callable[..., Cluster]) -> Cluster:
-    made = clusters("3.6.16").bootstrap(1)
-    for key, value in ((b"/app/color", b"blue"), (b"/app/size", b'{"height": 7}'), (b"/bytes", b"\xff\x00")):
-        made.client().put(key, value)
-    return made
+    return clusters("3.6.16").bootstrap(1)
 
 
-def run(cluster: Cluster, *words: str, fails: bool = False) -> str:
+def run(cluster: Cluster, *words: str) -> str:
+    """Run a command of Ansible with two endpoints in its environment, of which the first is down."""
     done = subprocess.run(
         [str(Path(sys.executable).with_name(words[0])), *words[1:]],
         env={
@@ -42,37 +39,17 @@ def run(cluster: Cluster, *words: str, fails: bool = False) -> str:
         text=True,
         check=False,
     )
-    assert (done.returncode != 0) == fails, done.stdout + done.stderr
+    assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 
 
-def shown(cluster: Cluster, arguments: str, *, fails: bool = False) -> str:
-    return run(cluster, "ansible", "localhost", "-mdebug", f"-amsg={LOOKUP % arguments}", fails=fails)
+def test_the_lookup_takes_endpoints_from_the_environment(cluster: Cluster) -> None:
+    cluster.client().put(b"/app/color", b"blue")
+    lookup = "{{ lookup('quorum.etcd.kv', '/app/color') }}"
+    assert '"msg": "blue"' in run(cluster, "ansible", "localhost", "-mdebug", f"-amsg={lookup}")
 
 
-def test_a_lookup_reads_keys(cluster: Cluster) -> None:
-    assert '"msg": "blue"' in shown(cluster, "'/app/color'")
-    assert '"height": 7' in shown(cluster, "'/app/size', format='json'")
-    assert '"/app/color": "blue"' in shown(cluster, "'/app/', prefix=true")
-    assert '"msg": "none"' in shown(cluster, "'/nowhere', default='none'")
-    assert "/w==" in shown(cluster, "'/bytes', format='base64'").replace("/wA=", "/w==")
-    shown(cluster, "'/nowhere'", fails=True)
-    shown(cluster, "'/bytes'", fails=True)
-
-
-def test_a_lookup_takes_variables_with_templates(cluster: Cluster) -> None:
-    variables = json.dumps({"quorum_etcd_endpoints": ["{{ url }}"], "url": cluster.endpoints[0]})
-    lookup = LOOKUP % "'/app/color'"
-    assert '"msg": "blue"' in run(cluster, "ansible", "localhost", "-mdebug", f"-amsg={lookup}", f"-e{variables}")
-
-
-def test_a_module_reads_keys(cluster: Cluster) -> None:
-    out = run(cluster, "ansible", "localhost", "-mquorum.etcd.kv_info", "-akey=/app/ prefix=true")
-    found = json.loads(out[out.index("{") :])["kvs"]
-    assert [(one["key"], one["value"]) for one in found] == [("/app/color", "blue"), ("/app/size", '{"height": 7}')]
-
-
-def test_an_inventory_of_members(cluster: Cluster) -> None:
+def test_the_inventory_plugin_lists_the_members_and_the_leader(cluster: Cluster) -> None:
     (cluster.directory / "main.etcd_members.yml").write_text("plugin: quorum.etcd.members\n")
     inventory = json.loads(run(cluster, "ansible-inventory", "-imain.etcd_members.yml", "--list"))
     assert inventory["etcd"]["hosts"] == inventory["etcd_leader"]["hosts"] == ["n1"]

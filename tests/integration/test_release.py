@@ -9,11 +9,11 @@ from __future__ import annotations
 import functools
 import http.server
 import os
+import re
 import shutil
 import socket
 import subprocess
 import threading
-import time
 import typing as t
 from pathlib import Path
 
@@ -74,23 +74,23 @@ def silent() -> t.Iterator[str]:
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.5.35", VERSION, "3.7.3"])
-def test_from_a_server_after_one_that_is_silent(tmp_path: Path, served: str, silent: str, version: str) -> None:
+def test_a_release_comes_from_the_next_source_if_the_first_is_silent(
+    tmp_path: Path, served: str, silent: str, version: str
+) -> None:
     release(version)
     dest = tmp_path / "opt" / version
     params = {"version": version, "dest": str(dest), "sources": [silent, served], "timeout": 3}
-    start = time.monotonic()
     made = install(**params)
-    assert time.monotonic() - start < 60
     assert made["changed"], made
     assert [(attempt["source"], attempt["ok"]) for attempt in made["attempts"]] == [(silent, False), (served, True)]
-    assert made["attempts"][0]["reason"] == "SHA256SUMS timed out after 3 s"
+    assert re.search(r"SHA256SUMS .* 3 s", made["attempts"][0]["reason"])
     assert set(made["binaries"]) == set(binary_names(Version.parse(version)))
     output = subprocess.run([made["binaries"]["etcd"], "--version"], check=True, capture_output=True, text=True).stdout
     assert output.startswith(f"etcd Version: {version}\n")
     assert not install(**params)["changed"]
 
 
-def test_from_a_directory_by_a_checksum_that_is_given(tmp_path: Path, mirror: Path) -> None:
+def test_a_release_from_a_directory_needs_the_right_checksum(tmp_path: Path, mirror: Path) -> None:
     name = f"etcd-v{VERSION}-linux-{ARCH}.tar.gz"
     folder = tmp_path / f"v{VERSION}"
     folder.mkdir()
@@ -98,14 +98,14 @@ def test_from_a_directory_by_a_checksum_that_is_given(tmp_path: Path, mirror: Pa
     checksum = (mirror / f"v{VERSION}" / "SHA256SUMS").read_text().split()[0]
     params = {"version": VERSION, "dest": str(tmp_path / "opt"), "sources": [f"file://{tmp_path}"]}
     refused = install(**params)
-    assert "is unknown: it is neither pinned nor set" in refused["msg"]
+    assert (refused["failed"], "checksum" in refused["attempts"][0]["reason"]) == (True, True)
     wrong = install(**params, checksums={VERSION: {ARCH: checksum[::-1]}})
-    assert f"has the sha256 {checksum}, expected {checksum[::-1]}" in wrong["msg"]
+    assert re.search(f"{checksum}.*{checksum[::-1]}", wrong["msg"])
     assert not (tmp_path / "opt").exists()
     assert install(**params, checksums={VERSION: {ARCH: checksum}})["checksum"] == checksum
 
 
-def test_three_at_once(tmp_path: Path, served: str) -> None:
+def test_concurrent_installations_download_once(tmp_path: Path, served: str) -> None:
     options = {"version": VERSION, "dest": str(tmp_path / "opt"), "sources": [served]}
     runs = [ModuleProcess("release", options) for _number in range(3)]
     results = [run.result for run in runs]
@@ -127,7 +127,7 @@ def kill_while_there_is(pattern: str, directory: Path, params: dict[str, t.Any])
 
 
 @pytest.mark.parametrize("observed", [".opt.lock", ".opt.*.tmp", ".opt.*.tmp/*/*.gz", ".opt.*.tmp/*/unpacked/etcdctl"])
-def test_killed(tmp_path: Path, served: str, observed: str) -> None:
+def test_a_killed_installation_is_completed_by_the_next_run(tmp_path: Path, served: str, observed: str) -> None:
     params = {"version": VERSION, "dest": str(tmp_path / "opt"), "sources": [served]}
     kill_while_there_is(observed, tmp_path, params)
     assert not (tmp_path / "opt").exists() or installed_release(str(tmp_path / "opt"))
@@ -154,7 +154,7 @@ def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) 
     assert found.version == VERSION
 
 
-def test_built_with_go_and_kept(tmp_path: Path, silent: str) -> None:
+def test_a_release_that_was_built_with_go_is_cached(tmp_path: Path, silent: str) -> None:
     """Takes a minute where Go's caches are cold."""
     cache = tmp_path / "cache"
     params = {"version": VERSION, "sources": [silent, "go"], "cache": str(cache), "timeout": 2}

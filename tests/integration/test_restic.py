@@ -141,15 +141,17 @@ def test_the_backups_of_a_destroyed_cluster_are_removed(
     ]
 
 
-def test_a_repository_that_cannot_be_used(tmp_path: Path, where: dict[str, str], repository: OwnBackups) -> None:
+def test_an_unusable_repository_is_reported_with_restics_reason(
+    tmp_path: Path, where: dict[str, str], repository: OwnBackups
+) -> None:
     """The reason is restic's own."""
     (tmp_path / "file").touch()
     (tmp_path / "place").write_text(where["RESTIC_REPOSITORY"] + "\n")
     named = {"RESTIC_REPOSITORY": "", "RESTIC_REPOSITORY_FILE": str(tmp_path / "place")}
     assert Restic("etcd", {**where, **named}, debian_program("restic")).identify() == repository.identify()
     for changes, reason in (
-        ({"RESTIC_PASSWORD": "other"}, "cannot be opened: wrong password or no key found"),
-        ({"RESTIC_REPOSITORY": str(tmp_path / "file" / "repository")}, "cannot be opened: .*not a directory"),
+        ({"RESTIC_PASSWORD": "other"}, "wrong password"),
+        ({"RESTIC_REPOSITORY": str(tmp_path / "file" / "repository")}, "not a directory"),
         ({"RESTIC_REPOSITORY": str(tmp_path / "elsewhere")}, "no such file or directory"),
     ):
         with pytest.raises(SnapshotError, match=reason) as caught:
@@ -158,32 +160,37 @@ def test_a_repository_that_cannot_be_used(tmp_path: Path, where: dict[str, str],
     assert not (tmp_path / "elsewhere").exists()
 
 
-def test_a_store_that_accepts_connections_and_never_answers() -> None:
+def test_a_silent_server_times_out_without_showing_its_password() -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         where = {
             "RESTIC_REPOSITORY": f"rest:http://u:secret@127.0.0.1:{silent.getsockname()[1]}/",
             "RESTIC_PASSWORD": "x",
         }
-        with pytest.raises(SnapshotError, match=r"rest:http://127.0.0.1:\d+/ has not answered for 2 s"):
+        with pytest.raises(SnapshotError, match=r"rest:http://127.0.0.1:\d+/ .* 2 s"):
             Restic("etcd", where, debian_program("restic"), silence=2).identify()
 
 
 def test_a_cluster_waits_for_one_that_has_locked_the_repository(
-    tmp_path: Path, where: dict[str, str], repository: OwnBackups
+    tmp_path: Path, where: dict[str, str], repository: OwnBackups, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     now = time.time()
     snapshots = [snapshot_of(tmp_path / f"{age}", "etcd", now - age * DAY) for age in (5, 0)]
     repository.store(snapshots[0], 0)
     other = lock(where)
-    with pytest.raises(SnapshotError, match=r"restic backup failed: .*already locked exclusively by PID"):
+    with pytest.raises(SnapshotError, match="already locked"):
         Restic("etcd", where, debian_program("restic"), patience=0).store(snapshots[1], DAY)
     assert repository.fetch(str(tmp_path / "fetched")).time == snapshots[0].time, "reading needs no lock"
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        stored = pool.submit(repository.store, snapshots[1], 0)
-        time.sleep(1)
-        assert not stored.done()
-        other.unlink()
-        stored.result()
+    run_restic = repository._run
+
+    def unlock_after_a_failure(*words: str, **options: t.Any) -> tuple[int, str, str]:
+        code, output, problem = run_restic(*words, **options)
+        if code:
+            other.unlink()
+        return code, output, problem
+
+    monkeypatch.setattr(repository, "_run", unlock_after_a_failure)
+    repository.store(snapshots[1], 0)
+    assert not other.exists(), "the first attempt has found the lock"
     again = OwnBackups(OWN, "etcd", where, debian_program("restic"))
     assert again.fetch(str(tmp_path / "again")).time == snapshots[1].time
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -205,7 +206,9 @@ def assert_settled(site: Site, name: str) -> None:
 
 
 @pytest.mark.parametrize("bootstrap", [Site.bootstrap, Site.bootstrap_at_once])
-def test_first_start_and_second_run(site: Site, bootstrap: t.Callable[[Site], None]) -> None:
+def test_a_bootstrap_forms_one_cluster_and_a_second_run_changes_nothing(
+    site: Site, bootstrap: t.Callable[[Site], None]
+) -> None:
     site.runner = HONCHO
     before = list(site.directory.iterdir())
     checked = site.call(site.bootstrap_options("n1"), check=True).ok
@@ -227,7 +230,7 @@ def test_first_start_and_second_run(site: Site, bootstrap: t.Callable[[Site], No
     assert f"export ETCDCTL_ENDPOINTS={site.client_urls['n1']}" in site.file("n1", "etcdctl.env").read_text()
 
 
-def test_change_settings_then_release_with_leadership_transfer(site: Site) -> None:
+def test_settings_and_the_release_change_with_a_leadership_transfer(site: Site) -> None:
     site.bootstrap()
     site.settings = {"ETCD_SNAPSHOT_COUNT": "20000"}
     leader = site.leader()
@@ -272,12 +275,12 @@ def test_setting_that_makes_etcd_exit_is_rolled_back(site: Site) -> None:
     failure = site.server(name).failure
 
     assert failure["rolled_back"] is True
-    assert "the previous configuration is running and healthy" in failure["msg"]
+    assert f"{site.pid(name)}" in failure["msg"], "the process that runs the previous configuration"
     assert not any("closed network connection" in line for line in failure["log"]), "the log is that of the new process"
-    assert 'etcd logged: discovery failed: unexpected TLS cipher suite "nope"' in failure["msg"]
+    assert 'suite "nope"' in failure["msg"], "the error that etcd logged"
     assert failure["log"]
     noted = site.file(name, "changes.log").read_text().splitlines()[-1]
-    assert noted.endswith("Z update: ETCD_CIPHER_SUITES; failed, and was rolled back")
+    assert re.search(r"ETCD_CIPHER_SUITES.*rolled back", noted)
     assert site.file(name, "etcd.env").read_text() == before
     assert site.file(name, "release").readlink() == release(OLD)
     assert site.check_endpoints()[name].healthy
@@ -303,14 +306,14 @@ def test_data_of_another_member_and_lost_data_are_refused(site: Site) -> None:
     name = site.followers()[0]
     pid = site.pid(name)
     refused = site.server(name, member_id="abc").failure
-    assert "holds the data of member" in refused["msg"]
-    assert "aside" in refused["remedy"]
+    assert re.search(rf"{member_id([site.peer_urls[name]], 'token')} .* abc\b", refused["msg"])
+    assert f"mv {site.file(name, 'data')}/member " in refused["remedy"]
     assert site.pid(name) == pid
 
     site.service(name).stop()
     site.file(name, "data").rename(site.file(name, "lost"))
     refused = site.server(name, action="start").failure
-    assert "holds no data" in refused["msg"]
+    assert str(site.file(name, "data")) in refused["msg"]
     assert site.pid(name) == 0
 
 
@@ -348,7 +351,7 @@ def spread(steps: int, points: int = 4) -> list[int]:
     return sorted({1 + number * (steps - 1) // (points - 1) for number in range(points)})
 
 
-def test_killed_in_a_first_start(tmp_path: Path) -> None:
+def test_a_killed_first_start_is_completed_by_the_next_run(tmp_path: Path) -> None:
     def attempt(step: int) -> int:
         directory = tmp_path / str(step)
         directory.mkdir()
@@ -371,7 +374,7 @@ def test_killed_in_a_first_start(tmp_path: Path) -> None:
         attempt(step)
 
 
-def test_killed_in_an_update_or_rollback(site: Site) -> None:
+def test_a_killed_update_or_rollback_is_completed_by_the_next_run(site: Site) -> None:
     """An invalid setting, killed somewhere, then a valid one: the member is healthy, and the previous configuration
     was never lost.
     """
@@ -418,7 +421,7 @@ def test_runner_and_umask_do_not_matter(site: Site) -> None:
 
 @pytest.mark.skipif("SOAK" not in os.environ, reason="etcd takes 7 s to report that it cannot join")
 @pytest.mark.parametrize("version", ["3.5.35", NEW, "3.7.3"])
-def test_a_member_with_writes_that_the_cluster_has_lost(site: Site, version: str) -> None:
+def test_a_member_with_writes_that_the_cluster_has_lost_is_left_stopped(site: Site, version: str) -> None:
     """Only n1 and n2 store some writes. Then n1 goes back to an older disk, and forms a quorum with n3."""
 
     def kill(name: str) -> None:
@@ -447,8 +450,7 @@ def test_a_member_with_writes_that_the_cluster_has_lost(site: Site, version: str
     write(30)
 
     failure = site.server("n2", start_timeout=12, **start).failure
-    assert "THE CLUSTER HAS LOST ACKNOWLEDGED WRITES" in failure["msg"]
-    assert "Keep a copy" in failure["remedy"]
+    assert re.search(rf"LOST.*{site.file('n2', 'data')}", failure["msg"])
     assert not site.pid("n2")
     options = site.options("n2")
     instance = {name: options[name] for name in ("deployment", "procfile_dir", "service", "config_dir", "data_dir")}

@@ -118,7 +118,7 @@ def test_types_match_the_table(version: str) -> None:
             assert flags(version, f"--{name}={value}").returncode == 2, name
 
 
-def test_names_of_environment_variables(version: str, tmp_path: Path) -> None:
+def test_etcd_knows_the_environment_variable_of_each_setting(version: str, tmp_path: Path) -> None:
     exact = Version.parse(version)
     settings = {name: sample(name, exact) for name in setting_names(exact)}
     settings.update({"log-outputs": "stderr", "election-timeout": "1", "experimental-unknown": "1"})
@@ -140,7 +140,7 @@ def test_the_feature_gates_are_those_of_the_table(version: str) -> None:
 
 
 @pytest.mark.parametrize("version", NEWEST)
-def test_it_starts_with_what_the_role_writes(version: str, clusters: t.Callable[..., Cluster]) -> None:
+def test_etcd_starts_with_what_the_role_writes(version: str, clusters: t.Callable[..., Cluster]) -> None:
     cluster = clusters(version)
     server = cluster.add_server("n1")
     spec = MemberSpec(
@@ -167,7 +167,7 @@ def test_it_starts_with_what_the_role_writes(version: str, clusters: t.Callable[
 
 
 @pytest.mark.parametrize("version", NEWEST)
-def test_it_starts_with_every_default_of_its_own_written_out(version: str, clusters: t.Callable[..., Cluster]) -> None:
+def test_etcd_starts_with_each_default_of_the_table(version: str, clusters: t.Callable[..., Cluster]) -> None:
     exact = Version.parse(version)
     settings: Settings = {}
     for name in setting_names(exact):

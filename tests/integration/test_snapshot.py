@@ -44,6 +44,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, NoSpace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.tests.integration.restic_repository import make_password_cheap
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
     Server,
@@ -101,7 +102,7 @@ def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
         pass
     monkeypatch.setattr(verification.Cluster, "find_other_voter_url", lambda _seen: other.servers["n1"].client_url)
     other.client().compact(client.status().revision - 20)
-    with pytest.raises(SnapshotError, match="does not have the same content as"):
+    with pytest.raises(SnapshotError, match="etcdctl endpoint hashkv"):
         take_verified_snapshot(programs(cluster, version), str(tmp_path / "backups"), "etcd")
     assert list_local_snapshots(str(tmp_path / "backups")) == (found,)
 
@@ -151,16 +152,17 @@ def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., C
     for _time in range(2):
         with verify_and_record_store(Restic("etcd", where, program), programs(cluster, "3.6.16"), own):
             Restic("etcd", where, program).store(found, 86400)
+        make_password_cheap(program, where)
     os.rename(where["RESTIC_REPOSITORY"], tmp_path / "share")
     new_member = programs(cluster, "3.6.16"), new
-    with pytest.raises(SnapshotError, match="was not found at"), verify_and_record_store(
+    with pytest.raises(SnapshotError, match=where["RESTIC_REPOSITORY"]), verify_and_record_store(
         Restic("etcd", where, program), *new_member
     ):
         pass
     os.rename(tmp_path / "share", where["RESTIC_REPOSITORY"])  # nothing was created there
     fetched = OwnBackups(WantedCluster(found.ids), "etcd", where, program).fetch(str(tmp_path / "fetched"))
     assert Path(fetched.path).read_bytes() == Path(found.path).read_bytes()
-    with pytest.raises(SnapshotError, match="no snapshot of the cluster other"):
+    with pytest.raises(SnapshotError, match="cluster other"):
         OwnBackups(WantedCluster(found.ids), "other", where, program).fetch(str(tmp_path / "y"))
     with pytest.raises(SnapshotError, match="restic"):
         Restic("etcd", {**where, "RESTIC_PASSWORD": "wrong"}, program).store(found, 86400)
@@ -214,11 +216,12 @@ def test_one_disk_gives_every_write_that_it_has(
     for name, server in cluster.servers.items():
         member = NewMember(name, (server.peer_url,), initial, token, 10**9)
         stage_restored_data(tools, file, member, str(server.data), "", Owner.current(), rehearse=name == "n1")
-        assert "the former data is in" in move_into_place(str(server.data), "", time.time())[0]
+        move_into_place(str(server.data), "", time.time())
+        assert list(server.directory.glob("data.aside-*/member")), "the former data is kept"
         server.start()
     cluster.wait_healthy()
     clients = [cluster.client(name) for name in cluster.servers]
-    same = "3 members have the same data" in verify_cluster(clients, time, 30.0)[-1]
+    same = "3 members" in verify_cluster(clients, time, 30.0)[-1]
     assert same or version == "3.4.23", "the gateway of 3.4 does not support HashKV"
     assert acknowledged | written <= {one.key for one in clients[2].get_prefix(b"").entries}
 

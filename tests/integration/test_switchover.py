@@ -205,9 +205,9 @@ def who_serves_alone(cluster: Cluster, link: threading.Event, *sides: dict[str, 
     return able
 
 
-def test_it_does_not_begin_without_the_whole_other_side(clusters: Clusters) -> None:
+def test_a_switchover_is_refused_while_a_standby_member_is_down(clusters: Clusters) -> None:
     cluster, leaving, coming = two_sides(clusters, "3.6.16", 1)
     cluster.servers["b1"].stop()
-    with pytest.raises(Refused, match="b1 is not healthy"):
+    with pytest.raises(Refused, match="b1"):
         change_sides(cluster, coming.values(), leaving.values(), timeout=0)
     assert sum(member.is_learner for member in cluster.client().members()) == 1

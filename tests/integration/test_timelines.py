@@ -22,11 +22,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time 
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import back_up
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, timeline
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import time_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
+from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import SOAK, content
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
@@ -65,7 +66,8 @@ class Machine:
         for number in range(count):
             self.values[b"/%s/%d" % (prefix, number)] = prefix
             self._cluster.client().put(b"/%s/%d" % (prefix, number), prefix)
-        time.sleep(0.2)  # etcd writes its database every 100 ms
+        database, last_key = self._server.data / "member" / "snap" / "db", b"/%s/%d" % (prefix, count - 1)
+        eventually(lambda: last_key in database.read_bytes(), why="etcd has written its database")
 
     def store_log(self) -> float:
         """Archive the WAL, store it, and return a moment that has all writes."""
@@ -110,7 +112,7 @@ def machine(
     if request.param == "restic":
         monkeypatch.setenv("RESTIC_PASSWORD", "secret")
         monkeypatch.setenv("PATH", os.path.dirname(debian_program("restic")), prepend=os.pathsep)
-        Restic("etcd", {}).create()
+        create_repository(tmp_path / "repository", "secret")
     else:
         PlainRestic(tmp_path / "repository", monkeypatch)
     monkeypatch.setattr(archiver, "_FORGET_INTERVAL_PERIODS", 1)
@@ -146,7 +148,7 @@ def test_both_timelines_are_restored_after_a_reset_to_an_image(
     assert machine.restored(after_reset) == machine.values, "the last snapshot is of the previous timeline"
     assert machine.restored() == machine.values
     assert machine.restored(before_reset) == lost
-    with pytest.raises(SnapshotError, match=r"has no WAL archive from .* Any point in time can be restored from"):
+    with pytest.raises(SnapshotError, match=time_text(not_stored)):
         machine.restored(not_stored)
 
 

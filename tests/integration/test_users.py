@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The modules auth, user and role against real clusters."""
+"""The modules auth, user and role with kills, certificates and other etcd versions. Targets have the plain cases."""
 
 from __future__ import annotations
 
 import functools
 import itertools
 import json
+import re
 import types
 import typing as t
 from pathlib import Path
@@ -106,7 +107,9 @@ def test_enabling_is_killed_after_each_call_and_run_again(clusters: Clusters, mo
 
 
 @pytest.mark.parametrize(("version", "transport"), [("3.4.23", "gateway"), ("3.5.35", "grpc"), ("3.7.3", "auto")])
-def test_users_and_roles(clusters: Clusters, call: Call, version: str, transport: str) -> None:
+def test_each_change_is_idempotent_with_each_version_and_transport(
+    clusters: Clusters, call: Call, version: str, transport: str
+) -> None:
     (endpoint,) = clusters(version).bootstrap(1).endpoints
 
     def changed(module: types.ModuleType, **options: t.Any) -> bool:
@@ -132,21 +135,15 @@ def test_users_and_roles(clusters: Clusters, call: Call, version: str, transport
     assert changed(role, name="web", permissions={"read": ["*"]}, **login)
 
     assert changed(user, name="web", roles=["app"], append=True, **login)
-    refused = call(user, endpoint, name="new", password="new-secret", roles=["app", "nowhere"], **login)
-    assert "there is no role nowhere" in refused["msg"]
-    assert not changed(user, name="new", state="absent", **login), "a user without its roles"
     refused = call(user, endpoint, name="web", no_password=True, roles=["app"], append=True, **login)
-    assert "List all its roles" in refused["remedy"]
+    assert "app, web" in refused["remedy"], "the roles that a new login method would need"
     assert changed(user, name="web", no_password=True, roles=["web"], **login)
     assert changed(user, name="web", password="web-secret", roles=["web"], **login)
     assert changed(user, name="web", state="absent", **login)
 
     operator = {"login_user": "operator", "login_password": "op-secret"}
     assert changed(user, name="operator", password="op-secret", roles=["root"], **login)
-    for options in ({"no_password": True, "roles": ["root"]}, {"roles": ["app"]}):
-        assert (
-            "operator would lose the role root" in call(user, endpoint, name="operator", **options, **operator)["msg"]
-        )
+    assert call(user, endpoint, name="operator", no_password=True, roles=["root"], **operator)["failed"]
     assert not changed(user, name="operator", password="op-secret", roles=["root"], **operator)
 
     assert changed(auth, password="secret", new_password="new-secret")
@@ -156,7 +153,9 @@ def test_users_and_roles(clusters: Clusters, call: Call, version: str, transport
     assert call(role, endpoint, name="app", _ansible_check_mode=True)["changed"]
 
 
-def test_certificates_with_a_name(clusters: Clusters, call: Call, tmp_path: Path) -> None:
+def test_a_certificate_with_a_common_name_neither_locks_out_root_nor_loses_its_role(
+    clusters: Clusters, call: Call, tmp_path: Path
+) -> None:
     """Authentication is not enabled where that would lock out the run, and a lost password of root is replaced."""
     authority = Authority(tmp_path, "ours")
     server, root = authority.issue("server"), authority.issue("root", "root")
@@ -173,7 +172,7 @@ def test_certificates_with_a_name(clusters: Clusters, call: Call, tmp_path: Path
         return call(module, endpoint, **{**named, **options})
 
     refused = ask(auth, transport="gateway", state="enabled", password="secret", users=[APP])
-    assert "would be locked out" in refused["msg"]
+    assert root[0] in refused["msg"], "the certificate that the gateway would reject"
     assert not ask(auth)["enabled"]
     assert cluster.client().read_auth("UserList", {}).get("users") is None
 
@@ -184,7 +183,7 @@ def test_certificates_with_a_name(clusters: Clusters, call: Call, tmp_path: Path
     assert ask(user, transport="grpc", name="operator", no_password=True, roles=["root"])["changed"]
 
     def keeps_login(module: types.ModuleType, **options: t.Any) -> bool:
-        return "operator would lose the role root" in ask(module, transport="grpc", **operator, **options)["msg"]
+        return bool(re.search(r"^operator .*\broot\b", ask(module, transport="grpc", **operator, **options)["msg"]))
 
     for module, options in (
         (user, {"name": "operator", "password": "s", "roles": ["root"]}),

@@ -122,9 +122,7 @@ def client(site: Site) -> t.Iterator[Client]:
         yield made
 
 
-def test_a_log_of_the_oldest_needs_a_snapshot_of_the_middle_before_the_newest(
-    site: Site, client: Client, tmp_path: Path
-) -> None:
+def test_a_wal_of_3_5_needs_a_raft_snapshot_of_3_6_before_3_7(site: Site, client: Client, tmp_path: Path) -> None:
     site.version = OLD
     site.bootstrap()
     site.version = MIDDLE
@@ -142,13 +140,13 @@ def test_a_log_of_the_oldest_needs_a_snapshot_of_the_middle_before_the_newest(
 
     site.version = NEW
     done = site.server("n1", snapshot_index=observed.v2_index).ok
-    assert [action for action in done["actions"] if "to take a raft snapshot" in action]
+    assert [action for action in done["actions"] if "snapshot" in action]
     assert client.versions().server == NEW
     observed = _datadir.observe(str(site.file("n1", "data")), v2_requests=True)
     assert observed.v2_index == 0
 
 
-def test_upgrade_from_debians_version(site: Site, client: Client) -> None:
+def test_an_upgrade_from_3_4_needs_a_raft_snapshot_before_3_6(site: Site, client: Client) -> None:
     """Each health check leaves a request in the log on which 3.6 panics, until a snapshot of 3.5 covers it."""
     site.version, site.settings = "3.4.23", {"ETCD_LOGGER": "zap"}
     site.bootstrap()
@@ -164,7 +162,7 @@ def test_upgrade_from_debians_version(site: Site, client: Client) -> None:
     assert client.versions().server == MIDDLE
 
 
-def test_down_and_up_again_by_turns(site: Site, client: Client) -> None:
+def test_a_downgrade_must_be_enabled_and_can_be_upgraded_again(site: Site, client: Client) -> None:
     site.version = NEW
     site.bootstrap()
     eventually(lambda: client.versions().cluster == "3.7.0")

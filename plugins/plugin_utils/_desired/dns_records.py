@@ -18,7 +18,7 @@ from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ObservedHost, ValidationError, decode
 from .errors import make_validation_error
 from .parse import tls_mode, to_dict, to_list
-from .tls import NONE, SCHEMES, TLS, USER_TLS_SETTINGS, server_environment
+from .tls import NONE, SCHEMES, TLS, list_user_tls_settings, server_environment
 from .validation.validate_host import check_dns_variables
 from .variables import choose_record_addresses, normalize_host_name, str_list
 
@@ -66,7 +66,7 @@ def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     """
     settings = [_settings(variables.get("etcd_settings")) for variables in members]
     running = list(filter(None, map(_environment, members)))
-    own = any(values.get(name) is not None for values in settings for name in USER_TLS_SETTINGS)
+    own = any(map(list_user_tls_settings, settings))
     # Without etcd_tls, only a new cluster changes to TLS.
     mode = tls_mode(members[0].get("etcd_tls")) or (NONE if own or running else TLS)
 

@@ -13,6 +13,7 @@ from ...module_utils._core.address import certificate_name, is_host, is_loopback
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings import certificate_names as _certificate_names
 from .errors import make_validation_error
+from .parse import is_off
 from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source, connect_options
 
 TLS, OPTIONAL, NONE = "true", "optional", "false"
@@ -41,6 +42,7 @@ USER_TLS_SETTINGS = (
     "advertise-client-urls",
     "listen-peer-urls",
 )
+_AUTO_TLS_SETTINGS = ("auto-tls", "peer-auto-tls")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -154,12 +156,21 @@ def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
     return "https:" in environment.get("ETCD_LISTEN_CLIENT_URLS", "") and not checks
 
 
+def list_user_tls_settings(settings: t.Mapping[str, object]) -> list[str]:
+    """Return the names of the settings that indicate that the user provides the certificates.
+
+    Turning automatic TLS off does not indicate that. It is etcd's default, which security audits ask to set explicitly.
+    """
+    present = [name for name in USER_TLS_SETTINGS if settings.get(name) is not None]
+    return [name for name in present if not (name in _AUTO_TLS_SETTINGS and is_off(settings[name]))]
+
+
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables."""
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield make_validation_error("etcd_tls_names", name=name)
-    own = [name for name in USER_TLS_SETTINGS if spec.settings.get(name) is not None]
+    own = list_user_tls_settings(spec.settings)
     if spec.tls in (TLS, OPTIONAL) and own:
         yield make_validation_error("etcd_tls", settings=", ".join(own))
     files = {f"etcd_connect_{option}": path for option, path in connect_options(vars(spec)).items()}
@@ -189,7 +200,7 @@ def _choose_mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], man
         if not advertised or any("https:" not in urls for urls in advertised):
             return NONE
         return OPTIONAL if any("http:" in urls for urls in advertised) else TLS
-    own = any(spec.settings.get(name) is not None for spec in specs for name in USER_TLS_SETTINGS)
+    own = any(list_user_tls_settings(spec.settings) for spec in specs)
     local = all(is_loopback(spec.address) or is_loopback(spec.listen_address or spec.address) for spec in specs)
     return NONE if own or local else TLS
 

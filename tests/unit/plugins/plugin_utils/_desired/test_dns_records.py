@@ -70,6 +70,7 @@ def test_domains_of_an_inventory() -> None:
         ({"etcd_tls": "optional"}, True, False),
         ({"etcd_tls": "no"}, False, False),
         ({"etcd_settings": {"snapshot-count": 5}}, True, True),
+        ({"etcd_settings": {"auto-tls": False, "peer-auto-tls": False}}, True, True),
         ({"etcd_settings": {"cert-file": "/own.pem"}}, False, False),
         ({"etcd_settings": "{listen-peer-urls: 'https://192.0.2.1:2380'}"}, True, False),
         ({"etcd_tls": False, "etcd_settings": {"advertise-client-urls": ["https://a:2379"]}}, False, True),

@@ -204,6 +204,15 @@ def test_a_new_cluster_gets_tls(cluster: Cluster) -> None:
     assert cluster.run() == []
 
 
+@pytest.mark.parametrize("off", [False, "false"])
+@pytest.mark.parametrize("tls", ["", "true"])
+def test_turning_automatic_tls_off_keeps_the_collections_certificates(tmp_path: Path, tls: str, off: object) -> None:
+    cluster = Cluster(tmp_path / "pki", tls=tls, settings={"auto-tls": off, "peer-auto-tls": off})
+    assert list(check_tls(cluster.specs[0])) == []
+    cluster.run()
+    assert cluster.urls() == {("https", "https")}
+
+
 @pytest.mark.parametrize(
     "variables",
     [{"address": "127.0.0.1"}, {"listen_address": "127.0.0.1"}, {"settings": {"cert-file": "/c"}}],

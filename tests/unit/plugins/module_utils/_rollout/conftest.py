@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
 @pytest.fixture(autouse=True)
 def no_fsync() -> t.Iterator[None]:
     """Skip the wait for the disk, because no test loses power."""
-    with mock.patch.object(os, "fsync", lambda _descriptor: None):
+    with mock.patch.object(os, "fsync", return_value=None):
         yield
 
 

@@ -427,7 +427,11 @@ def as_decommissioned(observed: ObservedHost) -> ObservedHost:
         service=ObservedService(observed.service.name, exists=False, drop_ins=observed.service.drop_ins),
         files=ObservedFiles(),
         data=ObservedData(
-            observed.data.path, observed.data.wal_path, "absent", missing_mounts=observed.data.missing_mounts
+            observed.data.path,
+            observed.data.wal_path,
+            "absent",
+            missing_mounts=observed.data.missing_mounts,
+            other_files=observed.data.other_files,
         ),
         process=None,
         local=None,

@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
+import pickle
 import random
 import re
 import typing as t
@@ -35,14 +37,22 @@ OPTIONS = PlanOptions("etcd")
 CHANGED = {"ETCD_SNAPSHOT_COUNT": "5"}  # a setting that needs a restart
 
 
+@functools.lru_cache(maxsize=None)
+def _pickled_world(size: int, version: str, *, formed: bool) -> bytes:
+    """Return a new world. Unpickling it is much faster than simulating the bootstrap for each test."""
+    world = World(size, random.Random(7))
+    if formed:
+        desired = [make_desired(number, version=version) for number in range(1, size + 1)]
+        assert run(world, desired, OPTIONS) == "bootstrap"
+    return pickle.dumps(world)
+
+
 class Scene:
     """The observation of a simulated cluster, which tests can change."""
 
     def __init__(self, size: int = 3, *, formed: bool = True, version: str = "3.6.16") -> None:
-        self.world = World(size, random.Random(7))
+        self.world: World = pickle.loads(_pickled_world(size, version, formed=formed))
         self.desired = [make_desired(number, version=version) for number in range(1, size + 1)]
-        if formed:
-            assert run(self.world, self.desired, OPTIONS) == "bootstrap"
         self.absent: list[AbsentHost] = []
         self.options = OPTIONS
         self.observe()
@@ -156,6 +166,16 @@ class Scene:
                 self.observed[name] = dataclasses.replace(observed, local=local)
         return self
 
+    def unlist(self, number: int) -> Scene:
+        """Remove a host's member from the member list."""
+        return self.members(*(member for member in self.listed if member.id != self.ids[number]))
+
+    def change_all(self, part: str = "", **changes: t.Any) -> Scene:
+        """Apply ``change`` to every host."""
+        for number in range(1, len(self.desired) + 1):
+            self.change(number, part, **changes)
+        return self
+
     @property
     def listed(self) -> tuple[Member, ...]:
         return next(one.local.members for one in self.observed.values() if one.local and one.local.members)
@@ -164,6 +184,11 @@ class Scene:
 def actions(made: Plan) -> list[dict[str, str]]:
     """Return the action of each host, turn by turn."""
     return [{step.host: step.action for step in turn.steps} for turn in made.turns]
+
+
+def steps_of(made: Plan) -> list[Step]:
+    """Return the steps of all turns."""
+    return [step for turn in made.turns for step in turn.steps]
 
 
 def step_of(made: Plan, host: str) -> Step:
@@ -298,3 +323,11 @@ Options = t.TypeVar("Options")
 def options_of(steps: t.Iterable[Step], kind: type[Options]) -> list[Options]:
     """Return the options of the steps whose options have this type."""
     return [step.options for step in steps if isinstance(step.options, kind)]
+
+
+def with_standby(*, version: str = "3.6.16") -> Scene:
+    """Return a cluster of three voters and the standby etcd4."""
+    scene = Scene(4, version=version)
+    for number in (1, 2, 3, 4):
+        scene.set_status(number, leader_id=scene.ids[1])
+    return scene.relist(4, is_learner=True).set_status(4, is_learner=True).set_desired(4, stands_by=True)

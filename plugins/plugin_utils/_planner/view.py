@@ -42,6 +42,11 @@ class ClusterView:
     kept_names: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     future_names: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
+    @property
+    def known_members(self) -> tuple[Member, ...]:
+        """The member list, which is empty without a quorum."""
+        return self.members or ()
+
     def with_desired(self, desired: t.Iterable[Desired]) -> ClusterView:
         """Return a view with these desired members."""
         return dataclasses.replace(self, desired=tuple(desired))

@@ -142,7 +142,7 @@ def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member
     if _has_usable_data(observed.data, member):
         return False
     # If the member was added and has never started, a previous run got this far.
-    return member.started or observed.data.initialised or classify_host(observed) != "blank"
+    return member.started or classify_host(observed) != "blank"
 
 
 def _has_usable_data(data: ObservedData, member: Member) -> bool:

@@ -32,7 +32,7 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMem
         return {}
     hosts = [desired.host for desired in view.desired if _is_lost(view, desired, listed.get(desired.host))]
     lost_ids = {listed[host].id for host in hosts if host in listed}
-    other_voters = [member for member in view.members or () if member.id not in lost_ids and not member.is_learner]
+    other_voters = [member for member in view.known_members if member.id not in lost_ids and not member.is_learner]
     unhealthy = list(_describe_unhealthy(view, other_voters, listed))
     lost = {}
     for host in hosts:

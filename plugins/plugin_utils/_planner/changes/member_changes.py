@@ -193,7 +193,7 @@ def _make_first_start_steps(view: ClusterView, changes: PendingChanges) -> tuple
     new_urls.update((member.id, desired.peer_urls) for desired, member in changes.unstarted)
     members = [
         dataclasses.replace(member, peer_urls=new_urls.get(member.id, member.peer_urls))
-        for member in view.members or ()
+        for member in view.known_members
     ]
     return tuple(
         dataclasses.replace(

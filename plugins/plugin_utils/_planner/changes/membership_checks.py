@@ -32,7 +32,7 @@ def check_learner_limit(
 
     :param listed: the listed members, by host.
     """
-    members = view.members or ()
+    members = view.known_members
     promoted = {listed[step.host].id for step in changes.starts if step.promote}
     removed = {step.remove for step in (*changes.early_removals, *changes.hostless_removals, *changes.joins)}
     learners = [member for member in members if member.is_learner and member.id not in promoted | removed]
@@ -73,7 +73,7 @@ def check_foreign_cluster(
 
     :param listed: the listed members, by host.
     """
-    members = view.members or ()
+    members = view.known_members
     joining = [view.get_desired(step.host) for step in changes.joins if not step.remove]
     joining = [new for new in joining if new.name not in view.options.replace and not _has_managed_ca(new)]
     managed = [host for host in listed if classify_host(view.observed[host]) != "unmanaged"]
@@ -119,7 +119,7 @@ def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> 
     """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members."""
     known = {member.id for member in listed.values()}
     named = {*view.options.remove, *(missing.name for missing in view.absent)}
-    return [member for member in view.members or () if member.id not in known and not named & {member.id, member.name}]
+    return [member for member in view.known_members if member.id not in known and not named & {member.id, member.name}]
 
 
 def _has_managed_ca(desired: Desired) -> bool:

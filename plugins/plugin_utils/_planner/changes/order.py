@@ -33,7 +33,7 @@ def order_changes(
     """
     waits = make_start_steps_for_unhealthy(view, changes.unhealthy, listed)
     forecast = _forecast_with_hostless_removals(view, listed, changes).with_turn(waits, "until all are healthy")
-    if forecast.is_refused and waits:
+    if forecast.is_refused:
         forecast = _forecast_with_hostless_removals(view, listed, changes + PendingChanges(starts=waits))
     return list(forecast.turns), list(dict.fromkeys(forecast.messages))
 
@@ -48,13 +48,13 @@ def _forecast_with_hostless_removals(
     """
     hostless = changes.hostless_removals
     early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless))
-    if not early.is_refused or not hostless:
+    if not early.is_refused:
         return early
     late = _forecast_turns(view, listed, PendingChanges(late_removals=hostless) + changes)
     if late.is_refused:
         return early
     removed_ids = {step.remove for step in hostless}
-    names = ", ".join(member.label for member in view.members or () if member.id in removed_ids)
+    names = ", ".join(member.label for member in view.known_members if member.id in removed_ids)
     warning = PlanWarning(
         f"the other turns rely on {names} although its host is not available. If this member is down, add "
         "-e etcd_allow_downtime=true: it is then removed first"
@@ -72,7 +72,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     other_updates = [step for step in changes.url_updates if step not in urgent_updates]
 
     down = [member.id for host, member in listed.items() if not view.is_healthy(host)]
-    forecast = Forecast.begin(view.members or (), down)
+    forecast = Forecast.begin(view.known_members, down)
     forecast = _add_split_brain_turn(view, forecast, changes.joins)
     forecast = _add_start_turn(view, forecast, changes.starts, listed)
     # etcd adds no members while too many members are down.

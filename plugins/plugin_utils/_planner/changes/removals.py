@@ -37,7 +37,7 @@ def find_removals(
     :param leaving: the desired members that etcd_remove_members names, which are not in ``view.desired``.
     :param listed: the listed members, by host.
     """
-    members = view.members or ()
+    members = view.known_members
     hosts = {listed[desired.host].id: desired for desired in leaving if desired.host in listed}
     named = {*view.options.remove} - {""}
     removed = [member for member in members if member.id in hosts or {member.id, member.name} & named]
@@ -97,7 +97,7 @@ def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) ->
     hosts = {member.id: host for host, member in listed.items()}
     named = view.options.remove
     for name in filter(None, named):
-        owners = [member for member in view.members or () if member.name == name and member.id not in named]
+        owners = [member for member in view.known_members if member.name == name and member.id not in named]
         if len(owners) < 2:
             continue
         hostless = [member.id for member in owners if member.id not in hosts]

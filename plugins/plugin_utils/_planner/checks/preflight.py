@@ -128,7 +128,7 @@ def check_servers_are_observable(view: ClusterView) -> t.Iterator[Refusal]:
 
 def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
     """Return whether a host has the data of a listed member, and no process uses that data."""
-    is_listed = observed.data.member_id in {member.id for member in view.members or ()}
+    is_listed = observed.data.member_id in {member.id for member in view.known_members}
     is_stopped = observed.process is None and not observed.data.held
     return is_listed and observed.data.cluster_id == view.cluster_id and is_stopped
 

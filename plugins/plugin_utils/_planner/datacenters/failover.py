@@ -41,7 +41,7 @@ def select_survivors(view: ClusterView) -> ClusterView:
 
 def has_all_votes(survivors: ClusterView) -> bool:
     """Return whether the cluster has a quorum, and all its voters are in the surviving data center."""
-    members = survivors.members or ()
+    members = survivors.known_members
     voter_ids = {member.id for member in members if not member.is_learner}
     return bool(voter_ids) and voter_ids.issubset(member.id for member in match_members(survivors, members).values())
 
@@ -92,13 +92,13 @@ def with_merged_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecor
     if not view.options.datacenter:
         return view, None
     merged = merge_records(view.observed.values(), view.cluster_id)
-    record = prune_record(merged, view.members or (), _list_members_after_run(view), view.options.remove)
+    record = prune_record(merged, view.known_members, _list_members_after_run(view), view.options.remove)
     return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
 
 
 def _list_members_after_run(view: ClusterView) -> list[Member | Desired]:
     """Return the members as they are after the run: the desired members, and the listed members without a host."""
-    members = view.members or ()
+    members = view.known_members
     on_hosts, named = match_members(view, members).values(), set(view.options.remove)
     staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
     staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
@@ -111,7 +111,7 @@ def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None
     Some member must keep an address that the lost members know, because they learn at these addresses that they are
     fenced.
     """
-    members, staying = view.members or (), _list_members_after_run(view)
+    members, staying = view.known_members, _list_members_after_run(view)
     lost = find_lost_in_record(record, [*members, *staying]) if record is not None else []
     if not lost:
         return

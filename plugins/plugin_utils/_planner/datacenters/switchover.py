@@ -82,7 +82,7 @@ def _check_readiness(
         for host, observed in view.observed.items()
         if observed.local is not None
     ]
-    health = assess_health(answers, view.members or ())
+    health = assess_health(answers, view.known_members)
     reasons = [f"{host.host} {host.why}" for host in view.absent if host.datacenter == datacenter]
     reasons += [f"{desired.host} is not a member" for desired in coming if desired.host not in listed]
     reasons += switchover_obstacles(health, [listed[desired.host].id for desired in coming if desired.host in listed])

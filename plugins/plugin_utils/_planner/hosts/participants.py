@@ -31,7 +31,7 @@ def postpone_renames(
 
     :param rename: returns a member's desired state with another name.
     """
-    if not (view.options.remove or view.options.replace) or find_split_clusters(view):
+    if find_split_clusters(view):
         return view, []
     members = listed_members(view.observed.values())
     current = find_current_names(view, members)
@@ -86,7 +86,7 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     """Return a view in which the blank hosts beyond the cluster's size are proxies, and a note that lists them."""
     if not view.options.size:
         return view, []
-    members = view.members or ()
+    members = view.known_members
     matched = match_members(view, members)
     unmatched = [desired for desired in view.desired if desired.host not in matched]
     blank = [desired for desired in unmatched if classify_host(view.observed[desired.host]) == "blank"]

@@ -56,7 +56,7 @@ def _warn_of_alarms(view: ClusterView, full: t.Sequence[str]) -> t.Iterator[Mess
 
     :param full: a description of each host whose database is full, which the warnings quote.
     """
-    labels = {member.id: member.label for member in view.members or ()}
+    labels = {member.id: member.label for member in view.known_members}
     raised: dict[str, list[str]] = {}
     for alarm in view.alarms():
         raised.setdefault(alarm.kind, []).append(labels.get(alarm.member_id, alarm.member_id))

@@ -19,6 +19,7 @@ REASONS = dict.fromkeys(HOSTS, "server.crt expires")
     ("last", "leaves"),
     [
         (Step("etcd1", "remove", "leaves the cluster", remove="1", decommission=True), True),
+        (Step("etcd1", "join", "is replaced", remove="1", decommission=True), False),
         (Step("etcd1", "remove", "removes etcd4", remove="4"), False),
         (Step("etcd1", "remove", "the package's etcd is unused", decommission=True, unused=True), False),
     ],

@@ -11,8 +11,9 @@ from string import Formatter
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals, texts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, Refusals, texts
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
 
 ROOT = Path(__file__).resolve().parents[5]
 PLACES = ("action", "plugin_utils")
@@ -88,3 +89,17 @@ def test_all_refusals_are_reported_at_once() -> None:
         "data-dir-changed": ["etcd3"],
         "downgrade-not-allowed": ["etcd4"],
     }
+
+
+def test_refuse_raises_at_once_with_the_earlier_refusals() -> None:
+    refusals = Refusals(headline="DNS servers")
+    refusals.add("named-twice", "etcd1")
+    with pytest.raises(PlanRefused) as caught:
+        refusals.refuse("named-twice", "etcd2")
+    assert refusals_by_code(caught.value) == {"named-twice": ["etcd1", "etcd2"]}
+    assert caught.value.message == "DNS servers"
+
+
+def test_a_refusal_without_a_remedy_has_no_line_for_it() -> None:
+    refusal = Refusal.of("member-data-lost/quorum", "etcd1", loss="etcd1 has no data")
+    assert "→" not in str(PlanRefused("cluster etcd", [refusal]))

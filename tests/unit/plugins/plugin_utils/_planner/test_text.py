@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, Step, Turn, plan_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import members_text
+from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
 COUNT = Change("ETCD_SNAPSHOT_COUNT", None, "5")
 
@@ -49,3 +51,9 @@ def test_diff_shows_changes_of_a_first_start() -> None:
 def test_steps_for_certificates_are_described() -> None:
     turn = Turn((Step("etcd1", "certify", "server.crt is missing"),), "no server restarts for certificates")
     assert "etcd1: new certificates (server.crt is missing)" in plan_text(Plan("etcd", "converge", (turn,)))
+
+
+def test_the_summary_lists_members_proxies_and_the_next_command() -> None:
+    lines = members_text("etcd", [make_desired(1)], ["web1"], "etcdctl endpoint status").splitlines()
+    assert lines[2].split() == ["etcd1", "3.6.16", "http://10.0.0.1:2379"]
+    assert [line.rpartition(": ")[2] for line in lines[3:]] == ["web1", "etcdctl endpoint status"]

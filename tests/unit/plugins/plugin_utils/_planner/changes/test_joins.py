@@ -10,10 +10,13 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
+    ELSEWHERE,
     UNHEALTHY,
     Scene,
     actions,
+    at_version,
     interrupted,
+    order,
     step_of,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired
@@ -167,3 +170,49 @@ def test_a_restart_after_the_wait_for_an_unhealthy_member_has_no_downtime_warnin
     made = scene.plan(allow_downtime=True)
     assert actions(made) == [{"etcd1": "start"}, {"etcd4": "join"}, {"etcd2": "restart"}]
     assert made.warnings == ()
+
+
+def test_a_standby_joins_although_a_voter_is_down() -> None:
+    """A learner does not enlarge the quorum."""
+    scene = Scene().more(4).down(3).change(3, "service", away=2e9)
+    assert scene.refusal() == {"members-down": ["etcd4"]}
+    assert actions(scene.set_desired(4, stands_by=True).plan()) == [{"etcd4": "join"}]
+
+
+def test_a_host_joins_a_cluster_with_its_own_version() -> None:
+    assert actions(Scene(version="3.7.3").more(4).plan()) == [{"etcd4": "join"}]
+
+
+def test_a_member_of_unknown_version_does_not_block_a_join() -> None:
+    scene = Scene(version="3.7.3").more(4).down(2).change(2, "files", release=None)
+    assert {"etcd4": "join"} in actions(scene.plan())
+
+
+def test_a_host_cannot_join_with_an_older_version_than_the_cluster_has_agreed_on() -> None:
+    """The cluster version counts, although a member still reports an older release."""
+    scene = at_version(Scene(), 2, "3.5.35").more(4).set_desired(4, version="3.5.35")
+    assert scene.refusal() == {"join-version-differs": ["etcd4"]}
+
+
+def test_a_host_joins_if_no_member_reports_a_version() -> None:
+    assert actions(Scene().change_all("local", versions=None).more(4).plan()) == [{"etcd4": "join"}]
+
+
+def test_only_a_member_listed_at_loopback_gets_its_address_before_a_join() -> None:
+    scene = Scene().more(4)
+    assert actions(scene.relist(2, peer_urls=(ELSEWHERE,)).plan()) == [{"etcd4": "join"}, {"etcd2": "sync_files"}]
+    scene.relist(2, peer_urls=("http://localhost:2380",))
+    assert actions(scene.plan()) == [{"etcd2": "sync_files"}, {"etcd4": "join"}]
+
+
+def test_members_that_stay_at_loopback_restart_after_a_join() -> None:
+    """All members of a development cluster are on one machine."""
+    urls = ("http://localhost:2380",)
+    scene = Scene().more(4).relist(2, peer_urls=urls).set_desired(2, peer_urls=urls, settings=CHANGED)
+    assert actions(scene.plan()) == [{"etcd4": "join"}, {"etcd2": "restart"}]
+
+
+def test_without_a_join_the_leader_restarts_last_even_if_it_is_listed_at_loopback() -> None:
+    scene = Scene().set_desired(0, settings=CHANGED)
+    scene.relist(scene.leader, peer_urls=("http://localhost:2380",))
+    assert order(scene.plan())[-1] == host_name(scene.leader)

@@ -8,15 +8,23 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
+    ELSEWHERE,
+    UNHEALTHY,
     UNSTARTED,
     Scene,
     actions,
+    interrupted,
     mixed,
+    order,
     step_of,
+    steps_of,
     warned,
+    warned_hosts,
     warnings_with,
+    with_standby,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url
 
@@ -92,3 +100,44 @@ def test_one_old_version_is_enough_for_a_promotion_to_be_forgotten() -> None:
     made = scene.plan()
     assert actions(made) == [{"etcd4": "restart"}]
     assert "-e etcd_replace_members=etcd2" in warned(made)
+
+
+@pytest.mark.parametrize(("version", "promote"), [("3.6.16", True), ("3.5.18", False)])
+def test_a_learner_is_only_promoted_at_its_first_start_if_the_promotion_lasts(version: str, promote: bool) -> None:
+    scene = Scene(version=version).more(4)
+    scene.members(*scene.listed, Member("44", "", (peer_url(4),), is_learner=True))
+    assert step_of(scene.plan(), "etcd4").promote == promote
+
+
+def test_a_voter_is_not_promoted_at_its_first_start() -> None:
+    assert not step_of(interrupted(1, 2).plan(), "etcd3").promote
+
+
+def test_only_a_learner_that_cannot_be_promoted_gets_a_warning() -> None:
+    assert not Scene(version="3.5.18").plan().warnings
+    assert not Scene().relist(2, is_learner=True).plan().warnings
+    made = Scene(version="3.5.18").relist(2, is_learner=True).plan()
+    assert (made.turns, warned_hosts(made)) == ((), [["etcd2"]])
+
+
+def test_a_learner_with_data_and_bootstrap_settings_is_not_replaced() -> None:
+    step = step_of(Scene().relist(2, is_learner=True).change(2, "files", bootstrap={}).plan(), "etcd2")
+    assert (step.action, step.remove, step.promote) == ("start", "", True)
+
+
+def test_a_learner_that_lost_its_data_is_not_replaced_because_of_a_new_address() -> None:
+    scene = Scene().wipe(2).relist(2, is_learner=True).set_desired(2, peer_urls=(ELSEWHERE,))
+    assert scene.refusal() == {"member-data-lost": ["etcd2"]}
+
+
+def test_a_learner_can_be_removed_although_too_few_voters_are_healthy() -> None:
+    """The removal of a learner does not change the quorum, so it need not wait for the unhealthy members."""
+    scene = with_standby().change(2, local=UNHEALTHY).change(3, local=UNHEALTHY)
+    assert actions(scene.plan(remove=("etcd4",)))[0] == {"etcd4": "remove"}
+
+
+def test_learners_restart_before_voters_and_get_no_leadership() -> None:
+    scene = with_standby().set_desired(0, settings=CHANGED).set_desired(4, settings=CHANGED, stands_by=True)
+    made = scene.plan()
+    assert (order(made)[0], order(made)[-1]) == ("etcd4", host_name(scene.leader))
+    assert not any("etcd4" in step.transfer_to for step in steps_of(made))

@@ -20,10 +20,12 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     CHANGED,
     ELSEWHERE,
     OPTIONS,
+    UNHEALTHY,
     Scene,
     actions,
     interrupted,
     step_of,
+    warned_hosts,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
 
@@ -189,3 +191,58 @@ def test_bootstrap_env_stays_until_the_member_has_formed() -> None:
     """Without the file, a member that loses its data would look as if it had formed."""
     scene = Scene().down(2).change(2, "files", bootstrap={"ETCD_INITIAL_CLUSTER_STATE": "existing"})
     assert step_of(scene.plan(), "etcd2").bootstrap is None
+
+
+def test_a_member_with_data_that_has_not_published_its_urls_is_started_with_that_data() -> None:
+    step = step_of(Scene().down(2).relist(2, client_urls=()).plan(), "etcd2")
+    assert (step.action, step.bootstrap) == ("start", None)
+
+
+def test_the_bootstrap_settings_stay_until_the_member_is_listed_as_started() -> None:
+    scene = Scene().change(2, "files", bootstrap={}).relist(2, client_urls=())
+    assert actions(scene.plan()) == [{"etcd2": "start"}]
+
+
+def test_the_files_of_an_unhealthy_member_are_not_synced() -> None:
+    scene = Scene().change(2, "files", previous=True).change(2, local=UNHEALTHY)
+    assert actions(scene.plan()) == [{"etcd2": "start"}]
+
+
+def test_a_running_server_that_gave_no_answer_is_waited_for() -> None:
+    assert actions(Scene().change(2, local=None).plan()) == [{"etcd2": "start"}]
+
+
+def test_a_drained_member_is_not_started() -> None:
+    made = Scene().down(2).change(2, "service", away=2e9).plan()
+    assert (made.turns, warned_hosts(made)) == ((), [["etcd2"]])
+
+
+def test_a_member_that_runs_again_after_it_was_drained_is_managed_as_usual() -> None:
+    made = Scene().change(2, "service", away=2e9).change(2, "files", previous=True).plan()
+    assert (actions(made), made.warnings) == ([{"etcd2": "sync_files"}], ())
+
+
+def test_the_start_of_a_stopped_member_lists_the_files_that_change() -> None:
+    made = Scene().down(2).set_desired(2, settings=CHANGED).plan()
+    step = step_of(made, "etcd2")
+    assert [change.key for change in step.changes] == ["ETCD_SNAPSHOT_COUNT"]
+    assert ("down" in step.reason, made.warnings) == (True, ())
+
+
+@pytest.mark.parametrize("field", ["guarded", "away"])
+def test_missing_protection_against_restarts_and_reboots_is_installed(field: str) -> None:
+    step = step_of(Scene().change(2, "files", **{field: False}).plan(), "etcd2")
+    assert (step.action, len(step.changes)) == ("sync_files", 1)
+
+
+def test_a_separate_wal_directory_is_only_reported_if_it_was_moved() -> None:
+    settings = {"ETCD_WAL_DIR": "/srv/wal"}
+    scene = Scene().down(2).set_desired(2, settings=settings).change(2, "data", wal_path="/srv/wal")
+    assert "/srv/wal" in step_of(scene.plan(), "etcd2").reason
+    scene.change(2, "files", environment=scene.desired[1].environment)
+    assert "/" not in step_of(scene.plan(), "etcd2").reason
+
+
+def test_a_relative_data_directory_is_not_reported_as_moved() -> None:
+    scene = Scene().run_with({"ETCD_DATA_DIR": "etcd2.etcd"}, 2)
+    assert "/var/lib/etcd" not in step_of(scene.plan(), "etcd2").reason

@@ -164,3 +164,14 @@ def test_a_cold_start_comes_before_an_automatic_replacement() -> None:
     scene = with_replace_lost().wipe(2).down(1, 3)
     assert scene.plan().kind == "cold-start"
     assert [run(scene.world, scene.desired, REPLACE_LOST) for _run in range(3)] == ["cold-start", "converge", "nothing"]
+
+
+def test_a_server_of_another_member_does_not_prove_that_the_lost_member_is_gone() -> None:
+    scene = with_replace_lost().change(2, "data", state="empty", member_id="", missing_mounts=())
+    assert step_of(scene.set_status(2, member_id="abc").plan(), "etcd2").unless_healthy
+
+
+def test_only_a_host_with_a_configuration_is_certain_to_have_lost_its_data() -> None:
+    (lost,) = Scene().wipe(2).refused().refusals
+    (reinstalled,) = blank(Scene().wipe(2), 2).refused().refusals
+    assert ("configuration" in lost.reason, "configuration" in reinstalled.reason) == (False, True)

@@ -8,6 +8,7 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
@@ -19,12 +20,13 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     Scene,
     actions,
     blank,
+    cases_of,
     hosts_in,
     step_of,
     warned,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url
 
 
 def test_a_healthy_member_leaves_last() -> None:
@@ -277,3 +279,37 @@ def test_a_host_to_remove_is_left_out_of_a_bootstrap() -> None:
     scene = Scene(formed=False)
     assert list(actions(scene.plan(remove=("etcd2",)))[0]) == ["etcd1", "etcd3"]
     assert scene.plan(remove=("etcd1", "etcd2", "etcd3")).kind == "nothing"
+
+
+def test_a_member_that_has_no_name_yet_is_removed_by_the_name_of_its_host() -> None:
+    scene = Scene().more(4)
+    scene.members(*scene.listed, Member("44", "", (peer_url(4),), is_learner=True))
+    made = scene.plan(remove=("etcd4",))
+    assert (step_of(made, "etcd4").remove, made.notes) == ("44", ())
+
+
+def test_a_server_without_files_is_stopped_on_a_host_that_leaves() -> None:
+    scene = Scene().more(4)
+    scene.change(4, process=scene.observed["etcd1"].process)
+    assert step_of(scene.plan(remove=("etcd4",)), "etcd4").decommission
+
+
+def test_a_member_outside_the_inventory_gets_no_warning_while_it_is_removed() -> None:
+    scene = Scene()
+    made = scene.members(*scene.listed, OLD).plan(remove=("old",))
+    assert made.warnings == ()
+    assert "dead" in made.turns[0].reason
+
+
+def test_the_warning_names_the_member_whose_removal_is_postponed() -> None:
+    made = Scene().leave_out(3).set_desired(1, settings=CHANGED).plan(remove=("etcd3",))
+    assert [hosts_in(warning) for warning in warnings_with(made, "etcd_allow_downtime")] == [["etcd3"]] * 2
+
+
+def test_the_refusal_names_no_other_host_if_no_host_takes_over_the_name() -> None:
+    scene = Scene(4).set_desired(2, name="second")
+    (refusal,) = scene.refused(remove=("etcd2",)).refusals
+    assert (cases_of(refusal), hosts_in(refusal.reason)) == ({"member-kept-and-removed/renamed"}, ["etcd2"])
+    (refusal,) = Scene(4).refused(remove=(scene.ids[2],)).refusals
+    assert refusal.reason.endswith("etcd2")
+    assert "named" not in refusal.reason

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove, Member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OLD,
     OPTIONS,
@@ -19,6 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     hosts_in,
     mixed,
     step_of,
+    steps_of,
     warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import Run, peer_url, run
@@ -149,7 +152,7 @@ def test_two_dead_members_leave_before_the_first_join() -> None:
     scene = Scene(5).wipe(2, 4)
     made = scene.plan(replace=("etcd2", "etcd4"))
     assert actions(made) == [{"etcd2": "remove"}, {"etcd4": "remove"}, {"etcd2": "join"}, {"etcd4": "join"}]
-    steps = [step for turn in made.turns for step in turn.steps]
+    steps = steps_of(made)
     assert [(step.remove, step.decommission, step.add) for step in steps] == [
         (scene.ids[2], True, ""), (scene.ids[4], True, ""), ("", False, "learner"), ("", False, "learner"),
     ]  # fmt: skip
@@ -201,3 +204,34 @@ def test_a_member_with_its_data_is_not_replaced_in_old_versions() -> None:
 def test_missing_permissions_do_not_remove_a_stopped_member(list_: str) -> None:
     scene = Scene().down(2).change(2, "data", problem="denied", member_id="").change(2, "system", uid=1000)
     assert scene.refusal(**{list_: ("etcd2",)}) == {"data-unreadable": ["etcd2"]}
+
+
+@pytest.mark.parametrize("data", [{"problem": "broken"}, {"stuck_term": 7}])
+def test_a_named_member_whose_own_data_is_unusable_is_replaced(data: dict[str, t.Any]) -> None:
+    made = Scene().down(2).change(2, "data", **data).plan(replace=("etcd2",))
+    assert (actions(made), made.notes) == ([{"etcd2": "join"}], ())
+
+
+def test_the_old_version_of_a_replaced_member_does_not_matter() -> None:
+    scene = Scene().down(2).change(2, "data", member_id="abc").change(2, "files", release="/opt/etcd/3.4.45")
+    assert actions(scene.plan(replace=("etcd2",))) == [{"etcd2": "join"}]
+
+
+def test_a_replacement_only_moves_aside_the_data_that_the_plan_has_seen() -> None:
+    """Another run may replace the member in the meantime."""
+    scene = Scene().wipe(2)
+    assert step_of(scene.plan(replace=("etcd2",)), "etcd2").data_id == scene.ids[2]
+    scene = Scene().down(2).change(2, "data", member_id="abc")
+    assert step_of(scene.plan(replace=("etcd2",)), "etcd2").data_id == "abc"
+
+
+def test_a_mistyped_name_is_refused_before_the_refusals_that_follow_from_it() -> None:
+    scene = Scene().down(1, 2, 3).change(2, "data", problem="broken")
+    assert scene.refusal(replace=("etdc2",)) == {"unknown-member": ["etdc2"]}
+    assert scene.refusal(operation=BACKUP, replace=("etdc2",)) == {"unknown-member": ["etdc2"]}
+
+
+def test_renames_are_postponed_while_a_member_is_replaced_by_its_current_name() -> None:
+    scene = Scene().wipe(2).set_desired(2, name="second")
+    assert scene.plan(replace=("etcd2",)).names == {"etcd2": "etcd2"}
+    assert scene.plan(replace=("second",)).names == {}

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import f
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
+    UNSTARTED,
     Scene,
     actions,
     at_version,
@@ -306,3 +307,55 @@ def test_peers_with_auto_tls_can_switch_to_tls() -> None:
 def test_a_managed_release_with_another_version_is_not_refused() -> None:
     scene = at_version(Scene(), 2, "3.6.14").change(2, releases=(ObservedRelease("/opt/etcd/3.6.16", "3.6.14"),))
     assert actions(scene.plan()) == [{"etcd2": "restart"}]
+
+
+def test_the_leader_hands_over_to_the_members_that_do_not_restart() -> None:
+    scene = Scene()
+    leader = host_name(scene.leader)
+    step = step_of(scene.set_desired(scene.leader, settings=CHANGED).plan(), leader)
+    assert set(step.transfer_to) == set(scene.observed) - {leader}
+    assert "leader" not in step.reason, "a single restart has no order to explain"
+
+
+def test_a_voter_that_has_never_started_does_not_count_for_a_restart() -> None:
+    scene = Scene().set_desired(1, settings=CHANGED)
+    scene.members(*scene.listed, dataclasses.replace(UNSTARTED, is_learner=False))
+    assert scene.refusal() == {"member-cannot-be-spared": ["etcd1"]}
+
+
+def test_a_drained_member_does_not_count_when_another_host_is_unreachable() -> None:
+    scene = Scene(5).down(4).change(4, "service", away=2e9).leave_out(5).set_desired(1, settings=CHANGED)
+    assert warnings_with(scene.plan(), "etcd5", "-e etcd_allow_downtime=true")
+
+
+def test_a_server_of_unknown_version_does_not_restart() -> None:
+    assert at_version(Scene(), 2, "3.6.16-alpha.0").plan().kind == "nothing"
+
+
+def test_a_restart_of_a_server_of_unknown_version_is_no_upgrade() -> None:
+    step = step_of(at_version(Scene(), 2, "3.6.16-alpha.0").set_desired(2, settings=CHANGED).plan(), "etcd2")
+    assert (step.action, "graded" in step.reason) == ("restart", False)
+
+
+def test_the_owner_of_the_data_stays_if_the_deployment_has_no_user() -> None:
+    scene = Scene().change(1, directories=(ObservedPath("/var/lib/etcd", "1001", "1001", "0700"),))
+    assert scene.plan().kind == "nothing"
+
+
+def test_the_refusal_names_the_version_of_the_package() -> None:
+    scene = Scene(formed=False).set_desired(2, managed_release=False).change(2, package="3.4.23", releases=())
+    assert "3.4.23" in scene.refused().remedy
+
+
+def test_a_single_member_switches_to_and_from_tls_in_one_restart() -> None:
+    assert actions(with_tls(Scene(1), 1, settings=TRUST).plan()) == [{"etcd1": "restart"}]
+    scene = Scene(1).run_with(TRUST, 1).relist(1, peer_urls=("https://etcd1:2380",))
+    assert actions(scene.plan()) == [{"etcd1": "restart"}]
+
+
+def test_members_that_use_a_public_ca_for_peers_can_restart() -> None:
+    """They have no peer CA file, and do not get one."""
+    scene = with_tls(Scene(), 1, 2, 3, settings=CHANGED)
+    for number in (1, 2, 3):
+        scene.relist(number, peer_urls=scene.desired[number - 1].peer_urls)
+    assert len(scene.plan().turns) == 3

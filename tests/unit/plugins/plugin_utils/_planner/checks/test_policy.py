@@ -67,3 +67,15 @@ def test_fapolicyd_is_told_once_what_to_trust() -> None:
         scene.change(number, policy=ObservedPolicy({}, trusts=True))
     (note,) = [note for note in scene.plan().notes if "fapolicyd" in note]
     assert "fapolicyd-cli --file add /opt/etcd/ --trust-file etcd" in note
+
+
+def test_the_selinux_label_of_a_container_image_is_not_checked() -> None:
+    scene = Scene(formed=False).set_desired(2, deployment="podman").change(2, policy=ObservedPolicy({"/": "root_t"}))
+    assert scene.plan().kind == "bootstrap"
+
+
+@pytest.mark.parametrize(("trusts", "managed_release"), [(False, True), (True, False)])
+def test_fapolicyd_is_only_mentioned_for_a_release_that_the_role_installs(trusts: bool, managed_release: bool) -> None:
+    scene = Scene(formed=False).set_desired(2, managed_release=managed_release)
+    notes = scene.change(2, policy=ObservedPolicy({}, trusts=trusts)).plan().notes
+    assert not any("fapolicyd" in note for note in notes)

@@ -7,7 +7,14 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedRelease, UnsafePath
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, step_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
+    Scene,
+    actions,
+    step_of,
+    warnings_with,
+)
 
 PROBLEM = "belongs to the user etcd"
 
@@ -47,3 +54,35 @@ def test_a_wal_next_to_files_of_others_gets_a_warning() -> None:
     scene = Scene(formed=False).set_desired(2, settings={"ETCD_WAL_DIR": "/var/lib/wal"})
     (warning,) = scene.change(2, wal_neighbours=("dpkg",)).plan().warnings
     assert all(value in warning for value in ("etcd2", "dpkg", "/var/lib/wal.d/wal"))
+
+
+def test_an_unsafe_release_is_refused_if_the_role_cannot_install_it_again() -> None:
+    scene = Scene().set_desired(2, managed_release=False)
+    assert actions(with_path(scene, "take-over").plan()) == [{"etcd2": "sync_files"}]
+    assert with_path(scene, "reinstall").refusal() == {"path-untrusted": ["etcd2"]}
+
+
+def test_only_the_desired_managed_release_is_installed_again() -> None:
+    assert Scene().change(2, releases=(ObservedRelease("/opt/etcd/3.5.35", "", trusted=False),)).plan().turns == ()
+    scene = Scene().set_desired(2, managed_release=False)
+    assert scene.change(2, releases=(ObservedRelease("/opt/etcd/3.6.16", "", trusted=False),)).plan().turns == ()
+
+
+def test_an_unsafe_path_is_refused_before_anything_is_concluded_from_its_files() -> None:
+    assert with_path(Scene().wipe(2), "refuse").refusal() == {"path-untrusted": ["etcd2"]}
+
+
+def test_a_correction_only_gets_a_warning_if_its_step_does_not_show_it() -> None:
+    assert not with_path(Scene().down(2), "take-over").plan().warnings
+    assert warnings_with(with_path(Scene().set_desired(2, settings=CHANGED), "take-over").plan(), "/some/path")
+    assert not with_path(Scene(formed=False), "reinstall").plan().warnings
+
+
+def test_a_restore_announces_no_corrections() -> None:
+    source = Source("controller", "a snapshot", "/srv/etcd.db")
+    assert not with_path(Scene(formed=False), "take-over").plan(operation=RESTORE, source=source).warnings
+
+
+def test_a_wal_in_the_data_directory_or_in_its_own_parent_gets_no_warning() -> None:
+    assert not Scene(formed=False).set_desired(2, settings={"ETCD_WAL_DIR": "/var/lib/wal.d/wal"}).plan().warnings
+    assert not Scene(formed=False).change(2, wal_neighbours=("dpkg",)).plan().warnings

@@ -17,7 +17,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.clients.clien
     warn_of_changed_users,
     warn_of_dead_urls,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.clients.connected import name_no_addresses
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.clients.connected import (
+    Client,
+    describe_clients,
+    list_clients,
+    name_no_addresses,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     DESTROY,
     RESTORE,
@@ -30,10 +35,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     DestroyOptions,
     RestoreOptions,
     StepOptions,
+    StopOptions,
     SwitchoverOptions,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.clients import summarize_clients
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, hosts_in
+from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
 
 LISTEN = "ETCD_LISTEN_CLIENT_URLS"
 PLAIN = {LISTEN: "http://10.0.0.1:2379,http://127.0.0.1:2379"}
@@ -183,3 +190,122 @@ def test_many_clients_are_one_line() -> None:
 def test_the_name_of_a_process_cannot_control_the_terminal() -> None:
     client = dataclasses.replace(LOCAL, unit="", command="a\x1b[2J\nb")
     assert summarize(make_scene(PLAIN, client)) == "a?[2J?b on etcd1 (1 connection)"
+
+
+def test_clients_are_not_sent_to_standbys() -> None:
+    scene = make_scene(PLAIN, REMOTE).set_desired(3, stands_by=True)
+    (warning,) = warn(scene, Step("etcd1", "stop", "", options=StopOptions()))
+    assert re.findall(r"http://[\d.:]+", warning) == ["http://10.0.0.2:2379"]
+
+
+def test_the_clients_of_a_destroyed_member_get_one_warning() -> None:
+    step = Step("etcd1", DESTROY, "", decommission=True, options=DestroyOptions())
+    (warning,) = warn(make_scene(PLAIN, REMOTE), step, DESTROY)
+    assert "http://" not in warning
+
+
+@pytest.mark.parametrize(
+    "step", [Step("etcd1", "remove", "", remove="ee"), Step("etcd1", "join", "", decommission=True)]
+)
+def test_a_server_that_keeps_serving_its_clients_gets_no_warning(step: Step) -> None:
+    assert warn(make_scene(PLAIN, REMOTE).set_desired(1, settings=PLAIN), step) == []
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        (PLAIN, {**PLAIN, "ETCD_TRUSTED_CA_FILE": "/ca.crt"}),
+        ({**TLS, "ETCD_TRUSTED_CA_FILE": "/ca.crt"}, {**TLS, "ETCD_TRUSTED_CA_FILE": "/ca.crt"}),
+        ({LISTEN: f"{PLAIN[LISTEN]},https://10.0.0.1:2479"}, PLAIN),
+        ({LISTEN: f"{PLAIN[LISTEN]},unix://etcd.sock"}, PLAIN),
+        (PLAIN, {LISTEN: "http://etcd1.example.com:2379"}),
+    ],
+    ids=["a CA without TLS", "certificates as before", "another port", "a socket", "a host name"],
+)
+def test_a_change_that_the_connected_clients_do_not_notice_gets_no_warning(
+    before: dict[str, str], after: dict[str, str]
+) -> None:
+    assert warn(make_scene(before, REMOTE).set_desired(1, settings=after)) == []
+
+
+def test_a_server_without_listen_urls_serves_plain_http_on_localhost() -> None:
+    assert warn(make_scene(PLAIN, LOCAL)) == []
+    (warning,) = warn(make_scene({}, LOCAL).set_desired(1, settings=TLS))
+    assert "TLS" in warning
+
+
+@pytest.mark.parametrize("dialed", ["", "fd00::1"])
+def test_an_unknown_or_ipv6_address_counts_as_served_by_a_wildcard_listener(dialed: str) -> None:
+    client = dataclasses.replace(REMOTE, server_address=dialed)
+    assert warn(make_scene(PLAIN, client).set_desired(1, settings={LISTEN: "http://0.0.0.0:2379"})) == []
+
+
+def test_a_client_whose_dialed_address_is_unknown_is_not_reported_as_cut_off() -> None:
+    client = dataclasses.replace(REMOTE, server_address="")
+    assert warn(make_scene(PLAIN, client).set_desired(1, settings=PLAIN)) == []
+
+
+def test_a_restart_on_a_host_whose_clients_are_unknown_gets_no_warning() -> None:
+    assert warn(make_scene(PLAIN).change(1, clients=None)) == []
+
+
+@pytest.mark.parametrize(
+    ("url", "listen_url"),
+    [
+        ("http://etcd1.example.com:2379", "http://10.0.0.1:2379"),
+        ("http://localhost:2379", "http://127.0.0.1:2379"),
+        ("http://127.0.0.2:2379", "http://127.0.0.2:2379"),
+        ("http://10.0.0.1", "http://10.0.0.1:2379"),
+        ("unix://etcd.sock", "http://10.0.0.1:2379"),
+    ],
+)
+def test_an_advertised_url_that_may_reach_the_server_gets_no_warning(url: str, listen_url: str) -> None:
+    scene = make_scene(PLAIN).set_desired(1, client_urls=(url,), settings={LISTEN: listen_url})
+    assert list(warn_of_dead_urls(scene.desired[:1], scene.observed)) == []
+
+
+@pytest.mark.parametrize("enables", [False, True])
+def test_a_change_of_users_gets_no_warning_without_clients(enables: bool) -> None:
+    assert warn_of_changed_users(make_scene(JWT).observed, name_no_addresses, enables_authentication=enables) == []
+
+
+def test_a_process_that_connects_from_two_addresses_is_counted_once() -> None:
+    first, second = (ObservedClient(address, "10.0.0.1", 2379) for address in ("10.0.0.2", "10.0.1.2"))
+    scene = make_scene(PLAIN, first, second).change(2, "system", addresses=("10.0.0.2", "10.0.1.2"))
+    scene.change(2, "clients", outgoing=(dataclasses.replace(first, local=True, unit="api.service", connections=2),))
+    assert [(client.application, client.connections) for client in list_clients(scene.observed)] == [("api.service", 2)]
+
+
+def test_a_connection_from_a_host_whose_processes_are_unknown_is_named_by_that_host() -> None:
+    scene = make_scene(PLAIN, ObservedClient("10.0.0.2", "10.0.0.1", 2379)).change(2, clients=None)
+    assert [(client.application, client.machine) for client in list_clients(scene.observed)] == [("", "etcd2")]
+
+
+def test_a_local_client_is_listed_although_the_server_connects_to_the_same_address() -> None:
+    scene = make_scene(PLAIN, LOCAL).change(1, "clients", own_destinations=("127.0.0.1",))
+    assert [client.application for client in list_clients(scene.observed)] == ["api.service"]
+
+
+@pytest.mark.parametrize(
+    ("container", "command", "name"),
+    [
+        ("shop", "java", "container shop"),
+        ("0123456789ab", "java", "java (container 0123456789ab)"),
+        ("0123456789ab", "", "container 0123456789ab"),
+    ],
+)
+def test_a_container_without_a_name_is_named_by_its_command(container: str, command: str, name: str) -> None:
+    scene = make_scene(PLAIN, dataclasses.replace(LOCAL, container=container, command=command))
+    assert [client.application for client in list_clients(scene.observed)] == [name]
+
+
+def test_only_remote_addresses_are_looked_up_in_the_inventory() -> None:
+    clients = [Client("", machine, "etcd1", "", 2379, 1) for machine in ("etcd2", "127.0.0.1", "10.9.0.1")]
+    names = describe_clients(clients, lambda addresses: dict.fromkeys(addresses, "shop"))
+    assert names.split("; ") == ["etcd2", "shop", "127.0.0.1"]
+
+
+@pytest.mark.parametrize(("count", "named"), [(3, ["etcd1", "etcd2", "etcd3"]), (4, [])])
+def test_the_hosts_of_an_application_are_counted_if_there_are_more_than_three(count: int, named: list[str]) -> None:
+    clients = [Client("api", host_name(number), "etcd1", "", 2379, 1) for number in range(1, count + 1)]
+    assert hosts_in(describe_clients(clients, name_no_addresses)) == named

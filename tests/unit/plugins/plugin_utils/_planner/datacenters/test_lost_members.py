@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import dataclasses
 import re
+import typing as t
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.datacenters.lost_members import (
+    describe_problems,
     find_latest_id,
     find_lost_members,
 )
@@ -22,14 +24,16 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
+    UNHEALTHY,
     Scene,
     actions,
     at_version,
     hosts_in,
+    step_of,
     warned,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
 
 RECORD = FenceRecord({"etcd1": peer_url(1), "fra1": "http://10.9.0.1:2380"}, ("9",))
 
@@ -166,3 +170,89 @@ def test_a_restore_that_removes_every_member_is_invalid() -> None:
     source = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db")
     with pytest.raises(InvalidInput, match="etcd_remove_members"):
         Scene().plan(operation=RESTORE, source=source, allow_data_loss=True, remove=("etcd1", "etcd2", "etcd3"))
+
+
+def test_a_lost_member_can_be_dropped_by_its_address_in_any_case() -> None:
+    scene = after_failover(FenceRecord({"etcd1": peer_url(1), "fra1": "http://fra1.example.com:2380"}))
+    record = scene.plan(datacenter="ams", remove=("FRA1.example.com:2380",)).fence_record
+    assert record == FenceRecord({"etcd1": peer_url(1)})
+
+
+def test_the_record_on_a_host_of_another_cluster_is_ignored() -> None:
+    scene = Scene().down(3).change(3, fence=ObservedFence(RECORD)).change(3, "data", cluster_id="f", member_id="abc")
+    assert find_lost_members(scene.observed.values()) == []
+    assert scene.plan(datacenter="ams", replace=("etcd3",)).fence_record == FenceRecord()
+    assert find_lost_members(scene.change(3, local=UNHEALTHY).observed.values()) == []
+
+
+def test_lost_members_are_found_without_a_quorum() -> None:
+    scene = after_failover().change_all(local=None, process=None)
+    assert [lost.name for lost in find_lost_members(scene.observed.values(), scene.desired)] == ["fra1"]
+
+
+def test_a_host_that_joins_at_the_recorded_address_is_not_lost() -> None:
+    scene = after_failover(FenceRecord({"etcd1": peer_url(1), "etcd4": peer_url(4)}))
+    assert [lost.name for lost in find_lost_members(scene.observed.values())] == ["etcd4"]
+    assert find_lost_members(scene.observed.values(), [make_desired(4)]) == []
+
+
+@pytest.mark.parametrize(("scene", "label"), [(after_failover, "fra1"), (after_rebuild, "10.9.0.2:2380")])
+def test_the_warning_names_a_lost_member_before_the_option_that_drops_it(
+    scene: t.Callable[[], Scene], label: str
+) -> None:
+    (warning,) = scene().plan(datacenter="ams").warnings
+    description, option = warning.split("-e etcd_remove_members=")
+    assert (description.count(label), option) == (1, label)
+    assert "quorum.etcd.site" in description
+
+
+def test_a_member_on_an_absent_host_keeps_the_lost_members_fenced_until_it_is_removed() -> None:
+    scene = after_failover().leave_out(1)
+    assert scene.plan(datacenter="ams").kind == "nothing"
+    assert scene.refusal(datacenter="ams", remove=("etcd1",)) == {"lost-members-unfenced": ["fra1"]}
+
+
+def test_a_run_is_not_refused_if_the_lost_members_already_know_no_address() -> None:
+    made = after_failover(FenceRecord({"fra1": "http://10.9.0.1:2380"})).plan(datacenter="ams")
+    assert warnings_with(made, "-e etcd_remove_members=fra1")
+
+
+def test_a_replaced_peer_ca_file_causes_a_warning() -> None:
+    settings = {"ETCD_PEER_TRUSTED_CA_FILE": "/ca.crt"}
+    scene = after_failover().set_desired(0, settings=settings).run_with(settings, 1, 2, 3)
+    assert not warnings_with(scene.plan(datacenter="ams"), "TLS")
+    assert warnings_with(scene.change(2, "process", outdated=("/ca.crt",)).plan(datacenter="ams"), "TLS", "fra1")
+
+
+def test_the_status_says_nothing_about_a_fence_service_that_runs() -> None:
+    assert list(describe_problems(after_failover().observed)) == []
+
+
+@pytest.mark.parametrize("field", ["stop", "doubt"])
+def test_a_fenced_member_is_reported_with_the_cause(field: str) -> None:
+    scene = after_failover().change(2, "fence", **{field: "ams1 serves"})
+    (problem,) = describe_problems(scene.observed)
+    assert (hosts_in(problem), "ams1 serves" in problem) == (["etcd2"], True)
+    assert ("touch " in problem) == (field == "doubt"), "only a doubt may be overridden"
+
+
+def test_the_plan_shows_the_members_that_a_record_gains() -> None:
+    made = after_failover().change(3, fence=ObservedFence(watcher="running")).plan(datacenter="ams")
+    (change,) = step_of(made, "etcd3").changes
+    assert (change.before, change.after) == (None, "etcd1, fra1")
+
+
+def test_a_host_without_data_has_no_record_to_correct() -> None:
+    scene = after_failover().more(4).change(4, fence=ObservedFence(watcher="running"))
+    assert not any("fra1" in str(change) for change in step_of(scene.plan(datacenter="ams"), "etcd4").changes)
+
+
+def test_fencing_is_unchanged_without_a_data_center_or_without_an_observation() -> None:
+    assert after_failover().change(2, "fence", watcher="missing").plan().kind == "nothing"
+    assert after_failover().change(2, fence=None).plan(datacenter="ams").kind == "nothing"
+
+
+def test_a_restore_of_another_cluster_follows_the_cluster_on_the_hosts() -> None:
+    host = Scene().observed["etcd1"]
+    assert find_latest_id([host], ["1000000000000000"]) == host.data.cluster_id
+    assert find_latest_id([], []) == "0"

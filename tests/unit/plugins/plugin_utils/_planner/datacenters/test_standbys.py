@@ -9,13 +9,32 @@ from __future__ import annotations
 import copy
 import dataclasses
 import itertools
+import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, SWITCHOVER, Source
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OPTIONS, Scene, actions
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, Member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
+    BACKUP,
+    RESTORE,
+    SWITCHOVER,
+    AbsentHost,
+    Source,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import SwitchoverOptions
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    OLD,
+    OPTIONS,
+    UNHEALTHY,
+    Scene,
+    actions,
+    at_version,
+    hosts_in,
+    step_of,
+    steps_of,
+    with_standby,
+)
+from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, peer_url, run
 
 FRA, AMS = (1, 2, 3), (4, 5, 6)
 LEARNERS = {"ETCD_MAX_LEARNERS": "64"}
@@ -79,7 +98,7 @@ def test_learners_restart_first_and_never_lead(scene: Scene) -> None:
     assert run(scene.world, desired(AMS), OPTIONS) == "converge"
     scene.observe()
     scene.desired = desired(AMS, ETCD_SNAPSHOT_COUNT="20000")
-    steps = [step for turn in scene.plan().turns for step in turn.steps]
+    steps = steps_of(scene.plan())
     assert {step.host for step in steps[:3]} == {"etcd4", "etcd5", "etcd6"}
     assert not {"etcd4", "etcd5", "etcd6"} & {name for step in steps for name in step.transfer_to}
 
@@ -156,3 +175,66 @@ def test_a_restore_leaves_out_the_standbys(scene: Scene) -> None:
     source = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db", time=1000.0, revision=5, version="3.6.16")
     made = scene.plan(operation=RESTORE, source=source, allow_data_loss=True)
     assert {step.host for turn in made.turns for step in turn.steps} == {"etcd1", "etcd2", "etcd3"}
+
+
+TO_AMS: dict[str, t.Any] = {"operation": SWITCHOVER, "switchover_to": "ams"}
+
+
+def taking_over() -> Scene:
+    """Return a cluster in which the learner etcd4 is to take over from three voters."""
+    return with_standby().set_desired(0, stands_by=True).set_desired(4)
+
+
+def test_a_switchover_moves_only_the_votes_of_voters() -> None:
+    scene = taking_over()
+    scene.members(*scene.listed, dataclasses.replace(OLD, is_learner=True))
+    (step,) = steps_of(scene.plan(**TO_AMS))
+    assert isinstance(step.options, SwitchoverOptions)
+    assert step.options.coming == (scene.ids[4],)
+    assert set(step.options.leaving) == {scene.ids[number] for number in FRA}
+    assert sorted(hosts_in(step.reason)) == ["etcd1", "etcd2", "etcd3", "etcd4"]
+
+
+def test_a_switchover_promotes_the_last_learner_after_the_old_voters_have_left() -> None:
+    scene = with_standby().set_desired(4)
+    (step,) = steps_of(scene.plan(**TO_AMS))
+    assert isinstance(step.options, SwitchoverOptions)
+    assert (scene.ids[4] in step.options.coming, step.options.leaving) == (True, ())
+    assert Scene(4).plan(**TO_AMS).kind == "nothing"
+
+
+def test_a_switchover_needs_only_the_hosts_of_the_data_center_that_takes_over() -> None:
+    scene = taking_over()
+    scene.absent = [AbsentHost("other", "other", "is unreachable", datacenter="fra")]
+    assert scene.plan(**TO_AMS).kind == SWITCHOVER
+    scene.absent = [AbsentHost("other", "other", "is unreachable", datacenter="ams")]
+    assert scene.refusal_cases(**TO_AMS) == {"datacenter-not-ready/members"}
+
+
+@pytest.mark.parametrize(
+    ("version", "is_refused"), [("3.5.35", False), ("3.6.0", True), ("3.6.3", True), ("3.6.4", False)]
+)
+def test_a_switchover_is_refused_with_a_release_that_fails_after_a_removal(version: str, is_refused: bool) -> None:
+    scene = at_version(taking_over(), 2, version)
+    if is_refused:
+        assert scene.refusal_cases(**TO_AMS) == {"datacenter-not-ready/version"}
+    else:
+        assert scene.plan(**TO_AMS).kind == SWITCHOVER
+
+
+@pytest.mark.parametrize("version", ["3.6.16", "3.5.18"])
+def test_a_standby_stays_a_learner_without_a_warning(version: str) -> None:
+    made = with_standby(version=version).plan()
+    assert (made.turns, made.warnings) == ((), ())
+
+
+def test_a_standby_that_has_never_started_is_not_promoted() -> None:
+    scene = Scene().more(4).set_desired(4, stands_by=True)
+    scene.members(*scene.listed, Member("44", "", (peer_url(4),), is_learner=True))
+    step = step_of(scene.plan(), "etcd4")
+    assert (step.action, step.promote) == ("bootstrap", False)
+
+
+def test_a_standby_takes_no_snapshot() -> None:
+    scene = with_standby().change(1, local=UNHEALTHY).change(2, local=UNHEALTHY).change(3, local=UNHEALTHY)
+    assert scene.refusal(operation=BACKUP) == {"no-healthy-member": ["etcd"]}

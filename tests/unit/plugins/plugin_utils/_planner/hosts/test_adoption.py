@@ -10,9 +10,11 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import ObservedClient, ObservedClients
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
     DataMove,
+    Listener,
     Member,
     ObservedData,
     ObservedEndpoint,
@@ -23,17 +25,27 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import other_services
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY, RESTORE, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    UNHEALTHY,
     Scene,
     actions,
+    at_version,
     bare,
     blank,
     interrupted,
     step_of,
+    steps_of,
     warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, other_url, refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.simulation import (
+    client_url,
+    host_name,
+    other_url,
+    peer_url,
+    refusals_by_code,
+)
 
 
 def unmanaged(scene: Scene) -> Scene:
@@ -408,5 +420,133 @@ def test_a_reinstalled_machine_with_its_data_starts_at_a_new_address() -> None:
 def test_a_standby_without_its_configuration_is_not_to_be_promoted() -> None:
     scene = bare(Scene().down(3), 3).relist(3, is_learner=True)
     scene.desired[2] = dataclasses.replace(scene.desired[2], stands_by=True)
-    steps = [step for turn in scene.plan().turns for step in turn.steps]
+    steps = steps_of(scene.plan())
     assert [(step.host, step.promote) for step in steps] == [("etcd3", False)]
+
+
+def adoption_changes(scene: Scene) -> dict[str, Change]:
+    """Return the changes that the adoption of etcd2 lists, by key."""
+    return {change.key: change for change in step_of(scene.plan(), "etcd2").changes}
+
+
+def test_an_adoption_lists_a_change_of_the_version() -> None:
+    scene = unmanaged(Scene())
+    assert adoption_changes(at_version(scene, 2, "3.6.14"))["version"] == Change("version", "3.6.14", "3.6.16")
+    assert "version" not in adoption_changes(at_version(scene, 2, "3.6.14-alpha.0"))
+
+
+def test_an_adoption_may_upgrade_a_member_that_needs_no_raft_snapshot() -> None:
+    made = unmanaged(Scene()).set_desired(0, version="3.7.3").change_all("data", v2_index=0).plan()
+    assert [step.action for step in steps_of(made)] == ["restart"] * 3
+
+
+def test_the_adoption_of_running_members_gets_no_warning() -> None:
+    assert unmanaged(Scene()).plan().warnings == ()
+
+
+def test_a_move_between_loopback_addresses_exposes_nothing() -> None:
+    name = "ETCD_LISTEN_CLIENT_URLS"
+    scene = unmanaged(Scene()).run_with({name: "http://127.0.0.1:2379"}, 2)
+    scene.set_desired(2, settings={name: "http://127.0.0.1:2479"})
+    assert adoption_changes(scene)[name].after == "http://127.0.0.1:2479"
+
+
+def test_a_public_peer_url_does_not_help_the_containers_of_a_network() -> None:
+    scene = unmanaged(Scene()).change(2, "process", surroundings={"network": ("web",)})
+    scene.set_desired(2, settings={"ETCD_LISTEN_PEER_URLS": peer_url(2)})
+    assert "loopback" in str(adoption_changes(scene)["network"])
+
+
+def test_a_limit_that_the_new_unit_lowers_is_listed_with_both_values() -> None:
+    scene = unmanaged(Scene()).change(2, "process", surroundings={"LimitNOFILE": ("65536",)})
+    scene.set_desired(2, unit="[Service]\nLimitNOFILE=4096\n")
+    assert adoption_changes(scene)["LimitNOFILE"] == Change("LimitNOFILE", "65536", "4096")
+
+
+def test_the_log_only_moves_to_the_journal_for_a_container_without_a_unit() -> None:
+    scene = unmanaged(Scene()).change(2, "process", keeper=Supervisor("docker", "kv"))
+    assert adoption_changes(scene)["log"] == Change("log", "docker logs kv", "journalctl --unit=etcd")
+    scene.change(2, "process", keeper=Supervisor("docker", "kv", unit="kv.service"))
+    assert "log" not in adoption_changes(scene)
+
+
+@pytest.mark.parametrize(
+    ("ports", "clients"),
+    [
+        (None, ObservedClients((ObservedClient("172.18.0.3", "172.18.0.2", 2379, container="shop"),))),
+        ({}, ObservedClients((ObservedClient("172.18.0.1", "172.18.0.2", 2379, unit="api.service"),))),
+        ({}, None),
+    ],
+    ids=["the network of the host", "a client outside containers", "unknown clients"],
+)
+def test_only_containers_in_the_network_of_the_member_prevent_its_adoption(
+    ports: dict[str, tuple[str, ...]] | None, clients: ObservedClients | None
+) -> None:
+    scene = unmanaged(Scene()).change(2, "process", keeper=Supervisor("docker", "kv", ports=ports))
+    assert step_of(scene.change(2, clients=clients).plan(), "etcd2").action == "restart"
+
+
+def test_a_stopped_container_is_only_adopted_into_a_systemd_unit() -> None:
+    scene = unmanaged(Scene().down(2)).change(2, "service", keeper=Supervisor("docker", "kv"))
+    assert "etcd_deployment" in scene.set_desired(2, deployment="docker").refused().remedy
+
+
+def test_a_member_that_has_its_desired_name_is_adopted_although_another_member_shares_it() -> None:
+    assert unmanaged(Scene()).relist(1, name="etcd2").refusal() == {"adoption-differs": ["etcd1"]}
+
+
+def test_a_member_that_returns_no_member_list_is_adopted() -> None:
+    scene = unmanaged(Scene()).change(2, "local", members=None)
+    assert "etcd_name" in scene.set_desired(2, name="other").refused().remedy
+
+
+def test_a_second_client_url_is_kept_with_a_setting() -> None:
+    urls = (client_url(2), "http://kv.example.com:2379")
+    remedy = unmanaged(Scene()).relist(2, client_urls=urls).refused().remedy
+    assert ("advertise-client-urls" in remedy, ",".join(urls) in remedy) == (True, True)
+
+
+def test_a_running_member_keeps_a_listed_address_that_its_host_does_not_have() -> None:
+    """The address may be forwarded to the host."""
+    scene = unmanaged(Scene()).set_desired(2, peer_urls=(other_url(2),)).change(2, "system", addresses=("10.0.1.2",))
+    assert scene.refusal() == {"adoption-differs": ["etcd2"]}
+
+
+def test_the_data_of_a_stopped_container_does_not_move_in_the_adoption() -> None:
+    path = "/var/lib/docker/volumes/kv/_data"
+    scene = unmanaged(Scene().down(2)).change(2, "data", path=path, wal_path=f"{path}/member/wal")
+    assert scene.refusal() == {"data-dir-changed": ["etcd2"]}
+
+
+def test_an_unmanaged_member_that_runs_but_is_unhealthy_is_not_adopted() -> None:
+    (refusal,) = unmanaged(Scene()).change(2, local=UNHEALTHY).refused().refusals
+    assert (refusal.code, refusal.subject, "unhealthy" in refusal.reason) == ("unmanaged-member-down", "etcd2", True)
+
+
+def test_a_server_at_localhost_is_adopted_if_the_variables_name_its_data_directory() -> None:
+    scene = packaged(Scene(1, formed=False), 1, unused=False)
+    scene.set_desired(1, name="host", version="3.4.23", data_dir="/var/lib/etcd/default")
+    assert actions(scene.plan()) == [{"etcd1": "restart"}]
+
+
+def test_a_managed_member_at_localhost_may_get_another_address_and_directory() -> None:
+    scene = Scene(1).relist(1, peer_urls=("http://localhost:2380",)).set_desired(1, data_dir="/srv/etcd")
+    assert actions(scene.plan()) == [{"etcd1": "restart"}]
+
+
+def test_the_port_of_an_unused_server_is_free_for_the_new_member() -> None:
+    settings = {"ETCD_LISTEN_CLIENT_URLS": "http://0.0.0.0:2379"}
+    scene = packaged(Scene(formed=False), 1).run_with(settings, 1).set_desired(1, settings=settings)
+    scene.change(1, listeners=(Listener("0.0.0.0", 2379, 7, "etcd", "other.service"),))
+    step = step_of(scene.plan(), "etcd1")
+    assert (step.action, step.data_id) == ("bootstrap", "")
+
+
+def test_an_unused_server_does_not_count_as_another_cluster() -> None:
+    scene = packaged(Scene().more(4, 5), 4, 5)
+    assert scene.plan(operation=DESTROY, destroy=("etcd",)).kind == DESTROY
+
+
+def test_a_restore_replaces_an_unused_server_without_consent() -> None:
+    scene = packaged(Scene(formed=False), 1).change(1, process=None, local=None)
+    assert scene.plan(operation=RESTORE, source=Source("controller", "a snapshot", "/srv/etcd.db")).kind == RESTORE

@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, step_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, step_of
 
 RECOVERABLE = ObservedSalvage("db is truncated", "WAL", term=2, index=100, entries=100)
 GONE = ObservedSalvage("db is truncated", loss="the WAL does not reach back to the first write")
@@ -41,3 +42,22 @@ def test_damaged_data_is_replaced_by_name() -> None:
     assert step_of(scene.plan(), "etcd2").action == "start"
     step = step_of(scene.plan(replace=("etcd2",)), "etcd2")
     assert (step.action, step.remove, step.decommission) == ("join", scene.ids[2], True)
+
+
+def test_an_absent_host_may_still_have_intact_data() -> None:
+    scene = damaged(Scene(), GONE, 1, 2, 3)
+    assert "quorum-lost/gone" in scene.refusal_cases()
+    assert "quorum-lost/cluster" in scene.leave_out(3).refusal_cases()
+    assert scene.refusal_cases(operation=RESTORE) == {"snapshot-missing/nothing-left"}
+
+
+def test_survivors_are_not_offered_if_no_host_has_readable_data() -> None:
+    assert "quorum-lost/nothing-left" in Scene().wipe(1, 2, 3).leave_out(3).refusal_cases()
+    scene = Scene().down(1, 2, 3).change_all("data", problem="broken")
+    assert scene.refusal_cases(operation=RESTORE) == {"snapshot-missing/nothing-left"}
+
+
+def test_a_member_that_has_not_finished_its_first_start_is_not_damaged() -> None:
+    """Its database may not exist yet."""
+    scene = damaged(Scene(), RECOVERABLE, 2).change(2, "files", bootstrap={})
+    assert actions(scene.plan()) == [{"etcd2": "start"}]

@@ -6,14 +6,21 @@ from __future__ import annotations
 
 import dataclasses
 
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    ELSEWHERE,
+    OLD,
+    UNSTARTED,
     Scene,
     actions,
+    blank,
+    cases_of,
     step_of,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
 
 
 def test_a_member_can_be_renamed() -> None:
@@ -97,3 +104,58 @@ def test_a_member_outside_the_inventory_stays_and_gets_a_warning() -> None:
     joins = [step for turn in scene.more(4).plan().turns for step in turn.steps if step.add]
     assert [step.strangers for step in joins] == [True]
     assert not Scene().more(4).plan().turns[-1].steps[0].strangers
+
+
+def with_copy(scene: Scene) -> Scene:
+    """Give etcd2 a copy of the data of etcd1, whose listed address neither host has."""
+    return scene.change(2, data=scene.observed["etcd1"].data).relist(1, peer_urls=(ELSEWHERE,))
+
+
+def test_the_healthy_one_of_two_hosts_with_the_same_data_has_the_original() -> None:
+    (refusal,) = with_copy(Scene().down(2)).refused().refusals
+    assert (cases_of(refusal), refusal.subject) == ({"data-copied/replaceable"}, "etcd2")
+
+
+def test_naming_both_hosts_with_the_same_data_replaces_neither() -> None:
+    scene = with_copy(Scene(5).down(1, 2))
+    assert "data-copied/unknown" in scene.refusal_cases(replace=("etcd1", "etcd2"))
+
+
+def test_a_host_is_matched_by_its_data_before_its_address_or_name() -> None:
+    scene = Scene().set_desired(1, name="first", peer_urls=(ELSEWHERE,))
+    scene.members(*scene.listed, dataclasses.replace(OLD, name="first"))
+    step = step_of(scene.plan(), "etcd1")
+    assert (step.action, step.member_id) == ("restart", scene.ids[1])
+
+
+def test_a_new_machine_is_matched_by_its_name() -> None:
+    scene = blank(Scene().wipe(2), 2).set_desired(2, peer_urls=(ELSEWHERE,))
+    assert step_of(scene.plan(replace=("etcd2",)), "etcd2").remove == scene.ids[2]
+
+
+def test_a_copied_configuration_does_not_match_a_member_that_has_started() -> None:
+    scene = Scene().more(4).leave_out(3)
+    scene.change(4, "files", environment=scene.desired[2].environment)
+    assert step_of(scene.plan(replace=("etcd4",)), "etcd4").remove == ""
+
+
+def test_a_host_without_a_listed_member_keeps_its_configured_name_while_that_name_is_removed() -> None:
+    scene = Scene(4).down(4).unlist(4).set_desired(4, name="fourth")
+    assert scene.plan(replace=("etcd4",)).names == {"etcd4": "etcd4"}
+
+
+def test_a_member_that_has_never_started_has_its_desired_name() -> None:
+    scene = Scene().more(4).change(4, "files", environment={"ETCD_NAME": "typo"}, bootstrap={})
+    scene.members(*scene.listed, Member("44", "", (peer_url(4),), is_learner=True))
+    made = scene.plan(remove=("etcd4",))
+    assert (made.names, step_of(made, "etcd4").remove) == ({}, "44")
+
+
+@pytest.mark.parametrize(
+    ("member", "is_missing_voter"),
+    [(OLD, False), (UNSTARTED, False), (dataclasses.replace(UNSTARTED, is_learner=False), True)],
+)
+def test_the_warning_says_if_an_unknown_member_weakens_the_quorum(member: Member, is_missing_voter: bool) -> None:
+    scene = Scene()
+    (warning,) = scene.members(*scene.listed, member).plan().warnings
+    assert ("voter" in warning) == is_missing_voter

@@ -13,8 +13,16 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
+    BACKUP,
+    DESTROY,
+    RESTORE,
+    USAGE,
+    AbsentHost,
+    Source,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    OLD,
     Scene,
     actions,
     bare,
@@ -139,3 +147,43 @@ def test_absent_hosts_do_not_count_as_members_of_another_inventory(why: str) -> 
     assert actions(scene.plan()) == [{"etcd4": "join"}]
     scene.absent = [dataclasses.replace(absent, name=f"new-{absent.name}") for absent in scene.absent]
     assert actions(scene.plan()) == [{"etcd4": "join"}], "whatever their members are called"
+
+
+def test_a_host_joins_if_half_of_the_voters_are_in_the_inventory() -> None:
+    assert actions(taken(size=2).plan()) == [{"etcd3": "join"}]
+
+
+def test_learners_outside_the_inventory_do_not_make_a_cluster_foreign() -> None:
+    scene = Scene(1).more(2).set_desired(0, settings={"ETCD_MAX_LEARNERS": "3"}).run_with({"ETCD_MAX_LEARNERS": "3"}, 1)
+    scene.members(*scene.listed, dataclasses.replace(OLD, is_learner=True))
+    assert {"etcd2": "join"} in actions(scene.plan())
+
+
+def test_an_absent_host_whose_member_is_listed_is_not_counted_twice() -> None:
+    scene = taken(size=5)
+    scene.absent.append(AbsentHost("etcd2", "etcd2", "is unreachable"))
+    assert scene.refusal() == {"cluster-of-others": ["etcd6"]}
+
+
+def test_names_to_replace_only_choose_a_cluster_in_a_convergence() -> None:
+    scene = parted(restored=False)
+    assert scene.refusal(operation=DESTROY, destroy=("etcd",), replace=("etcd1",)) == {"clusters-mixed": ["etcd"]}
+
+
+def test_naming_every_member_of_the_only_cluster_replaces_none() -> None:
+    assert Scene().plan(replace=("etcd1", "etcd2", "etcd3")).kind == "nothing"
+
+
+def test_stopped_servers_of_another_cluster_prevent_a_destruction_but_not_a_restore() -> None:
+    scene = parted(restored=False).change(1, process=None, local=None)
+    assert scene.refusal(operation=DESTROY, destroy=("etcd",)) == {"clusters-mixed": ["etcd"]}
+    assert scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True).kind == RESTORE
+
+
+def test_keys_are_not_restored_while_the_previous_cluster_still_serves() -> None:
+    assert parted().refusal(operation=RESTORE, keys=("/app/",), source=SNAPSHOT) == {"clusters-mixed": ["etcd"]}
+
+
+def test_both_clusters_are_offered_if_each_has_replaced_the_other() -> None:
+    remedy = parted().change(2, "data", former_ids=(NEW,)).refused().remedy
+    assert remedy.count("-e etcd_replace_members=") == 2

@@ -12,10 +12,11 @@ import re
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.split import label_clusters
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.split import group_by_cluster, label_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions
+from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
 
 DEFAULT_CLUSTER, DEFAULT_MEMBER = "cdf818194e3a8c32", "8e9e05c52164694d"
 HOSTS = ("etcd1", "etcd2", "etcd3")
@@ -109,3 +110,53 @@ def test_the_status_shows_each_cluster() -> None:
     assert len(cluster_status("etcd", scene.observed, {}, dict(zip(HOSTS, HOSTS))).parts) == 3
     scene.change(3, process=None, local=None)
     assert len({*label_clusters(scene.observed).values()}) == 3
+
+
+@pytest.mark.parametrize("number", [1, 3])
+def test_a_member_that_has_just_been_removed_is_not_a_separate_cluster(number: int) -> None:
+    scene = Scene().unlist(number)
+    assert len({*label_clusters(scene.observed).values()}) == 1
+
+
+def test_a_new_member_that_another_member_does_not_list_yet_is_not_a_separate_cluster() -> None:
+    scene = Scene(2)
+    first, second = scene.listed
+    cluster = scene.observed["etcd1"].data.cluster_id
+    serves(scene, 1, first.id, (first,), cluster)
+    serves(scene, 2, second.id, (first, second), cluster)
+    assert group_by_cluster(scene.observed) == [["etcd1", "etcd2"]]
+
+
+def test_a_member_that_lists_only_itself_is_separate_whichever_host_comes_first() -> None:
+    scene = Scene(2)
+    first, second = scene.listed
+    cluster = scene.observed["etcd1"].data.cluster_id
+    serves(scene, 1, first.id, (first,), cluster)
+    serves(scene, 2, second.id, (second, first), cluster)
+    assert group_by_cluster(scene.observed) == [["etcd1"], ["etcd2"]]
+
+
+@pytest.mark.parametrize("size", [1, 3])
+def test_a_running_copy_of_a_member_is_refused_as_a_copy(size: int) -> None:
+    scene = Scene(size).more(size + 1)
+    scene.observed[host_name(size + 1)] = scene.observed["etcd1"]
+    assert scene.refusal() == {"data-copied": [host_name(size + 1)]}
+
+
+def test_a_copy_of_a_member_is_in_its_cluster_although_the_inventory_has_other_addresses() -> None:
+    scene = Scene()
+    scene.observed["etcd2"] = scene.observed["etcd1"]
+    del scene.observed["etcd3"]
+    assert group_by_cluster(scene.observed) == [["etcd1", "etcd2"]]
+
+
+def test_a_stopped_copy_of_a_member_is_in_the_cluster_of_its_original() -> None:
+    scene = Scene().down(2)
+    scene.change(2, data=scene.observed["etcd1"].data)
+    assert len({*label_clusters(scene.observed).values()}) == 1
+
+
+def test_the_shared_member_id_of_split_clusters_postpones_no_rename() -> None:
+    scene = restored_on_each().set_desired(1, name="first")
+    assert scene.refusal(remove=("etcd1",)) == {"clusters-mixed": ["etcd"]}
+    assert scene.refusal(operation=BACKUP, replace=("etcd2", "etcd3")) == {"clusters-mixed": ["etcd"]}

@@ -12,10 +12,12 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
     Scene,
     actions,
     hosts_in,
     step_of,
+    steps_of,
     warned_hosts,
     warnings_with,
 )
@@ -81,3 +83,25 @@ def test_the_alarm_is_disarmed_before_a_wait(down: bool) -> None:
     scene = alarmed(Scene().down(3) if down else Scene().change(3, "local", healthy=False), NO_SPACE)
     steps = [(step.host, step.action, step.disarm) for turn in scene.plan().turns for step in turn.steps]
     assert steps == [("etcd1", "sync_files", True), ("etcd3", "start", False)]
+
+
+def test_a_healthy_voter_disarms_the_alarm() -> None:
+    scene = Scene(5).relist(1, is_learner=True).set_desired(1, stands_by=True).change(2, "local", healthy=False)
+    assert [step.host for step in steps_of(alarmed(scene, NO_SPACE).plan()) if step.disarm] == ["etcd3"]
+
+
+def test_the_alarm_stays_without_a_healthy_voter() -> None:
+    made = alarmed(Scene().change_all("local", healthy=False), NO_SPACE).plan()
+    assert not any(step.disarm for step in steps_of(made))
+    assert warnings_with(made, "NOSPACE")
+
+
+def test_the_alarm_is_not_disarmed_by_a_learner_that_restarts_for_its_promotion() -> None:
+    scene = alarmed(Scene().relist(2, is_learner=True).set_desired(2, settings=CHANGED), NO_SPACE)
+    assert [(step.host, step.disarm) for step in steps_of(scene.plan())] == [("etcd1", True), ("etcd2", False)]
+
+
+def test_more_space_is_no_remedy_for_corruption() -> None:
+    made = alarmed(Scene(), Alarm("dead", "CORRUPT"), size=FULL).plan()
+    assert len(warnings_with(made, "quota-backend-bytes")) == 1
+    assert not warnings_with(made, "CORRUPT", "quota-backend-bytes")

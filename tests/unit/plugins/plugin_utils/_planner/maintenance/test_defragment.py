@@ -47,3 +47,14 @@ def test_a_corrupt_member_is_replaced_not_defragmented() -> None:
     # The option names the member as it is listed, even if the inventory swaps two names.
     renamed = scene.set_desired(1, name="etcd2").set_desired(2, name="etcd1").plan(operation=DEFRAGMENT)
     assert "etcd_replace_members=etcd1" in "\n".join(renamed.warnings)
+
+
+def test_the_plan_says_that_a_full_cluster_loses_its_history() -> None:
+    (note,) = alarmed(Scene(), "NOSPACE").plan(operation=DEFRAGMENT).notes
+    assert "NOSPACE" in note
+
+
+def test_a_full_cluster_whose_only_member_is_corrupt_is_not_defragmented() -> None:
+    scene = Scene(1)
+    scene.change(1, "local", alarms=(Alarm(scene.ids[1], "NOSPACE"), Alarm(scene.ids[1], "CORRUPT")))
+    assert scene.plan(operation=DEFRAGMENT).kind == "nothing"

@@ -7,10 +7,15 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFirewall, ObservedZone
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedFirewall,
+    ObservedProcess,
+    ObservedZone,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY, as_decommissioned
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
@@ -18,6 +23,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     actions,
     warned,
     warned_hosts,
+    warnings_with,
 )
 
 
@@ -78,3 +84,22 @@ def test_an_interrupted_destruction_continues_on_the_remaining_hosts() -> None:
     assert made.turns[0].steps[0].options == DestroyOptions(delete_data=True)
     scene.observed["etcd3"] = as_decommissioned(scene.observed["etcd3"])
     assert scene.plan(operation=DESTROY).kind == "nothing"
+
+
+@pytest.mark.parametrize(
+    ("part", "changes"),
+    [
+        ("files", {"environment": {}}),
+        ("files", {"proxy": True}),
+        ("", {"process": ObservedProcess(7, "/etcd", {}, 0.0)}),
+    ],
+    ids=["configuration", "proxy", "process"],
+)
+def test_a_host_without_data_is_cleaned_up(part: str, changes: dict[str, t.Any]) -> None:
+    made = Scene(formed=False).change(2, part, **changes).plan(operation=DESTROY, destroy=("etcd",))
+    assert actions(made) == [{"etcd2": DESTROY}]
+
+
+def test_a_url_without_a_port_has_no_firewall_rule() -> None:
+    scene = Scene().set_desired(2, client_urls=("https://kv.example.com",)).change(2, firewall=ObservedFirewall("ufw"))
+    assert warnings_with(scene.plan(operation=DESTROY, destroy=("etcd",)), "`ufw delete allow 2380/tcp`")

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import random
+import typing as t
 
 import pytest
 
@@ -29,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.r
     plan_reboots,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import hosts_in
+from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
 
 ETCD, GREEN, DNS = Group("cluster etcd"), Group("cluster green"), Group("DNS servers", is_cluster=False)
 KERNEL = "a newer kernel is installed"
@@ -335,3 +337,130 @@ def test_no_group_has_two_machines_down_whichever_machines_are_shared() -> None:
             assert away, "no turn is empty"
             for group in (*groups, DNS):
                 assert len({machines[place.host] for place in away if group in place.groups}) <= 1
+
+
+def changed(places: t.Iterable[Place], host: str, **changes: t.Any) -> list[Place]:
+    """Return the places with these changes to the observation of one host."""
+    return [
+        dataclasses.replace(place, observed=dataclasses.replace(place.observed, **changes))
+        if place.host == host
+        else place
+        for place in places
+    ]
+
+
+NO_DATA = ObservedData("/d", "/w", "empty")
+
+
+@pytest.mark.parametrize(
+    ("files", "data", "is_first"),
+    [
+        (ObservedFiles(), NO_DATA, False),
+        (ObservedFiles(environment={}, bootstrap={}), NO_DATA, False),
+        (ObservedFiles(), ObservedData("/d", "/w", "initialised", "id-etcd4"), True),
+    ],
+    ids=["blank", "before its first start", "unmanaged data"],
+)
+def test_only_a_stopped_host_that_has_a_member_reboots_first(
+    files: ObservedFiles, data: ObservedData, is_first: bool
+) -> None:
+    places = cluster().places()
+    places.append(dataclasses.replace(places[2], host="etcd4", name="etcd4", machine="m4"))
+    planned = plan_reboots(changed(places, "etcd4", files=files, data=data, process=None, local=None))
+    assert (order(planned)["etcd4"] == 1) == is_first
+
+
+def test_a_single_member_transfers_no_leadership() -> None:
+    assert "leadership" not in cluster(size=1).plan().text
+
+
+def test_a_leader_without_a_member_list_reboots() -> None:
+    places = cluster().places()
+    local = places[0].observed.local
+    assert local is not None
+    assert len(plan_reboots(changed(places, "etcd1", local=dataclasses.replace(local, members=None))).steps) == 3
+
+
+def test_a_member_without_a_status_reboots() -> None:
+    places = cluster().places()
+    local = places[1].observed.local
+    assert local is not None
+    assert len(plan_reboots(changed(places, "etcd2", local=dataclasses.replace(local, status=None))).steps) == 3
+
+
+def test_a_member_that_runs_again_after_it_was_drained_needs_no_reboot() -> None:
+    inventory = cluster()
+    inventory.away = {"etcd1"}
+    assert order(plan_reboots(on_controller(inventory))) == {"etcd2": 1, "etcd3": 2}
+    inventory.need.clear()
+    assert inventory.plan().steps == {}
+
+
+def test_a_member_that_is_down_on_the_controller_does_not_count_as_drained() -> None:
+    inventory = cluster()
+    inventory.down = {"etcd1"}
+    assert codes(plan_reboots(on_controller(inventory))) == {"member-cannot-be-spared"}
+
+
+def test_the_controller_alone_runs_the_tasks_of_the_user() -> None:
+    planned = plan_reboots(on_controller(cluster()), ["etcd1"], with_tasks=True)
+    assert (order(planned), planned.refused) == ({"etcd1": 1}, {})
+
+
+def test_the_tasks_on_the_controller_need_the_quorum_gate() -> None:
+    refused = plan_reboots(on_controller(cluster(size=2)), with_tasks=True).refused["etcd1"]
+    assert refusals_by_code(refused) == {"member-cannot-be-spared": ["etcd1", "etcd2"]}
+
+
+def test_the_controller_is_only_mentioned_once_in_the_plan() -> None:
+    assert plan_reboots(on_controller(cluster())).text.count("etcd1") == 1
+
+
+def test_dns_servers_do_not_change_the_command_for_the_controller() -> None:
+    hosts = {f"etcd{number}": (f"m{number}", ETCD) for number in (2, 3, 4)}
+    places = [*Inventory(**hosts).places(), *on_controller(Inventory(etcd1=("m2", DNS), ns2=("n2", DNS)))]
+    assert plan_reboots(places).text.endswith("etcd-away --reboot")
+
+
+def test_a_server_without_a_unit_is_named_by_its_process_id() -> None:
+    inventory = cluster()
+    inventory.strangers = {"4711": ""}
+    assert "4711" in str(inventory.plan().refused["etcd1"])
+
+
+def test_a_cluster_is_not_refused_if_none_of_its_machines_reboots() -> None:
+    inventory = cluster()
+    inventory.down = {"etcd2", "etcd3"}
+    inventory.need.clear()
+    assert inventory.plan().refused == {}
+    two = Inventory(a1=("m1", ETCD), b1=("m2", GREEN))
+    assert plan_reboots([dataclasses.replace(place, groups=(ETCD,)) for place in two.places()], ["other"]).refused == {}
+
+
+def test_a_single_member_that_is_down_reboots() -> None:
+    inventory = cluster(size=1)
+    inventory.down = {"etcd1"}
+    assert order(inventory.plan()) == {"etcd1": 1}
+
+
+def test_healthy_members_that_return_no_member_list_are_left_to_the_quorum_gate() -> None:
+    places = cluster().places()
+    for host in ("etcd1", "etcd2", "etcd3"):
+        places = changed(places, host, local=ObservedEndpoint("u", healthy=True))
+    assert len(plan_reboots(places).steps) == 3
+
+
+def test_a_member_that_is_down_is_recognized_by_its_data_under_another_name() -> None:
+    inventory = cluster()
+    inventory.down = {"etcd3"}
+    places = [dataclasses.replace(place, name=f"new-{place.name}") for place in inventory.places()]
+    assert codes(plan_reboots(places, ["etcd1"])) == {"member-cannot-be-spared"}
+
+
+def test_a_machine_only_waits_for_the_machines_of_its_own_clusters() -> None:
+    hosts = {
+        f"{name}{number}": (f"{name}{number}", group)
+        for name, group in (("etcd", ETCD), ("green", GREEN))
+        for number in (1, 2, 3)
+    }
+    assert Inventory(**hosts).plan().steps["green1"].after == ("green2", "green3")

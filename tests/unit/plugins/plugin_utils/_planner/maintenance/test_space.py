@@ -115,3 +115,12 @@ def test_a_higher_quota_or_a_smaller_database_ends_the_warning() -> None:
         lambda: without_space(2 * GIB, 8 * GIB),
         lambda: without_space(GIB, 2 * GIB),
     )
+
+
+def test_a_new_cluster_may_have_any_quota() -> None:
+    assert Scene(formed=False).set_desired(0, settings={QUOTA: "1000000"}).plan().kind == "bootstrap"
+
+
+def test_a_full_member_does_not_excuse_a_smaller_quota_on_another_member() -> None:
+    scene = grown(4 * GIB).set_desired(0, settings={QUOTA: str(8 * GIB)}).run_with({QUOTA: str(GIB)}, 1)
+    assert scene.set_desired(2, settings={QUOTA: str(GIB)}).refusal() == {"quota-exceeded": ["etcd2"]}

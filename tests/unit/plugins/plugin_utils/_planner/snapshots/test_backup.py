@@ -57,3 +57,13 @@ def test_a_follower_takes_the_backup() -> None:
     scene = Scene()
     (turn,) = scene.plan(operation=BACKUP).turns
     assert turn.steps[0].host != f"etcd{scene.leader}"
+
+
+def test_no_final_backup_is_taken_while_the_members_are_to_run_different_minor_versions() -> None:
+    scene = mixed("3.7.3", "3.6.16", "3.6.16", desired="3.6.16", cluster="3.6.0").set_desired(1, version="3.7.3")
+    assert backed_up(scene, "3.5.35").plan().kind == "nothing"
+
+
+def test_no_final_backup_is_taken_if_no_backup_directory_responds() -> None:
+    backup = ObservedBackup("/var/backups/etcd/1.db", version="3.5.35", scheduled=True, problem="It did not answer.")
+    assert Scene().change_all(backup=backup).plan().kind == "nothing"

@@ -172,3 +172,14 @@ def test_the_outcome_shows_the_revision_and_the_time_of_the_snapshot() -> None:
         text = describe_outcome("etcd", step, {"snapshot": snapshot, "msg": "1 created"})
         assert all(value in text for value in ("7,000", "1970-01-01 00:00:05 UTC", "damaged"))
     assert text.endswith("\ncluster etcd: 1 created")
+
+
+def test_a_wal_archive_on_a_stopped_member_is_passed_through_the_controller() -> None:
+    archived = dataclasses.replace(FILE, kind="moment", place="/srv", moment=900.5)
+    made = Scene().down(2).plan(**KEYS, source=archived)
+    assert [action for action, _host in order(made)] == ["provide", RESTORE_KEYS]
+
+
+def test_a_point_in_time_in_a_restic_repository_is_not_read_from_the_local_archive() -> None:
+    made = Scene().plan(**KEYS, source=dataclasses.replace(FILE, kind="restic", moment=900.5))
+    assert (call_of(made).module, call_of(made).options["source"]) == ("restore", "restic")

@@ -19,14 +19,17 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, HostPlan, Plan, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
+    KeptSnapshot,
     PrepareOptions,
     ProvideOptions,
     RestoreOptions,
     SnapshotOnController,
     SnapshotOnHost,
+    SnapshotSize,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
+    bare,
     cases_of,
     options_of,
     warned,
@@ -219,3 +222,48 @@ def test_a_restored_database_must_fit_its_quota() -> None:
     scene.set_status(1, db_size=3 * GIB, db_size_in_use=GIB)
     small = dataclasses.replace(SNAPSHOT, size=GIB)
     assert scene.plan(operation=RESTORE, source=small, allow_data_loss=True).kind == RESTORE
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_snapshot_on_the_controller_needs_no_host_to_provide_it(check_mode: bool) -> None:
+    source = Source("controller", "a snapshot", "/srv/etcd.db", size=GIB)
+    made = Scene(formed=False).plan(operation=RESTORE, source=source, check_mode=check_mode)
+    others = SnapshotSize(GIB) if check_mode else SnapshotOnController()
+    prepared = options_of(made.turns[0].steps, PrepareOptions)
+    assert [options.snapshot for options in prepared] == [SnapshotOnController(), others, others]
+
+
+def test_the_first_host_reads_a_restic_repository() -> None:
+    made = Scene(formed=False).plan(operation=RESTORE, source=Source("restic", "the repository"))
+    assert order(made)[0] == ("provide", ["etcd1"])
+    assert options_of(made.turns[1].steps, PrepareOptions)[0].snapshot == KeptSnapshot()
+
+
+@pytest.mark.parametrize(("clock", "complete"), [(1000.0, True), (1001.0, False)])
+def test_a_wal_archive_is_only_complete_if_it_reaches_the_present(clock: float, complete: bool) -> None:
+    source = dataclasses.replace(SNAPSHOT, kind="moment")
+    made = Scene(formed=False).change(1, clock=clock).plan(operation=RESTORE, source=source)
+    assert [options.complete for options in options_of(made.turns[0].steps, ProvideOptions)] == [complete]
+
+
+def test_without_a_leader_no_member_waits_for_the_others_to_stop() -> None:
+    made = Scene(formed=False).plan(operation=RESTORE, source=SNAPSHOT)
+    assert options_of(made.turns[2].steps, RestoreOptions) == [RestoreOptions()] * 3
+
+
+def test_the_leader_stops_last_wherever_it_is_in_the_inventory() -> None:
+    scene = Scene()
+    for number in (1, 2, 3):
+        scene.set_status(number, leader_id=scene.ids[3])
+    made = scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True)
+    assert [len(options.stop_after) for options in options_of(made.turns[2].steps, RestoreOptions)] == [0, 0, 2]
+
+
+def test_a_restore_from_before_the_snapshot_is_not_an_interrupted_restore() -> None:
+    scene = Scene().change_all("data", restored=int(SNAPSHOT.time))
+    assert scene.refusal_cases(operation=RESTORE, source=SNAPSHOT) == {"data-would-be-lost/revisions"}
+
+
+def test_unmanaged_data_that_was_not_restored_may_be_newer_than_a_snapshot() -> None:
+    scene = bare(Scene().down(1).wipe(2, 3), 1)
+    assert scene.refusal(operation=RESTORE, source=SNAPSHOT) == {"data-would-be-lost": ["etcd1"]}

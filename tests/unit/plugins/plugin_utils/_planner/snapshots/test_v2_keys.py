@@ -44,3 +44,13 @@ def test_a_restore_from_survivors_needs_consent(data: dict[str, t.Any]) -> None:
 def test_a_restore_of_some_keys_keeps_the_v2_keys() -> None:
     scene = Scene(version="3.5.35").change(2, "data", v2_keys=True)
     assert not scene.plan(operation="restore", source=SNAPSHOT, keys=("/app/",)).warnings
+
+
+def test_data_that_was_not_searched_needs_no_consent_without_the_v2_api() -> None:
+    scene = Scene(version="3.5.35").down(1, 2, 3).change_all("data", v2_index=None)
+    assert scene.plan(operation="restore", source=SURVIVOR).kind == "restore"
+
+
+def test_a_member_without_data_has_no_v2_keys_to_lose() -> None:
+    scene = Scene(version="3.5.35").down(1, 2).wipe(3).change(3, "files", environment=SERVES_V2)
+    assert scene.plan(operation="restore", source=SURVIVOR).kind == "restore"

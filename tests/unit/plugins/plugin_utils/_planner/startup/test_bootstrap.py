@@ -262,3 +262,26 @@ def test_a_formatted_initial_cluster_is_parsed_to_the_same_members() -> None:
     members: dict[str, tuple[str, ...]] = {"a": ("http://a:1", "http://a:2"), "b": ("http://b:1",)}
     assert parse_initial_cluster(initial_cluster(members.items())) == members
     assert parse_initial_cluster("") == {}
+
+
+def test_members_on_one_machine_may_use_its_name() -> None:
+    scene = Scene(formed=False).set_desired(1, peer_urls=("http://debian:2380",))
+    assert scene.change_all("system", addresses=("10.0.0.1",), own_names=("debian",)).plan().kind == "bootstrap"
+
+
+def test_only_a_new_member_is_warned_of_a_public_address() -> None:
+    assert not at(Scene(), 2, "9.9.9.9").plan().warnings
+
+
+@pytest.mark.parametrize("others", [("10.0.0.2",), ()])
+def test_no_ipv4_address_is_offered_in_place_of_a_temporary_address(others: tuple[str, ...]) -> None:
+    scene = at(Scene(), 2, "fd00::feed", addresses=(*others, "fd00::feed"), temporary=("fd00::feed",))
+    (warning,) = scene.plan().warnings
+    assert "10.0.0.2" not in warning
+    assert "  " not in warning, "the place for the address is not left empty"
+
+
+def test_a_server_that_starts_without_a_token_does_not_hide_the_token_of_another_server() -> None:
+    scene = Scene(formed=False).change_all("service", state="activating")
+    scene.change(2, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "first"})
+    assert scene.plan().notes == ("token first",)

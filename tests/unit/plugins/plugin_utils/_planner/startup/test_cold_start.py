@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import dataclasses
 
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import initial_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove, Member, ObservedEndpoint, Status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
@@ -19,6 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     hosts_in,
     interrupted,
     step_of,
+    steps_of,
     warned,
     warned_hosts,
     warnings_with,
@@ -398,3 +401,96 @@ def test_added_hosts_do_not_make_a_wal_count_as_nearly_empty() -> None:
     scene.change(1, "data", last_index=7)
     assert "etcd1" in actions(scene.plan())[0]
     assert len(scene.plan().turns) == 1
+
+
+def test_a_formed_member_with_a_short_wal_starts_with_the_others() -> None:
+    assert len(Scene().down(1, 2, 3).change(1, "data", last_index=3).plan().turns) == 1
+
+
+def test_a_running_member_with_a_nearly_empty_wal_is_preferred_for_the_quorum() -> None:
+    """It votes anyway, and a second such member could outvote the member that has the writes."""
+    scene = Scene().down(1, 2)
+    for number in (2, 3):
+        scene.change(number, "files", bootstrap={}).change(number, "data", last_index=3)
+    assert actions(scene.plan()) == [{"etcd1": "start", "etcd3": "start"}, {"etcd2": "start"}]
+
+
+def test_a_member_with_a_nearly_empty_wal_does_not_start_in_a_minority() -> None:
+    scene = Scene(5).down(1, 2, 3, 4, 5).leave_out(3).leave_out(4).leave_out(5)
+    scene.change(2, "files", bootstrap={}).change(2, "data", last_index=2)
+    assert actions(scene.plan()) == [{"etcd1": "start"}]
+
+
+@pytest.mark.parametrize("variable", ["remove", "replace"])
+def test_a_cold_start_warns_that_it_does_not_change_the_members(variable: str) -> None:
+    assert len(Scene().down(1, 2, 3).plan(**{variable: ("etcd2",)}).warnings) == 1
+
+
+def test_an_added_voter_waits_if_the_others_are_a_quorum() -> None:
+    scene = Scene(2).more(3).down(2)
+    made = without_leader(scene, 1, *Scene(2).listed, Member("33", "", (peer_url(3),))).plan()
+    assert actions(made) == [{"etcd1": "start", "etcd2": "start"}]
+
+
+def test_an_added_voter_that_starts_is_not_reported_as_staying_down() -> None:
+    scene = Scene(1).more(2)
+    assert without_leader(scene, 1, *scene.listed, Member("22", "", (peer_url(2),))).plan().warnings == ()
+
+
+def test_a_learner_that_has_never_started_does_not_complete_a_quorum() -> None:
+    scene = Scene(2).wipe(2).more(3)
+    without_leader(scene, 1, *Scene(2).listed, Member("33", "", (peer_url(3),), is_learner=True))
+    assert "quorum-lost" in scene.refusal()
+
+
+def test_a_member_with_data_that_has_not_published_its_urls_is_not_counted_twice() -> None:
+    listed = [
+        dataclasses.replace(member, client_urls=()) if member.name == "etcd1" else member for member in Scene().listed
+    ]
+    assert "quorum-lost" in without_leader(Scene().wipe(2, 3), 1, *listed).refusal()
+
+
+def test_the_refusal_says_which_members_with_data_are_down() -> None:
+    scene = Scene(5).down(1).wipe(3, 4, 5)
+    reasons = {refusal.subject: refusal.reason for refusal in scene.refused().refusals}
+    assert ("down" in reasons["etcd1"], "down" in reasons["etcd2"]) == (True, False)
+
+
+def test_the_plan_says_which_members_are_down() -> None:
+    assert ["down" in step.reason for step in steps_of(Scene().down(1, 2).plan())] == [True, True, False]
+
+
+def test_a_server_without_a_last_known_list_does_not_hide_the_list_of_another_server() -> None:
+    scene = without_leader(blank(Scene(5).down(3, 4, 5), 3), 1, *Scene(5).listed)
+    blank(blank(scene, 4), 5).change(2, "local", last_known=None).set_status(2, raft_applied_index=99)
+    assert "quorum-lost" in scene.refusal()
+
+
+def test_without_a_readable_wal_the_last_known_list_shows_that_a_member_has_moved() -> None:
+    listed = [
+        dataclasses.replace(member, peer_urls=(ELSEWHERE,)) if member.name == "etcd2" else member
+        for member in Scene().listed
+    ]
+    scene = without_leader(Scene().down(1, 2).change_all("data", peer_urls={}), 3, *listed)
+    assert actions(scene.plan()) == [{"etcd1": "start", "etcd3": "start"}]
+
+
+def test_the_last_known_list_shows_which_host_has_the_original_of_copied_data() -> None:
+    scene = Scene().down(1, 2)
+    scene.change(2, data=scene.observed["etcd1"].data).change_all("data", peer_urls={})
+    assert without_leader(scene, 3, *Scene().listed).refusal_cases() == {"data-copied/replaceable"}
+
+
+def test_a_member_whose_address_is_recorded_nowhere_has_not_moved() -> None:
+    scene = Scene().down(1, 2, 3).change_all("data", peer_urls={}).change(1, "files", environment={})
+    assert actions(scene.plan()) == [{"etcd1": "start", "etcd2": "start", "etcd3": "start"}]
+
+
+def test_a_host_that_waited_for_discovery_may_be_a_member() -> None:
+    scene = Scene(2).wipe(2).down(1).change(2, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "x"})
+    assert "quorum-lost" in scene.refusal()
+
+
+def test_copied_data_is_refused_before_the_members_with_data_are_counted() -> None:
+    scene = Scene(5).down(1, 2).wipe(3, 4, 5)
+    assert scene.change(2, data=scene.observed["etcd1"].data).refusal() == {"data-copied": ["etcd2"]}

@@ -9,6 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import member_id, parse_initial_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
     ELSEWHERE,
@@ -17,6 +18,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     actions,
     interrupted,
     step_of,
+    steps_of,
     warned,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url, run
@@ -170,3 +172,20 @@ def test_one_entry_too_many_is_not_an_interrupted_bootstrap() -> None:
         "quorum-lost": ["etcd", "etcd2"],
         "member-data-lost": ["etcd1", "etcd3"],
     }
+
+
+def test_a_resumed_bootstrap_is_refused_if_the_data_cannot_move() -> None:
+    scene = interrupted(2).set_desired(2, data_dir="/srv/etcd")
+    scene.change(2, "data", moves=(DataMove("/a", "/b", problem="it is full"),))
+    assert scene.refusal() == {"data-dir-changed": ["etcd2"]}
+
+
+def test_the_plan_tells_a_waiting_server_from_a_stopped_server() -> None:
+    waiting, stopped = interrupted(2).plan(), interrupted(2).down(2).plan()
+    assert ["interrupted" in step.reason for step in steps_of(stopped)] == [True, True, True]
+    assert ["interrupted" in step.reason for step in steps_of(waiting)] == [True, False, True]
+
+
+def test_a_member_with_data_starts_without_its_dns_settings() -> None:
+    scene = Scene().down(2).change(2, "files", bootstrap=BY_DNS["first_start"])
+    assert step_of(scene.plan(), "etcd2").bootstrap == {}

@@ -22,7 +22,15 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgr
     list_intermediate_versions,
     plan_upgrade_steps,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OPTIONS, Scene, actions
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    CHANGED,
+    ELSEWHERE,
+    OLD,
+    OPTIONS,
+    Scene,
+    actions,
+    steps_of,
+)
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, refusals_by_code, run
 
 STEPS = ("3.5.35", "3.6.16", "3.7.3")
@@ -41,6 +49,8 @@ STEPS = ("3.5.35", "3.6.16", "3.7.3")
         ("3.5.18", "3.6.16", (), ["3.5.35"]),
         ("3.5.18", "3.7.3", (), ["3.5.35", "3.6.16"]),
         ("3.6.1", "3.7.3", (), ["3.6.16"]),
+        ("3.5.26", "3.6.16", (), []),
+        ("3.5.18", "3.6.16", ("3.5.26",), ["3.5.26"]),
         # a mirror has a selection
         ("3.4.45", "3.7.3", ("3.6.14", "3.5.30", "3.5.33"), ["3.5.33", "3.6.14"]),
         ("3.4.45", "3.7.3", ("3.6.14",), ["3.5.35", "3.6.14"]),
@@ -185,3 +195,64 @@ def test_an_upgrade_interrupted_anywhere_can_be_continued(size: int) -> None:
         assert taken[-1] == "3.7.3 nothing", (seed, taken)
         assert {host.data.cluster for host in world.hosts if host.data} == {identity}
         assert world.write()
+
+
+def test_proxies_stay_proxies_in_later_steps() -> None:
+    made = planned(Scene(version="3.4.45").more(4), *STEPS, size=3)
+    assert [part.proxies for part in (made, *made.later)] == [("etcd4",)] * 3
+
+
+def test_a_member_that_is_down_is_started_in_the_first_step() -> None:
+    assert {"etcd2": "start"} in actions(planned(Scene(version="3.5.35").down(2), *STEPS[1:]))
+
+
+def test_a_member_that_runs_again_after_it_was_drained_is_upgraded() -> None:
+    assert planned(Scene(version="3.5.35").change(2, "service", away=2e9), *STEPS[1:]).later
+
+
+def test_the_refusal_says_that_a_member_is_drained_for_a_reboot() -> None:
+    with pytest.raises(PlanRefused) as caught:
+        planned(Scene(version="3.5.35").down(2).change(2, "service", away=2e9), *STEPS[1:])
+    (refusal,) = [refusal for refusal in caught.value.refusals if refusal.code == "member-not-upgraded"]
+    assert "reboot" in refusal.reason
+
+
+def test_a_member_without_a_host_can_be_removed_by_its_id_in_the_first_step() -> None:
+    scene = Scene(version="3.5.35")
+    assert planned(scene.members(*scene.listed, OLD), *STEPS[1:], remove=(OLD.id,)).later
+
+
+def test_a_member_is_recognized_by_its_data_or_by_its_address() -> None:
+    assert planned(Scene(version="3.5.35").relist(2, peer_urls=(ELSEWHERE,)), *STEPS[1:]).later
+    assert planned(Scene(version="3.5.35").wipe(2), *STEPS[1:], replace=("etcd2",)).later
+
+
+def test_later_steps_use_the_current_member_ids() -> None:
+    scene = Scene(version="3.5.35")
+    (later,) = planned(scene.more(4, 5), *STEPS[1:]).later
+    ids = {step.host: step.member_id for step in steps_of(later) if step.action == "restart"}
+    assert ids["etcd1"] == scene.ids[1]
+    assert len(set(ids.values())) == 5
+
+
+def test_no_snapshot_is_taken_without_an_upgrade_or_without_a_quorum() -> None:
+    restarts = planned(Scene(version="3.7.3"), "3.7.3", settings=CHANGED, again=True)
+    cold_start = planned(Scene(version="3.5.18").down(1, 2, 3), "3.5.35", "3.6.16")
+    assert "backup" not in [step.action for made in (restarts, cold_start) for step in steps_of(made)]
+
+
+def test_the_snapshot_is_recorded_for_the_instance_that_takes_it() -> None:
+    scene = Scene()
+    desired = [make_desired(number, version="3.7.3", config_dir=f"/etc/etcd{number}") for number in (1, 2, 3)]
+    made = plan_upgrade_steps([desired], scene.observed, (), dataclasses.replace(OPTIONS, again=True), with_name)
+    step = made.turns[0].steps[0]
+    assert step.options == BackupOptions(BackupDestination("", f"/etc/{step.host}", "etcd"))
+
+
+def test_a_member_without_a_status_is_upgraded() -> None:
+    assert planned(Scene(version="3.5.35").change(2, "local", status=None), *STEPS[1:]).later
+
+
+def test_a_separate_wal_directory_does_not_move_in_later_steps() -> None:
+    (later,) = planned(Scene(version="3.5.35"), *STEPS[1:], settings={"ETCD_WAL_DIR": "/srv/wal"}).later
+    assert not any("/" in step.reason for step in steps_of(later))

@@ -14,8 +14,10 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     OPTIONS,
     Scene,
     actions,
+    interrupted,
     mixed,
     step_of,
+    steps_of,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url, run
 
@@ -26,7 +28,7 @@ def test_there_is_no_way_between_3_4_and_3_5_with_authentication(versions: tuple
     scene = Scene(version=before).set_desired(0, version=after)
     refused = scene.refusal(users=True, allow_downgrade=True)
     assert refused == {"upgrade-with-authentication": ["etcd1", "etcd2", "etcd3"]}
-    steps = [step for turn in scene.plan(allow_downgrade=True).turns for step in turn.steps]
+    steps = steps_of(scene.plan(allow_downgrade=True))
     assert [(step.action, step.downgrade) for step in steps] == [("restart", "")] * 3
 
 
@@ -49,7 +51,7 @@ def test_the_reason_for_a_version_change_names_both_versions() -> None:
         .set_desired(2, version="3.6.11")
         .set_desired(3, settings={"ETCD_LOG_LEVEL": "debug"})
     )
-    steps = [step for turn in scene.plan().turns for step in turn.steps]
+    steps = steps_of(scene.plan())
     assert {step.host: re.findall(r"\w+graded|3[.\d]+", step.reason) for step in steps} == {
         "etcd1": ["upgraded", "3.6.16", "3.6.17"],
         "etcd2": ["downgraded", "3.6.16", "3.6.11"],
@@ -62,7 +64,7 @@ def test_a_snapshot_comes_before_a_version_that_cannot_read_the_log(index: int) 
     scene = Scene().set_desired(0, version="3.7.3")
     for number in (1, 2, 3):
         scene.change(number, "data", v2_index=index)
-    steps = [step for turn in scene.plan().turns for step in turn.steps]
+    steps = steps_of(scene.plan())
     assert [(step.action, step.snapshot, step.wait_for_quorum) for step in steps] == [("restart", index, True)] * 3
     assert ["snapshot" in step.reason for step in steps] == [bool(index)] * 3
 
@@ -128,14 +130,14 @@ def test_an_unfinished_upgrade_continues_or_is_reverted() -> None:
 def test_a_downgrade_is_refused_unless_it_is_allowed() -> None:
     scene = mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0")
     assert scene.refusal() == {"downgrade-not-allowed": ["etcd1", "etcd2", "etcd3"]}
-    steps = [step for turn in scene.plan(allow_downgrade=True).turns for step in turn.steps]
+    steps = steps_of(scene.plan(allow_downgrade=True))
     assert [(step.action, step.downgrade, step.wait_for_quorum) for step in steps] == [("restart", "3.6", True)] * 3
     assert steps[0].reason.endswith(" 3.6")
 
 
 def test_a_downgrade_in_progress_continues() -> None:
     scene = mixed("3.6.16", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.6.0", target="3.6.0")
-    steps = [step for turn in scene.plan().turns for step in turn.steps]
+    steps = steps_of(scene.plan())
     assert sorted((step.host, step.downgrade) for step in steps) == [("etcd2", "3.6"), ("etcd3", "3.6")]
 
 
@@ -193,3 +195,45 @@ def test_a_lagging_member_does_not_decide_the_cluster_version() -> None:
     assert local is not None
     scene.change(2, local=dataclasses.replace(local, versions=Versions("3.7.3", "3.6.0")))
     assert scene.refusal() == {"downgrade-not-allowed": ["etcd1", "etcd2", "etcd3"]}
+
+
+def test_an_unhealthy_member_does_not_decide_the_cluster_version() -> None:
+    scene = mixed("3.7.3", "3.6.16", "3.6.16", desired="3.6.16", cluster="3.6.0")
+    scene.change(1, "local", healthy=False, versions=Versions("3.7.3", "3.7.0"))
+    assert actions(scene.plan()) == [{"etcd1": "restart"}]
+
+
+def test_a_patch_upgrade_has_no_note_about_reverting() -> None:
+    assert Scene().set_desired(0, version="3.6.17").plan().notes == ()
+
+
+@pytest.mark.parametrize(("before", "after"), [("3.5.30", "3.5.35"), ("3.6.14", "3.6.16")])
+def test_enable_v2_only_blocks_the_upgrade_to_3_6(before: str, after: str) -> None:
+    scene = Scene(version=before).run_with({"ETCD_ENABLE_V2": "true"}, 1, 2, 3).set_desired(0, version=after)
+    assert len(scene.plan().turns) == 3
+
+
+def test_an_upgrade_without_a_snapshot_may_leave_an_address_that_the_host_has_lost() -> None:
+    scene = Scene().change(2, "files", environment={"ETCD_LISTEN_PEER_URLS": peer_url(2)})
+    scene.change(2, "system", addresses=("10.9.9.2",)).set_desired(2, version="3.6.17")
+    assert actions(scene.plan()) == [{"etcd2": "restart"}]
+
+
+def test_no_snapshot_can_be_taken_by_a_container_that_publishes_a_lost_address() -> None:
+    scene = Scene().set_desired(2, version="3.7.3").change(2, "data", v2_index=9)
+    scene.change(2, "files", unit="[Service]\nExecStart=/usr/bin/docker run --publish=10.0.0.2:2379:2379 etcd\n")
+    assert scene.change(2, "system", addresses=("10.9.9.2",)).refusal() == {"address-before-upgrade": ["etcd2"]}
+
+
+def test_a_stopped_member_without_a_unit_takes_its_snapshot() -> None:
+    scene = Scene().down(2).set_desired(2, version="3.7.3").change(2, "data", v2_index=9)
+    assert step_of(scene.change(2, "files", unit=None).plan(), "etcd2").snapshot == 9
+
+
+def test_a_member_that_has_never_started_may_start_with_another_version_than_is_installed() -> None:
+    scene = interrupted(1, 2).change(3, "files", release="/opt/etcd/3.4.45")
+    assert step_of(scene.plan(), "etcd3").action == "bootstrap"
+
+
+def test_a_cluster_without_an_affected_release_gets_no_warning_about_removals() -> None:
+    assert not Scene().plan(replace_lost=True).warnings

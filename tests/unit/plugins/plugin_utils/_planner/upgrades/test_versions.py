@@ -139,3 +139,12 @@ def test_forgotten_promotions_need_a_snapshot_before_3_6() -> None:
     data = dataclasses.replace(DATA, v2_index=9, promotion_index=7)
     assert go("3.5.35", "3.6.16", "3.5.0", data=data) == VersionPath(snapshot=7)
     assert go("3.4.23", "3.5.35", "3.4.0", data=data) == VersionPath()
+
+
+def test_a_downgrade_to_3_5_is_enabled_by_a_request() -> None:
+    assert go("3.6.16", "3.5.35", "3.6.0", allow_downgrade=True) == VersionPath(downgrade="3.5")
+
+
+def test_v2_writes_need_a_snapshot_but_do_not_block_an_upgrade_to_3_7() -> None:
+    data = dataclasses.replace(DATA, v2_index=9, v2_writes=True)
+    assert go("3.6.16", "3.7.3", "3.6.0", data=data) == VersionPath(snapshot=9)

@@ -47,8 +47,9 @@ build_ignore:
   - r[!o]*
   - playbook.*
   - example.*
-  # An example has only inventory.yml and site.yml.
-  - examples/*/[!is]*
+  # An example has only ansible.cfg, inventories and site.yml.
+  - examples/*/[!ais]*
+  - examples/*/a[!n]*
   - examples/*/s[!i]*
   # The sources of the documentation site.
   - docs/docsite/antsibull-docs.cfg

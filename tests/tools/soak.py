@@ -139,6 +139,7 @@ PARTS = (
         "containers, disks and addresses",
         ["changed_addresses", "containers", "database_size", "disks", "findings", "neighbouring_inventories"],
     ),
+    _system_part("tutorial", "the commands of the tutorial", ["tutorial"]),
     _system_part("clients", "applications that use the cluster", ["clients", "operations", "patroni"]),
     _system_part(
         "interruptions", "killed runs, random failures and reboots", ["chaos", "interrupted", "linearizable", "reboot"]

@@ -59,6 +59,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "patroni",
     "point_in_time",
     "proxy",
+    "tutorial",
 )
 
 # These files start first, so that no worker is left alone with a long file at the end.

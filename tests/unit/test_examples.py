@@ -1,0 +1,28 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The tutorial writes the files of ``examples/production``."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from ansible_collections.quorum.etcd.tests.system.tutorial import page
+
+EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
+
+
+def read_without_header(path: Path) -> str:
+    return re.sub(r"\A(?:(?:#.*|---|)\n)*", "", path.read_text())
+
+
+def test_the_tutorial_writes_the_files_of_the_production_example() -> None:
+    files = [path for path in (EXAMPLES / "production").iterdir() if path.is_file()]
+    assert page.read_example_files() == {path.name: read_without_header(path) for path in files}
+
+
+def test_the_tutorial_uses_one_etcd_version() -> None:
+    versions = re.findall(r"(?:etcd_version: |/opt/etcd/)([\d.]+)", page.PAGE.read_text())
+    assert len(set(versions)) == 1

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import (
     release,
     unpack_or_skip,
 )
-from ansible_collections.quorum.etcd.tests.integration.test_modules_client import run
+from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
 
 Clusters = t.Callable[..., Cluster]
 Answer = t.Dict[str, t.Any]

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.integration.test_modules_client import run
+from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
 
 VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
 BINARY = b"/app/\xff\x00\x1b[31m"

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import Lock
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
-from ansible_collections.quorum.etcd.tests.integration.test_modules_client import run
+from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
 
 VERSIONS = ("3.5.35", "3.6.16", "3.7.3")
 

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Pe
 from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually
-from ansible_collections.quorum.etcd.tests.integration.test_modules_client import Answer
+from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import Answer
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 
 Clusters = t.Callable[..., Cluster]

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.tests.integration import test_modules_client as modules
+from ansible_collections.quorum.etcd.tests.integration import test_cluster_modules as modules
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release

@@ -20,7 +20,9 @@ with contextlib.suppress(ImportError):  # see the same import in certificates.py
     from cryptography.hazmat.primitives import serialization
     from cryptography.hazmat.primitives.serialization import pkcs7
 
-_DER = re.compile(rb"\x30[\x80-\x84]")
+# A DER sequence starts with 0x30 and its length. Below 128 bytes, the length is a single byte that could also be text.
+# Only private keys are that short, and they continue with their version, an integer of one byte.
+_DER = re.compile(rb"\x30(?:[\x80-\x84]|[\x00-\x7f]\x02\x01)")
 _PKCS7 = re.compile(r"-----BEGIN (PKCS7|PKCS #7 SIGNED DATA|CMS)-----([^-]+)-----END \1-----")
 
 

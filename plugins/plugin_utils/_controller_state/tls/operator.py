@@ -21,14 +21,15 @@ from .directory import CLIENTS, Directory
 
 ENVIRONMENT = "etcdctl.env"
 _NAME = "operator"
+_IGNORED_IN_GIT = (f"{_NAME}.*", ENVIRONMENT, ".new*")
 
 
 def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
     """Write a client certificate and ``etcdctl.env`` next to the CAs, and return whether ``etcdctl.env`` is new.
 
     The certificate is skipped silently if this run cannot sign. The key is not encrypted, because etcdctl must read it,
-    so a ``.gitignore`` is written that keeps it out of the repository. Each clone of the repository gets its own
-    certificate in the first run that can sign.
+    so ``.gitignore`` keeps it out of the repository. Each clone of the repository gets its own certificate in the first
+    run that can sign.
 
     ``ca.crt`` is rewritten as plain PEM if etcdctl cannot read it.
 
@@ -44,7 +45,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
         if reason or not certificates.is_pair(present, key):
             private, public = certificates.make_key()
             signed = certificates.sign(directory.authority(CLIENTS, now), public, [_NAME], now, server=False)
-            directory.write(".gitignore", f"{_NAME}.*\n{ENVIRONMENT}\n.new*\n")
+            _ignore_operator_files_in_git(directory)
             directory.write(f"{_NAME}.key", private)
             directory.write(f"{_NAME}.crt", signed)
     directory.rewrite_as_pem(f"{CLIENTS}.crt")
@@ -61,6 +62,14 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     }
     directory.write(ENVIRONMENT, "".join(f"export {name}={shlex.quote(text)}\n" for name, text in environment.items()))
     return first
+
+
+def _ignore_operator_files_in_git(directory: Directory) -> None:
+    """Add the missing patterns to the directory's ``.gitignore``, whose other lines may protect the CA keys."""
+    lines = (directory.read(".gitignore") or "").splitlines()
+    missing = [pattern for pattern in _IGNORED_IN_GIT if pattern not in lines]
+    if missing:
+        directory.write(".gitignore", "".join(f"{line}\n" for line in (*lines, *missing)))
 
 
 def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:

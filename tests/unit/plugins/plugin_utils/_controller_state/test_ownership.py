@@ -18,15 +18,19 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import ownership
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     OWNER_FILE,
+    assign_directory,
     claim,
     claim_snapshot_directory,
     directory_of_copy,
     directory_of_play,
     find_cluster_directory,
+    read_owner,
     read_recorded_ids,
     record_ids,
+    render_owner,
     snapshot_copy_directory,
     with_recorded_ids,
 )
@@ -258,7 +262,7 @@ def test_of_two_runs_at_once_one_gets_the_name(controller: Controller) -> None:
         find_cluster_directory(f"{controller.top}/.etcd/pki/etcd", cluster)[0] for cluster in (PRODUCTION, STAGING)
     ]
     claim(paths[0], PRODUCTION)
-    with pytest.raises(Refused, match="now belongs to another cluster: etcd1, etcd2"):
+    with pytest.raises(Refused, match=f"{paths[1]} .*prod.yml"):
         claim(paths[1], STAGING)
     tried(
         "plugin_utils/_controller_state/ownership.py",
@@ -429,3 +433,151 @@ def test_ids_are_recorded_for_hosts_that_have_missed_them(tmp_path: Path) -> Non
     for ids in (("a2", "a1"), ("a3", "a2"), ("b1",)):
         record_ids(path, NamedCluster(ids, ("10.0.1.1:2380",), ("ams1",), "etcd"))
     assert read_recorded_ids(lost, path) == ("a3", "a2", "a1")
+
+
+@pytest.fixture
+def pki(controller: Controller) -> str:
+    return f"{controller.top}/.etcd/pki/etcd"
+
+
+@pytest.fixture
+def backups(controller: Controller) -> str:
+    return f"{controller.top}/.etcd/backups/etcd"
+
+
+@pytest.mark.parametrize(
+    ("cluster", "restored", "is_used"),
+    [
+        pytest.param(formed(STAGING, "c2"), Identity(("c2",)), True, id="the hosts have data"),
+        pytest.param(STAGING, Identity(("c2",), STAGING.addresses), True, id="a snapshot of a later version"),
+        pytest.param(STAGING, Identity(members=("kv1",)), True, id="a snapshot of another tool"),
+        pytest.param(STAGING, Identity(("c2",)), False, id="the directory has no generated CA"),
+    ],
+)
+def test_other_restores_do_not_share_the_ca_of_the_first_cluster(
+    pki: str, cluster: NamedCluster, restored: Identity, is_used: bool
+) -> None:
+    claim(pki, formed(PRODUCTION, "c1"))
+    assert find_cluster_directory(pki, cluster, restored=restored, is_used=lambda _path: is_used) == (f"{pki}-2", "")
+
+
+def test_the_record_in_an_unfinished_copy_is_ignored(pki: str) -> None:
+    claim(pki, formed(PRODUCTION, "c1"))
+    unfinished = Path(pki).with_name(".etcd-2.new")
+    unfinished.mkdir()
+    (unfinished / OWNER_FILE).write_text(render_owner(formed(STAGING, "c2")))
+    assert find_cluster_directory(pki, formed(STAGING, "c2")) == (f"{pki}-2", "")
+
+
+def test_a_copy_only_gets_the_default_directory_if_it_is_unused(pki: str) -> None:
+    assert directory_of_copy(pki, STAGING, lambda _path: False) == pki
+    assert directory_of_copy(pki, STAGING, lambda _path: True) == f"{pki}-2"
+
+
+@pytest.mark.parametrize(
+    "copy",
+    [ELSEWHERE, dataclasses.replace(PRODUCTION, inventories=("staging.yml",))],
+    ids=["the same inventory file", "the same addresses in another network"],
+)
+def test_a_copy_never_gets_the_directory_of_its_original(controller: Controller, pki: str, copy: NamedCluster) -> None:
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.use("10.0.0.1")
+    assert directory_of_copy(pki, copy, lambda _path: False) == f"{pki}-2"
+
+
+def test_a_play_only_chooses_among_recorded_clusters_of_the_same_name(pki: str) -> None:
+    hostvars = {"etcd1": {"ansible_host": "10.0.1.1"}}
+    claim(str(Path(pki).with_name("main")), dataclasses.replace(STAGING, cluster="main"))
+    assert directory_of_play(pki, hostvars) == pki
+    claim(f"{pki}-2", STAGING)
+    assert directory_of_play(pki, hostvars) == f"{pki}-2"
+
+
+def test_snapshot_copies_only_follow_the_ca_directory_between_default_directories(pki: str, backups: str) -> None:
+    assert snapshot_copy_directory(backups, STAGING, f"{pki}-2") == f"{backups}-2"
+    assert snapshot_copy_directory(backups, STAGING, "/srv/company-ca") == backups
+    assert snapshot_copy_directory("/srv/copies", STAGING, f"{pki}-2") == "/srv/copies"
+
+
+def test_an_uncertain_owner_only_prevents_writing_snapshot_copies(pki: str, backups: str) -> None:
+    claim(backups, formed(PRODUCTION, "c1"))
+    assert snapshot_copy_directory(backups, ELSEWHERE, pki, reads=True) == backups
+    with pytest.raises(InvalidInput):
+        snapshot_copy_directory(backups, ELSEWHERE, pki)
+
+
+def test_a_cluster_reads_the_shared_snapshot_directory_until_it_has_its_own(pki: str, backups: str) -> None:
+    assert snapshot_copy_directory(backups, STAGING, f"{pki}-2", reads=True) == backups
+    claim(backups, formed(PRODUCTION, "c1"))
+    assert snapshot_copy_directory(backups, formed(STAGING, "c2"), f"{pki}-2", reads=True) == backups
+
+
+def test_no_snapshots_are_moved_into_a_chosen_directory(tmp_path: Path) -> None:
+    neighbor, chosen = tmp_path / "etcd", tmp_path / "chosen"
+    for directory in (neighbor, chosen):
+        directory.mkdir()
+    (neighbor / "a.db").write_bytes(b"1234")
+    fields = {"cluster": "etcd", "member": "etcd1", "version": "3.6.16", "revision": 5, "time": 1.0, "size": 4}
+    (neighbor / "a.db.json").write_text(json.dumps({**fields, "path": "", "cluster_id": "c1"}))
+    claim_snapshot_directory(str(chosen), formed(PRODUCTION, "c1"))
+    assert not list(chosen.iterdir())
+
+
+def test_a_cluster_does_not_get_the_recorded_ids_of_another_cluster(backups: str) -> None:
+    assert read_recorded_ids(formed(STAGING, "c2"), backups) == ()
+    claim(backups, formed(PRODUCTION, "c1"))
+    assert read_recorded_ids(formed(STAGING, "c2"), backups) == ()
+
+
+def test_a_record_in_a_chosen_directory_is_never_changed(tmp_path: Path) -> None:
+    (tmp_path / OWNER_FILE).write_text(render_owner(formed(PRODUCTION, "c1")))
+    record_ids(str(tmp_path), formed(PRODUCTION, "c2", "c1"))
+    assert read_owner(str(tmp_path)) == formed(PRODUCTION, "c1")
+
+
+@pytest.mark.parametrize("record", [claim, record_ids])
+def test_a_current_record_needs_no_lock(
+    pki: str, monkeypatch: pytest.MonkeyPatch, record: t.Callable[[str, NamedCluster], None]
+) -> None:
+    claim(pki, formed(PRODUCTION, "c1"))
+    monkeypatch.setattr(ownership, "locked_directory", lambda _path: pytest.fail("the run waits for other runs"))
+    record(pki, formed(PRODUCTION, "c1"))
+    assert read_owner(pki) == formed(PRODUCTION, "c1")
+
+
+@pytest.mark.parametrize(
+    ("concurrent_record", "ids"),
+    [(render_owner(formed(PRODUCTION, "c2", "c1")), ("c3", "c1", "c2")), ("", ("c3", "c1"))],
+    ids=["another run adds an ID", "the record is emptied"],
+)
+def test_no_id_is_lost_if_the_record_changes_while_a_run_waits_for_the_lock(
+    backups: str, monkeypatch: pytest.MonkeyPatch, concurrent_record: str, ids: tuple[str, ...]
+) -> None:
+    def change_and_lock(path: str) -> t.ContextManager[None]:
+        Path(path, OWNER_FILE).write_text(concurrent_record)
+        return contextlib.nullcontext()
+
+    claim(backups, formed(PRODUCTION, "c1"))
+    monkeypatch.setattr(ownership, "locked_directory", change_and_lock)
+    record_ids(backups, formed(PRODUCTION, "c3", "c1"))
+    assert read_recorded_ids(formed(PRODUCTION, "c1"), backups) == ids
+
+
+def test_a_run_with_absent_hosts_claims_a_directory_without_a_record(pki: str) -> None:
+    claim(pki, PRODUCTION, complete=False)
+    assert read_owner(pki) == PRODUCTION
+
+
+def test_assigning_a_directory_removes_only_the_clusters_own_previous_record(pki: str) -> None:
+    cluster = formed(PRODUCTION, "c1")
+    predecessor = formed(ELSEWHERE, "c0")
+    claim(pki, cluster)
+    claim(f"{pki}-2", predecessor)
+    assign_directory(f"{pki}-3", cluster)
+    assert [read_owner(path) for path in (pki, f"{pki}-2", f"{pki}-3")] == [None, predecessor, cluster]
+
+
+def test_assigning_a_clusters_own_directory_keeps_its_previous_ids(pki: str) -> None:
+    claim(pki, formed(PRODUCTION, "c2", "c1"))
+    assign_directory(pki, formed(PRODUCTION, "c2"))
+    assert read_owner(pki) == formed(PRODUCTION, "c2", "c1")

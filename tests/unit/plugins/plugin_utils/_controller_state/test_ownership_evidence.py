@@ -9,16 +9,21 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import (
+    Choice,
     Directory,
     Evidence,
     NamedCluster,
+    choose_directory,
     compare_with_owner,
 )
 
 OWNER = NamedCluster(("a1",), ("10.0.0.1:2380",), ("etcd1",), "etcd", ("prod.yml",))
 ELSEWHERE = ("10.0.1.1:2380",)
 STAGING = ("staging.yml",)
+NEW_MACHINES = dataclasses.replace(OWNER, ids=(), addresses=ELSEWHERE)
+PATH = "/site/.etcd/pki/etcd"
 
 
 @pytest.mark.parametrize(
@@ -39,5 +44,54 @@ STAGING = ("staging.yml",)
 def test_the_strongest_evidence_decides(
     differences: dict[str, t.Any], is_original: bool | None, expected: Evidence
 ) -> None:
-    directory = Directory("/site/.etcd/pki/etcd", OWNER, owner_inventory_exists=True, is_original=is_original)
+    directory = Directory(PATH, OWNER, owner_inventory_exists=True, is_original=is_original)
     assert compare_with_owner(dataclasses.replace(OWNER, **differences), directory) is expected
+
+
+def choose(cluster: NamedCluster, *directories: Directory, restored: Identity | None = None) -> Choice | None:
+    return choose_directory(
+        cluster, directories, accepts=lambda _path: False, is_used=lambda _path: True, restored=restored, signs=False
+    )
+
+
+def test_a_running_cluster_owns_a_directory_that_was_recorded_before_its_first_start() -> None:
+    directory = Directory(PATH, dataclasses.replace(OWNER, ids=()), owner_inventory_exists=True)
+    assert compare_with_owner(dataclasses.replace(OWNER, inventories=STAGING), directory) is Evidence.SAME_ADDRESS
+
+
+def test_new_machines_in_a_new_inventory_file_are_inconclusive() -> None:
+    cluster = dataclasses.replace(NEW_MACHINES, inventories=STAGING)
+    assert compare_with_owner(cluster, Directory(PATH, OWNER, is_original=True)) is Evidence.INCONCLUSIVE
+
+
+def test_a_cluster_keeps_its_directory_when_it_restores_another_clusters_snapshot() -> None:
+    directory = Directory(PATH, OWNER)
+    choice = choose(dataclasses.replace(OWNER, ids=()), directory, restored=Identity(("b2",), ELSEWHERE))
+    assert choice == (directory, Evidence.SAME_ADDRESS)
+
+
+def test_a_snapshot_of_unknown_origin_gives_no_claim_to_another_inventorys_directory() -> None:
+    cluster = dataclasses.replace(NEW_MACHINES, inventories=STAGING)
+    assert choose(cluster, Directory(PATH, OWNER, owner_inventory_exists=True), restored=Identity()) is None
+
+
+@pytest.mark.parametrize(
+    ("restored", "is_original", "expected"),
+    [
+        (OWNER, True, Evidence.MATCHING_SNAPSHOT),
+        (OWNER, False, Evidence.MATCHING_SNAPSHOT_IN_COPY),
+        (Identity(("b2",), ("10.0.2.1:2380",)), True, Evidence.NO_RECORD),
+        (None, False, Evidence.NO_RECORD),
+    ],
+)
+def test_a_directory_without_a_record_is_matched_with_the_restored_snapshot(
+    restored: Identity | None, is_original: bool, expected: Evidence
+) -> None:
+    directory = Directory(PATH, is_original=is_original, endpoint_hosts=frozenset({"10.0.0.1"}))
+    assert choose(NEW_MACHINES, directory, restored=restored) == (directory, expected)
+
+
+def test_a_directory_with_the_hosts_addresses_wins_over_one_with_only_the_inventory_file() -> None:
+    by_inventory = Directory(PATH, OWNER, is_original=True)
+    by_address = Directory(f"{PATH}-2", dataclasses.replace(NEW_MACHINES, ids=("b2",)), is_original=True)
+    assert choose(NEW_MACHINES, by_inventory, by_address) == (by_address, Evidence.SAME_ADDRESS)

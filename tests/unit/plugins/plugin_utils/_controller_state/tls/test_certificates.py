@@ -7,16 +7,29 @@
 from __future__ import annotations
 
 import datetime as dt
+import ssl
 import subprocess
+import types
 import typing as t
 from pathlib import Path
 
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ed448
+from cryptography.x509.oid import ExtensionOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern, is_error
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
+    DAY,
+    IS_CA,
+    PUBLIC_KEY,
+    build_certificate,
+    bundle,
+)
 
 NOW = dt.datetime.now(dt.timezone.utc)
 CA, IDENTIFIER = "basicConstraints=critical,CA:TRUE", "subjectKeyIdentifier=hash"
@@ -120,11 +133,11 @@ def test_files_that_are_no_usable_authority() -> None:
         return str(caught.value)
 
     assert certificates.load_ca(own, key, NOW, path="ca.crt").certificate == authority.certificate
-    assert "is not a CA certificate" in problem(leaf, key)
-    assert "belongs to another certificate" in problem(own, certificates.serialize_ca(other)[1])
-    assert "expired on" in problem(own, key, NOW + dt.timedelta(days=8000))
-    assert "there is no certificate" in problem("x", key)
-    assert "cannot be read" in problem(own, "x")
+    assert is_error(problem(leaf, key), "authority/none")
+    assert is_error(problem(own, certificates.serialize_ca(other)[1]), "authority/other-key")
+    assert is_error(problem(own, key, NOW + dt.timedelta(days=8000)), "authority/expired")
+    assert is_error(problem("x", key), "authority/no-certificate")
+    assert is_error(problem(own, "x"), "authority/unreadable-key")
 
 
 @pytest.mark.parametrize("name", ["Кластер конфигурации СПб " * 2, "etcd " * 20, "ü" * 47 + "€"])
@@ -137,20 +150,20 @@ def test_a_common_name_of_any_cluster_is_short_enough(name: str) -> None:
 @pytest.mark.parametrize(
     ("extensions", "key", "reason"),
     [
-        ("keyUsage=digitalSignature", "P-256", "key usage does not include"),
-        ("extendedKeyUsage=serverAuth", "P-256", "both servers and clients"),
-        ("nameConstraints=critical,permitted;dirName:name", "P-256", "its extension nameConstraints"),
-        ("nameConstraints=critical,permitted;RID:1.2.3", "P-256", "its extension nameConstraints"),
-        ("nameConstraints=permitted;URI:192.0.2.1", "P-256", "in place of a URI's domain"),
-        ("subjectAltName=critical,dirName:name", "P-256", "its extension subjectAltName"),
-        ("issuerAltName=critical,DNS:ca.example.com", "P-256", "its extension issuerAltName"),
-        ("1.2.3.4.5=critical,ASN1:NULL", "P-256", r"its extension 1\.2\.3\.4\.5"),
-        ("subjectKeyIdentifier=critical,hash", "P-256", "subjectKeyIdentifier is marked as critical"),
-        ("authorityInfoAccess=critical,OCSP;URI:http://ca.example.com/", "P-256", "authorityInfoAccess is marked"),
-        ("", "secp256k1", "only supports RSA keys"),
-        ("", "ed448", "only supports RSA keys"),
-        ("", "RSA-PSS", "only for RSA-PSS"),
-        ("", "1024", "its RSA key has 1,024 bits"),
+        ("keyUsage=digitalSignature", "P-256", "its key usage"),
+        ("extendedKeyUsage=serverAuth", "P-256", "extended key usage"),
+        ("nameConstraints=critical,permitted;dirName:name", "P-256", "nameConstraints"),
+        ("nameConstraints=critical,permitted;RID:1.2.3", "P-256", "nameConstraints"),
+        ("nameConstraints=permitted;URI:192.0.2.1", "P-256", "URI"),
+        ("subjectAltName=critical,dirName:name", "P-256", "subjectAltName"),
+        ("issuerAltName=critical,DNS:ca.example.com", "P-256", "issuerAltName"),
+        ("1.2.3.4.5=critical,ASN1:NULL", "P-256", r"1\.2\.3\.4\.5"),
+        ("subjectKeyIdentifier=critical,hash", "P-256", "subjectKeyIdentifier"),
+        ("authorityInfoAccess=critical,OCSP;URI:http://ca.example.com/", "P-256", "authorityInfoAccess"),
+        ("", "secp256k1", "NIST"),
+        ("", "ed448", "Ed25519"),
+        ("", "RSA-PSS", "RSA-PSS"),
+        ("", "1024", "1,024.*2,048"),
     ],
 )
 def test_an_authority_whose_certificates_members_reject_is_refused(
@@ -163,9 +176,7 @@ def test_an_authority_whose_certificates_members_reject_is_refused(
 
 
 @pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
-@pytest.mark.parametrize(
-    ("options", "reason"), [({"serial": -5}, "its serial number is negative"), ({"name": "/"}, "it has no name")]
-)
+@pytest.mark.parametrize(("options", "reason"), [({"serial": -5}, "serial number"), ({"name": "/"}, "name")])
 def test_an_authority_that_only_cryptography_accepts_is_refused(
     tmp_path: Path, options: dict[str, t.Any], reason: str
 ) -> None:
@@ -210,7 +221,7 @@ def test_an_authority_signs_only_for_names_that_it_may(tmp_path: Path, constrain
     authority = certificates.load_ca(*texts, now, path="ca.crt")
     more = ["*.apps.example.com"] if "apps" in constraints else []
     if rejected:
-        with pytest.raises(InvalidInput, match=f"may not sign certificates for {rejected} "):
+        with pytest.raises(InvalidInput, match=rf" {rejected} \(name constraints\)"):
             certificates.sign(authority, public_key(), [*NAMES, "localhost", *more], now)
     else:
         signed = certificates.sign(authority, public_key(), [*NAMES, "localhost", *more], now)
@@ -263,3 +274,118 @@ def test_a_renewed_ca_keeps_its_limits(tmp_path: Path) -> None:
     renewed = certificates.renew_ca(authority, NOW).certificate
     for kind in (x509.NameConstraints, x509.ExtendedKeyUsage):
         assert renewed.extensions.get_extension_for_class(kind) == former.extensions.get_extension_for_class(kind)
+
+
+@pytest.mark.parametrize(
+    ("own_limit", "issuer_limit", "may_cross_sign"), [(None, None, True), (0, None, False), (1, 1, False), (1, 2, True)]
+)
+def test_a_ca_only_cross_signs_within_the_path_lengths_of_its_chain(
+    own_limit: int | None, issuer_limit: int | None, may_cross_sign: bool
+) -> None:
+    root = build_certificate(x509.BasicConstraints(ca=True, path_length=issuer_limit), name="root")
+    issuing = build_certificate(x509.BasicConstraints(ca=True, path_length=own_limit), issuer=root)
+    assert certificates.can_cross_sign([issuing.certificate, root.certificate]) == may_cross_sign
+
+
+def test_a_chain_ends_although_two_cas_have_signed_each_other() -> None:
+    first, second, issuing = (certificates.generate_ca(name, NOW) for name in ("first", "second", "issuing"))
+    pairs = ((first, issuing), (second, first), (first, second))
+    chain = tuple(certificates.cross_sign(issuer, subject, NOW) for issuer, subject in pairs)
+    assert certificates.intermediates(chain) == chain
+
+
+@pytest.mark.parametrize(
+    ("extensions", "days", "code"),
+    [
+        ([], 0, "authority/none"),
+        ([x509.UnrecognizedExtension(ExtensionOID.BASIC_CONSTRAINTS, b"damaged")], 0, "authority/no-certificate"),
+        ([IS_CA], -1, "authority/early"),
+        ([IS_CA], 1000, "authority/expired"),
+    ],
+)
+def test_a_ca_needs_basic_constraints_and_a_current_validity_period(
+    extensions: list[x509.ExtensionType], days: int, code: str
+) -> None:
+    with pytest.raises(InvalidInput, match=error_pattern(code)):
+        certificates.check_ca(build_certificate(*extensions).certificate, builders.NOW + days * DAY, path="ca.crt")
+
+
+def test_a_validity_period_includes_its_start_and_excludes_its_end() -> None:
+    authority = build_certificate(IS_CA)
+    assert certificates.load_ca(*certificates.serialize_ca(authority), builders.NOW, path="ca.crt")
+    is_broken = [certificates.is_broken(bundle(authority), builders.NOW + days * DAY) for days in (-1, 0, 999, 1000)]
+    assert is_broken == [True, False, False, True]
+
+
+def test_missing_and_damaged_files_have_no_certificates() -> None:
+    der = ssl.PEM_cert_to_DER_cert(bundle(builders.CLIENT_CA))
+    with_unknown_version = ssl.DER_cert_to_PEM_cert(der.replace(b"\xa0\x03\x02\x01\x02", b"\xa0\x03\x02\x01\x07", 1))
+    for text in (None, "damaged", with_unknown_version):
+        assert certificates.readable_certificates(text) == ()
+        assert certificates.is_broken(text, NOW)
+        assert not certificates.is_pair(text, certificates.key_text(builders.CLIENT_CA.key))
+
+
+def test_a_certificate_is_renewed_after_half_of_its_lifetime_unless_that_is_postponed() -> None:
+    authority = build_certificate(IS_CA)
+    signed = certificates.sign(authority, PUBLIC_KEY, NAMES, builders.NOW)
+
+    def is_replaced(days: int, *, renews: bool = True) -> bool:
+        now = builders.NOW + days * DAY
+        return bool(certificates.replacement_reason(signed, NAMES, authority.certificate, now, renews=renews))
+
+    assert (is_replaced(500), is_replaced(501), is_replaced(501, renews=False)) == (False, True, False)
+
+
+def test_a_certificate_needs_the_signature_and_the_key_identifier_of_the_ca() -> None:
+    authority = build_certificate(IS_CA, x509.SubjectKeyIdentifier(b"one"))
+    with_other_key = certificates.SigningCA(authority.certificate, builders.FOREIGN_CA.key)
+    with_other_identifier = build_certificate(IS_CA, x509.SubjectKeyIdentifier(b"two"), key=authority.key)
+    for signer, is_kept in ((authority, True), (with_other_key, False), (with_other_identifier, False)):
+        signed = certificates.sign(signer, PUBLIC_KEY, NAMES, builders.NOW)
+        assert (certificates.replacement_reason(signed, NAMES, authority.certificate, builders.NOW) == "") == is_kept
+
+
+@pytest.mark.parametrize("extensions", [[], [x509.AuthorityKeyIdentifier(None, [x509.DNSName("ca")], 1)]])
+def test_the_issuer_is_found_by_name_without_a_key_identifier(extensions: list[x509.ExtensionType]) -> None:
+    authority = build_certificate(IS_CA)
+    leaf = build_certificate(*extensions, name="etcd1", issuer=authority).certificate
+    assert certificates.is_named_as_issuer(authority.certificate, leaf)
+    assert not certificates.is_named_as_issuer(builders.FOREIGN_CA.certificate, leaf)
+
+
+def test_a_ca_with_the_same_name_and_another_key_is_another_ca() -> None:
+    assert not certificates.has_same_subject_and_key(build_certificate().certificate, build_certificate().certificate)
+
+
+def test_a_certificate_without_an_extended_key_usage_is_valid_for_servers() -> None:
+    assert certificates.is_for_servers(build_certificate().certificate)
+
+
+def test_certificates_are_described_by_subject_names_issuer_and_expiry() -> None:
+    authority = build_certificate(IS_CA)
+    text = certificates.sign(authority, PUBLIC_KEY, ["etcd1", "10.0.0.1"], builders.NOW) + bundle(authority)
+    assert certificates.describe_certificates(text).splitlines() == [
+        "no subject, 10.0.0.1, etcd1, signed by CN=company, until 2032-09-27",
+        "CN=company, signed by CN=company, until 2032-09-27",
+    ]
+
+
+def test_old_versions_of_cryptography_give_validity_periods_in_utc() -> None:
+    naive = builders.NOW.replace(tzinfo=None)
+    certificate: t.Any = types.SimpleNamespace(not_valid_before=naive, not_valid_after=naive + DAY)
+    assert certificates.not_before(certificate) == builders.NOW
+    assert certificates.not_after(certificate) == builders.NOW + DAY
+
+
+def test_old_versions_of_cryptography_reject_other_issuers(monkeypatch: pytest.MonkeyPatch) -> None:
+    authority = build_certificate(IS_CA)
+    leaf = build_certificate(name="etcd1", issuer=authority).certificate
+    attributes = ("issuer", "signature", "signature_hash_algorithm", "tbs_certificate_bytes")
+    old_leaf = types.SimpleNamespace(**{name: getattr(leaf, name) for name in attributes})
+    monkeypatch.setattr(certificates, "read_certificates", lambda _text: (old_leaf,))
+    with_other_name = build_certificate(IS_CA, name="other", key=authority.key)
+    with_unsupported_key = build_certificate(IS_CA, key=ed448.Ed448PrivateKey.generate(), issuer=authority)
+    assert certificates.has_issued(authority.certificate, "")
+    for other in (with_other_name, with_unsupported_key, build_certificate(IS_CA)):
+        assert not certificates.has_issued(other.certificate, "")

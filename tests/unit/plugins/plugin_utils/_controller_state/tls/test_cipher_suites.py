@@ -62,3 +62,16 @@ def test_the_users_rsa_certificate_needs_an_rsa_suite() -> None:
 
     assert [RSA in error.remedy for error in errors_with(ECDSA)] == [True]
     assert not errors_with(RSA)
+
+
+@pytest.mark.parametrize(("running_certificate", "is_error"), [("/pki/server.crt", False), ("/pki/old.crt", True)])
+def test_a_running_servers_list_is_an_error_once_its_certificate_changes(
+    running_certificate: str, is_error: bool
+) -> None:
+    host = test_own.observed(test_own.signed(), running=True)
+    assert host.process is not None
+    environment = dict(host.running, ETCD_CERT_FILE=running_certificate, ETCD_CIPHER_SUITES=RSA)
+    host = dataclasses.replace(host, process=dataclasses.replace(host.process, environment=environment))
+    spec = dataclasses.replace(test_own.SPEC, settings={**test_own.SETTINGS, "cipher-suites": RSA})
+    errors, notes = check_user_certificates([spec], {spec.host: host}, test_own.NOW)
+    assert (len(errors), len(notes)) == ((1, 0) if is_error else (0, 1))

@@ -7,6 +7,8 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import datetime as dt
+import errno
+import fcntl
 import os
 import ssl
 import stat
@@ -15,13 +17,16 @@ import threading
 import traceback
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.template import Templar
+from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.lock_file import LOCK_FILE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import is_pair, make_key
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
@@ -38,12 +43,24 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
+    CLIENT_CA,
+    FOREIGN_CA,
+    OLD_CLIENT_CA,
+    OLD_PEER_CA,
+    PUBLIC_KEY,
+    bundle,
+    ca_texts,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
     verify,
 )
 
 NOW = dt.datetime.now(dt.timezone.utc)
 CREATE = Update("etcd")
+VAULT = VaultLib([("default", VaultSecret(b"secret"))])
 
 
 def created(path: Path, vault: VaultLib | None = None) -> Directory:
@@ -237,7 +254,7 @@ def test_keys_are_encrypted_with_the_vault_password_of_the_run(tmp_path: Path) -
     directory.authority("ca", NOW)
     without = Directory(directory.path)
     assert digests(without) == digests(directory), "a run that signs nothing needs no password"
-    with pytest.raises(InvalidInput, match="cannot be decrypted"):
+    with pytest.raises(InvalidInput, match=error_pattern("etcd_tls_dir/encrypted")):
         without.authority("ca", NOW)
 
 
@@ -313,13 +330,13 @@ def test_authorities_from_variables_are_never_changed(tmp_path: Path, monkeypatc
     given = Directory("", texts={name: directory.read(name) or "" for name in names})
     assert digests(given) == digests(directory)
     given.authority("ca", NOW)
-    with pytest.raises(Refused, match="etcd_tls_authorities"):
+    with pytest.raises(Refused, match=error_pattern("etcd_tls_authorities")):
         given.apply(Update("etcd", replace=True), NOW)
 
 
 @pytest.mark.parametrize("value", ["hidden", ["hidden"], "{ca.key: hidden"])
 def test_authorities_that_are_not_a_dictionary_are_reported_without_their_content(value: object) -> None:
-    with pytest.raises(InvalidInput, match="etcd_tls_authorities is not a dictionary") as caught:
+    with pytest.raises(InvalidInput, match=r"^etcd_tls_authorities ") as caught:
         open_ca_directory(DataLoader(), Templar(DataLoader()), {"etcd_tls_authorities": value}, "pki")
     assert "hidden" not in "".join(traceback.format_exception(caught.type, caught.value, caught.tb))
 
@@ -333,7 +350,7 @@ def test_jobs_of_awx_create_authorities_only_where_they_are_kept(
     monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", "/tmp/awx")
     monkeypatch.setattr("os.path.ismount", {"/", str(job), str(exposed)}.__contains__)
     for lost in (job / "inventory/.etcd/pki/etcd", tmp_path / "not-exposed/pki"):
-        with pytest.raises(Refused, match="would be lost"):
+        with pytest.raises(Refused, match=error_pattern("etcd_tls_dir/lost")):
             Directory(str(lost)).apply(CREATE, NOW)
         assert not lost.exists()
     assert Directory(str(exposed / "pki/etcd")).apply(CREATE, NOW)
@@ -350,3 +367,200 @@ def test_more_clients_are_accepted(tmp_path: Path) -> None:
     (tmp_path / "pki/accepted/company.crt").write_text("x")
     with pytest.raises(InvalidInput, match=r"accepted/company\.crt"):
         directory.trusts()
+
+
+def test_cas_from_variables_are_neither_renewed_nor_encrypted(monkeypatch: pytest.MonkeyPatch) -> None:
+    given = Directory("", VAULT, ca_texts())
+    assert given.is_named
+    assert not given.encrypt_keys()
+    assert not given.needs_renewal(given.trusts() or {}, builders.NOW + dt.timedelta(days=15 * 365))
+    monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", "/tmp/awx")
+    monkeypatch.setattr("os.path.ismount", {"/", "/exposed"}.__contains__)
+    assert not Directory("/exposed/pki", texts=ca_texts()).is_kept
+
+
+@pytest.mark.parametrize("name", ["ca.crt", "ca.key"])
+def test_a_ca_cannot_sign_without_one_of_its_files(name: str) -> None:
+    with pytest.raises(InvalidInput, match=error_pattern("etcd_tls_dir/unsigned")) as caught:
+        Directory("", texts={**ca_texts(), name: None}).authority("ca", builders.NOW)
+    assert name in caught.value.message
+
+
+def test_a_cross_signature_only_counts_with_a_previous_ca_that_may_sign_cas() -> None:
+    limited = builders.build_certificate(x509.BasicConstraints(ca=True, path_length=0))
+    for previous, is_crossed in ((OLD_CLIENT_CA, True), (limited, False), (None, False)):
+        cross = certificates.cross_sign(previous or OLD_CLIENT_CA, CLIENT_CA, builders.NOW)
+        texts = {"ca-cross.crt": certificates.to_pem(cross), "previous-ca.crt": previous and bundle(previous)}
+        assert (Directory("", texts={**ca_texts(), **texts}).trusts() or {})["ca"].crossed == is_crossed
+
+
+def test_an_intermediate_ca_is_never_renewed(tmp_path: Path) -> None:
+    intermediate = builders.build_certificate(builders.IS_CA, issuer=FOREIGN_CA)
+    trusts = Directory("", texts=ca_texts(clients=intermediate)).trusts() or {}
+    assert not Directory(str(tmp_path)).needs_renewal(trusts, builders.NOW + dt.timedelta(days=900))
+
+
+def test_encrypting_needs_no_write_access_without_plaintext_keys(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Directory, "is_kept", False)
+    assert not Directory(str(tmp_path), VAULT).encrypt_keys()
+
+
+@pytest.mark.parametrize("is_encrypted", [False, True])
+def test_pem_files_and_encrypted_files_are_not_rewritten(tmp_path: Path, is_encrypted: bool) -> None:
+    content = f"# the company's CA\n{bundle(CLIENT_CA)}".encode()
+    content = VAULT.encrypt(content) if is_encrypted else content
+    (tmp_path / "ca.crt").write_bytes(content)
+    Directory(str(tmp_path), VAULT).rewrite_as_pem("ca.crt")
+    assert (tmp_path / "ca.crt").read_bytes() == content
+
+
+def test_a_missing_certificate_cannot_be_rewritten(tmp_path: Path) -> None:
+    with pytest.raises(InvalidInput, match=error_pattern("authority/no-certificate")):
+        Directory(str(tmp_path)).rewrite_as_pem("ca.crt")
+
+
+@pytest.mark.parametrize(
+    ("issuer", "has_peer_ca", "is_shared"),
+    [(CLIENT_CA, False, True), (FOREIGN_CA, False, False), (CLIENT_CA, True, False)],
+    ids=["issued by the client CA", "issued by another CA", "a peer CA exists"],
+)
+def test_the_client_ca_only_becomes_the_peer_ca_if_it_has_issued_the_peer_certificates(
+    issuer: certificates.SigningCA, has_peer_ca: bool, is_shared: bool
+) -> None:
+    texts = {name: text for name, text in ca_texts().items() if has_peer_ca or not name.startswith(PEERS)}
+    update = Update("etcd", former_peer=certificates.sign(issuer, PUBLIC_KEY, ["etcd1"], builders.NOW))
+    trusts = Directory("", texts=texts).preview(update, builders.NOW).trusts() or {}
+    assert (trusts[PEERS].authority == CLIENT_CA.certificate) == is_shared
+
+
+def test_adopting_creates_missing_cas(tmp_path: Path) -> None:
+    update = Update("etcd", adopt=True, trusted={PEERS: bundle(OLD_PEER_CA)})
+    trusts = Directory(str(tmp_path)).preview(update, NOW).trusts() or {}
+    assert trusts[PEERS].previous == (OLD_PEER_CA.certificate,)
+
+
+def test_previous_peer_cas_accumulate_until_they_are_dropped(tmp_path: Path) -> None:
+    directory = created(tmp_path)
+    updates = [Update("etcd", replaced_peers=bundle(authority)) for authority in (OLD_PEER_CA, FOREIGN_CA, OLD_PEER_CA)]
+    assert [directory.apply(update, NOW) for update in updates] == [True, True, False]
+    assert (directory.trusts() or {})[PEERS].previous == (OLD_PEER_CA.certificate, FOREIGN_CA.certificate)
+    assert [directory.apply(Update("etcd", forget=True), NOW) for _run in range(2)] == [True, False]
+
+
+def test_an_update_holds_the_lock_of_the_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def try_to_lock(path: str) -> None:
+        with open(os.path.join(path, LOCK_FILE)) as file, pytest.raises(BlockingIOError):
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+    monkeypatch.setattr(f"{Directory.__module__}.sync", try_to_lock)
+    assert Directory(str(tmp_path)).apply(CREATE, NOW)
+
+
+def test_keys_that_a_killed_run_was_preparing_are_removed(tmp_path: Path) -> None:
+    (tmp_path / ".new.4711").mkdir()
+    (tmp_path / ".new.4711/ca.key").write_text("incomplete")
+    Directory(str(tmp_path)).apply(CREATE, NOW)
+    assert not (tmp_path / ".new.4711").exists()
+
+
+def test_a_ca_is_read_again_if_another_run_rotates_it_meanwhile(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    another_run = created(tmp_path)
+    directory = Directory(another_run.path)
+
+    def read(name: str) -> str | None:
+        if name == "ca.key":
+            another_run.apply(Update("etcd", replace=True), NOW)
+        return another_run.read(name)
+
+    monkeypatch.setattr(directory, "read", read)
+    assert directory.authority("ca", NOW).certificate == another_run.authority("ca", NOW).certificate
+
+
+@pytest.mark.parametrize(
+    "read_certificate",
+    [
+        lambda directory: directory.authority("ca", builders.NOW).certificate,
+        lambda directory: directory.trusts()[PEERS].authority,
+    ],
+    ids=["a key of another CA", "a mix of old and new CAs"],
+)
+def test_a_half_finished_update_of_another_run_is_never_read(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, read_certificate: t.Callable[[Directory], x509.Certificate]
+) -> None:
+    directory = created(tmp_path)
+    scandir = os.scandir
+
+    def start_update(path: str) -> t.Any:
+        monkeypatch.setattr(os, "scandir", scandir)
+        Path(path, ".new").mkdir()
+        for name, text in ca_texts(FOREIGN_CA, FOREIGN_CA).items():
+            Path(path, "" if name == "ca.crt" else ".new", name).write_text(text)
+        return scandir(path)
+
+    monkeypatch.setattr(os, "scandir", start_update)
+    assert read_certificate(directory) == FOREIGN_CA.certificate
+
+
+def test_a_copy_is_on_disk_before_it_gets_its_name(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    directory, copy = created(tmp_path), tmp_path / "copy"
+    existed_at_sync: list[bool] = []
+    monkeypatch.setattr(os, "sync", lambda: existed_at_sync.append(copy.exists()))
+    directory.copy_to(str(copy), "{}")
+    assert existed_at_sync == [False]
+    assert digests(Directory(str(copy))) == digests(directory)
+
+
+def test_errors_of_the_file_system_are_reported_with_the_path_and_the_cause(tmp_path: Path) -> None:
+    (tmp_path / "file").touch()
+    directory = Directory(str(tmp_path / "file/pki"))
+    with pytest.raises(InvalidInput) as unreadable:
+        directory.read("ca.crt")
+    with pytest.raises(Refused) as unwritable:
+        directory.apply(CREATE, NOW)
+    for error in (unreadable.value, unwritable.value):
+        assert directory.path in error.message
+        assert error.message.endswith((f": {os.strerror(errno.ENOTDIR)}.", f": {os.strerror(errno.EEXIST)}."))
+
+
+@pytest.mark.parametrize("function", ["open", "list_directory_strict"])
+def test_files_without_permission_do_not_count_as_missing(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, function: str
+) -> None:
+    directory = created(tmp_path)
+    monkeypatch.setattr(f"{Directory.__module__}.{function}", mock.Mock(side_effect=PermissionError), raising=False)
+    with pytest.raises(InvalidInput) as caught:
+        directory.trusts()
+    assert "chmod -R g+rwX" in caught.value.remedy
+
+
+def test_an_empty_file_in_accepted_is_refused(tmp_path: Path) -> None:
+    directory = created(tmp_path)
+    Path(directory.path, "accepted").mkdir()
+    Path(directory.path, "accepted/company.crt").touch()
+    with pytest.raises(InvalidInput, match=r"accepted/company\.crt"):
+        directory.trusts()
+
+
+def test_the_operator_files_keep_the_users_patterns_in_gitignore(tmp_path: Path) -> None:
+    directory = created(tmp_path)
+    gitignore = Path(directory.path, ".gitignore")
+    gitignore.write_text("etcdctl.env\n*.key")
+    write_operator_files(directory, ["https://a:2379"], NOW)
+    assert gitignore.read_text().splitlines() == ["etcdctl.env", "*.key", "operator.*", ".new*"]
+
+
+def test_the_operators_certificate_is_renewed_without_being_announced_again(tmp_path: Path) -> None:
+    directory = created(tmp_path)
+    assert write_operator_files(directory, ["https://a:2379"], NOW)
+    first = directory.read("operator.crt")
+    assert not write_operator_files(directory, ["https://a:2379"], NOW + dt.timedelta(days=2 * 365))
+    assert directory.read("operator.crt") != first
+
+
+def test_client_urls_keep_their_names_without_a_bootstrap_by_dns() -> None:
+    static = spec(address="etcd1.example.com", dns_hosts=("ns1",), dns_addresses=("192.0.2.1",))
+    assert list(controller_client_urls([static], [desired_member(static)])) == ["http://etcd1.example.com:2379"]

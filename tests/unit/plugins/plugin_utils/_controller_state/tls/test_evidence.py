@@ -34,6 +34,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Update,
     ca_file_digest,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.evidence import (
+    TrustedFile,
+    is_certified,
+    majority_cas,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import certificate_files_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
@@ -43,6 +48,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls 
     with_own_ca_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
     NOW,
     YEAR,
@@ -212,7 +219,7 @@ def test_an_altered_ca_file_is_repaired_first(tmp_path: Path, kind: str, appends
     genuine = cluster.files["etcd1"][name]
     cluster.files["etcd1"][name] = (genuine if appends else "") + FOREIGN_TEXT
     planned = cluster.plan().needed
-    assert planned.reasons == {"etcd1": f"repairs /etc/etcd/tls/{name}, whose content was changed"}
+    assert {host: name in reason for host, reason in planned.reasons.items()} == {"etcd1": True}
     assert planned.expired, "before any server restarts"
     assert cluster.run() == [set()]
     assert cluster.files["etcd1"][name] == genuine
@@ -269,10 +276,10 @@ def with_files(host: ObservedHost, **fields: t.Any) -> ObservedHost:
 
 def test_ownership_is_corrected_without_the_cas_key(cluster: Reporting) -> None:
     Path(cluster.directory.path, "ca.key").unlink()
-    cluster.change = lambda host: with_files(host, unsafe="server.crt belongs to the user etcd")
+    cluster.change = lambda host: with_files(host, unsafe="WRONG OWNER")
     planned = cluster.plan().needed
     assert planned.leaves == {"etcd1": ()}
-    assert planned.reasons == {"etcd1": "corrects the access: server.crt belongs to the user etcd"}
+    assert planned.reasons["etcd1"].endswith("WRONG OWNER")
     assert certificate_files_options(cluster.specs[0], cluster.observe()["etcd1"], {})["read_only"]
 
 
@@ -331,7 +338,7 @@ class Site(Reporting):
         try:
             return Directory(self.find()).read("ca.key") == other.directory.read("ca.key")
         except InvalidInput as error:
-            return "It is not certain" not in str(error)
+            return "-e etcd_tls_dir=" not in error.remedy
 
 
 @pytest.mark.parametrize("how", ["ID", "address", "files"])
@@ -370,7 +377,7 @@ def test_a_cluster_keeps_its_ca_in_another_inventory_or_at_another_address(tmp_p
     production.set(reached_at="10.9.0.1")
     assert production.find() == production.directory.path
     production.inventory = "renamed.yml"
-    with pytest.raises(InvalidInput, match="It is not certain"):
+    with pytest.raises(InvalidInput, match="-e etcd_tls_dir="):
         production.find()
     production.set(reached_at="etcd1")
     assert production.find() == production.directory.path, "its certificate has this name"
@@ -405,5 +412,18 @@ def test_keys_are_encrypted_with_the_chosen_vault_identity(tmp_path: Path, monke
         choose,
     )
     assert Directory(str(tmp_path), VaultLib([prod])).authority(CLIENTS, NOW).key
-    with pytest.raises(InvalidInput, match="cannot be decrypted"):
+    with pytest.raises(InvalidInput, match=error_pattern("etcd_tls_dir/encrypted")):
         Directory(str(tmp_path), VaultLib([dev])).authority(CLIENTS, NOW)
+
+
+@pytest.mark.parametrize(("agreeing", "others", "is_believed"), [(1, 0, False), (2, 2, False), (2, 1, True)])
+def test_an_unknown_ca_needs_a_majority_of_at_least_two_members(agreeing: int, others: int, is_believed: bool) -> None:
+    texts = [FOREIGN_TEXT] * agreeing + [builders.bundle(builders.PEER_CA)] * others
+    files = [TrustedFile(f"/etc/etcd/tls/ca-{ca_file_digest(text)}.crt", text) for text in texts]
+    assert (FOREIGN.certificate in majority_cas(files)) == is_believed
+
+
+@pytest.mark.parametrize(("address", "is_proof"), [("10.0.0.1", True), ("10.0.0.2", False), ("127.0.0.1", False)])
+def test_a_certificate_only_proves_membership_for_the_hosts_own_address(address: str, is_proof: bool) -> None:
+    spec = builders.tls_spec(address=address)
+    assert is_certified(spec, builders.running_member(), [builders.CLIENT_CA.certificate]) == is_proof

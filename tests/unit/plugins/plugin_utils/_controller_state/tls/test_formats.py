@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ed25519
 from cryptography.hazmat.primitives.serialization.pkcs7 import serialize_certificates
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
@@ -23,7 +24,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Directory,
     Update,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.formats import to_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern
 
 NOW = dt.datetime.now(dt.timezone.utc)
 COMPANY = certificates.generate_ca("Büro", NOW)
@@ -87,5 +90,24 @@ def test_what_is_no_certificate_is_refused_with_its_name(tmp_path: Path, name: s
     directory.apply(Update("etcd"), NOW)
     (tmp_path / "accepted").mkdir()
     (tmp_path / name).write_bytes(data)
-    with pytest.raises(InvalidInput, match=f"{tmp_path}/{name} cannot be used"):
+    with pytest.raises(InvalidInput, match=error_pattern("authority/no-certificate")) as caught:
         directory.trusts()
+    assert f"{tmp_path}/{name}" in caught.value.message
+
+
+@pytest.mark.parametrize(
+    ("key", "key_format"),
+    [
+        (COMPANY.key, serialization.PrivateFormat.TraditionalOpenSSL),
+        (ed25519.Ed25519PrivateKey.generate(), serialization.PrivateFormat.PKCS8),
+    ],
+    ids=["P-256 in SEC 1", "Ed25519"],
+)
+def test_a_der_key_of_less_than_128_bytes_is_converted(key: t.Any, key_format: serialization.PrivateFormat) -> None:
+    data = key.private_bytes(serialization.Encoding.DER, key_format, serialization.NoEncryption())
+    assert to_text(data) == certificates.key_text(key)
+
+
+def test_text_that_starts_like_der_stays_text() -> None:
+    text = f"0 s:CN = Büro\n{CERTIFICATE}"
+    assert to_text(text.encode()) == to_text(text.encode("utf-16-le")) == text

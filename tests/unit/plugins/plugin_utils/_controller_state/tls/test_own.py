@@ -23,14 +23,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedService,
     ObservedSystem,
+    ValidationError,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import (
     check_user_certificates,
     first_expiry,
+    matches_certificate_name,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 NOW = dt.datetime.now(dt.timezone.utc)
@@ -83,11 +86,11 @@ def observed(text: str, problem: str = "", *, running: bool = False) -> Observed
     [
         (signed(), "", ""),
         (signed("*.example.com"), "", ""),
-        (signed(), "does not fit its key /pki/server.key", "does not fit its key"),
-        (signed("b.example.com"), "", "is not valid for etcd1.example.com"),
-        (signed(server=False), "", "is not valid for both a server and a client"),
-        (signed(authority=OTHER), "", "was not issued by a CA in /pki/ca.crt"),
-        ("", "cannot be read: No such file or directory", "cannot be read"),
+        (signed(), "does not fit its key /pki/server.key", "/pki/server.key"),
+        (signed("b.example.com"), "", "etcd1.example.com"),
+        (signed(server=False), "", "extended key usage"),
+        (signed(authority=OTHER), "", "/pki/ca.crt"),
+        ("", "cannot be read: No such file or directory", "No such file"),
     ],
 )
 def test_refused_before_a_server_starts_with_it(text: str, problem: str, reason: str) -> None:
@@ -117,7 +120,8 @@ def test_authorities_that_etcd_cannot_read_are_refused_with_their_file() -> None
         host, certificates=(leaf, dataclasses.replace(authority, problem="is not in PEM format"))
     )
     ((error,), notes) = check_user_certificates([SPEC], {"etcd1": host}, NOW)
-    assert "trusted-ca-file: /pki/ca.crt is not in PEM format" in str(error)
+    assert error.subject == "etcd1: etcd_settings: trusted-ca-file"
+    assert mentions(error.problem, "/pki/ca.crt", "PEM")
     assert not notes
 
 
@@ -129,9 +133,7 @@ def test_the_user_of_the_new_unit_must_be_able_to_read_them(managed: bool, error
     files = ObservedFiles(environment={"ETCD_NAME": "etcd1"} if managed else None)
     host = dataclasses.replace(host, certificates=(blocked, host.certificates[1]), files=files)
     problems, _notes = check_user_certificates([dataclasses.replace(SPEC, user="etcd")], {"etcd1": host}, NOW)
-    assert ["the user etcd cannot read /pki/server.crt, because of /pki" in str(error) for error in problems] == [
-        True
-    ] * errors
+    assert [mentions(error.problem, "etcd", blocked.path, blocked.obstacle) for error in problems] == [True] * errors
 
 
 def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
@@ -152,20 +154,18 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
     )
     server = ObservedCertificate("/pki/server.crt", certificates.to_pem(leaf), ("cert-file",))
     host = dataclasses.replace(observed(""), certificates=(server,))
-    for settings, errors in (
-        ({}, 1),
-        ({"client-cert-file": "/pki/client.crt", "client-key-file": "/pki/client.key"}, 0),
-    ):
-        spec = dataclasses.replace(SPEC, settings={**SETTINGS, **settings})
-        assert len(check_user_certificates([spec], {"etcd1": host}, NOW)[0]) == errors
+    assert len(check(host)[0]) == 1
+    client_settings = {"client-cert-file": "/pki/client.crt", "client-key-file": "/pki/client.key"}
+    assert not check(host, settings={**SETTINGS, **client_settings})[0]
+    assert not check(host, connect_client_cert="/pki/client.crt")[0]
 
 
 @pytest.mark.parametrize(
     ("options", "reason"),
     [
         (["-sha256"], ""),
-        (["-sha1"], "was signed with SHA1, which etcd rejects"),
-        (["-sha256", "-set_serial", "-5"], "cannot be read by etcd: its serial number is negative"),
+        (["-sha1"], "SHA1"),
+        (["-sha256", "-set_serial", "-5"], "serial number"),
     ],
 )
 @pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
@@ -208,8 +208,50 @@ def test_files_to_replace() -> None:
 def test_a_new_member_may_have_a_server_certificate_of_a_separate_ca() -> None:
     host = {"etcd1": observed(signed(authority=OTHER))}
     (error,), _notes = check_user_certificates([SPEC], host, NOW)
-    assert "was not issued by a CA in /pki/ca.crt" in error.problem
+    assert mentions(error.problem, "/pki/server.crt", "/pki/ca.crt")
     assert check_user_certificates([dataclasses.replace(SPEC, connect_ca_path="/pki/server-ca.crt")], host, NOW) == (
         [],
         [],
     )
+
+
+def check(host: ObservedHost, **variables: t.Any) -> tuple[list[ValidationError], list[str]]:
+    return check_user_certificates([dataclasses.replace(SPEC, **variables)], {"etcd1": host}, NOW)
+
+
+def with_file(host: ObservedHost, setting: str, **changes: t.Any) -> ObservedHost:
+    files = [dataclasses.replace(file, **changes) if setting in file.settings else file for file in host.certificates]
+    return dataclasses.replace(host, certificates=tuple(files))
+
+
+def test_a_problem_with_a_certificate_in_use_is_only_a_note() -> None:
+    assert check(observed(signed(), "PROBLEM", running=True)) == ([], ["etcd1: /pki/server.crt PROBLEM"])
+
+
+def test_a_problem_with_a_ca_file_in_use_is_no_error() -> None:
+    assert check(with_file(observed(signed(), running=True), "trusted-ca-file", problem="PROBLEM")) == ([], [])
+
+
+def test_a_certificate_that_the_run_replaces_is_not_checked() -> None:
+    host = with_file(observed(signed(), "PROBLEM"), "cert-file", path="/pki/old.crt", obstacle="/pki")
+    assert check(host) == ([], [])
+
+
+@pytest.mark.parametrize("setting", ["cert-file", "trusted-ca-file"])
+def test_a_file_that_is_too_long_to_be_observed_is_no_error(setting: str) -> None:
+    assert check(with_file(observed(signed()), setting, text="")) == ([], [])
+
+
+def test_a_stopped_server_needs_access_to_new_files_only() -> None:
+    blocked = with_file(observed(signed()), "cert-file", obstacle="/pki")
+    assert [error.subject for error in check(blocked)[0]] == ["etcd1: etcd_settings: cert-file"]
+    configured = ObservedFiles(environment=desired_member(SPEC).environment)
+    assert check(dataclasses.replace(blocked, files=configured)) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("name", "matches"),
+    [("2001:DB8:0::1", True), ("10.0.0.1", False), ("Etcd1.Example.com", True), ("a.b.example.com", False)],
+)
+def test_addresses_match_exactly_and_wildcards_match_one_label(name: str, matches: bool) -> None:
+    assert matches_certificate_name(name, {"2001:db8::1", "*.0.0.1", "*.example.com"}) == matches

@@ -38,7 +38,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     serialize_ca,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import KINDS, PEERS, Directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.names import certificate_names
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import (
     Secured,
     certificate_files_options,
@@ -51,6 +50,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
     CA,
     IDENTIFIER,
@@ -293,7 +293,7 @@ def test_an_authority_of_today_is_not_valid_on_hosts_whose_clocks_are_behind(clu
     company.mkdir()
     authority_of_openssl(company, CA, IDENTIFIER)
     cluster.now, cluster.behind = dt.datetime.now(dt.timezone.utc), 600
-    with pytest.raises(PlanRefused, match="is 10 min behind"):
+    with pytest.raises(PlanRefused, match="10 min behind"):
         cluster.run()
     cluster.behind = 0
     assert cluster.run()
@@ -305,7 +305,7 @@ def test_an_authority_that_may_not_sign_for_members_is_refused_before_anything_c
     authority_of_openssl(company, CA, IDENTIFIER, "nameConstraints=critical,permitted;DNS:example.com")
     before = sorted(path.name for path in company.iterdir())
     cluster.now = dt.datetime.now(dt.timezone.utc)
-    with pytest.raises(InvalidInput, match="may not sign certificates for etcd1, localhost"):
+    with pytest.raises(InvalidInput, match=" etcd1, localhost "):
         cluster.run()
     assert sorted(path.name for path in company.iterdir()) == before
 
@@ -400,10 +400,7 @@ def test_certificates_that_are_lost_come_first(cluster: Cluster, text: str | Non
 def test_another_name(cluster: Cluster) -> None:
     cluster.run()
     cluster.set(tls_names=("etcd.example.com",))
-    assert (
-        cluster.plan().needed.reasons["etcd1"]
-        == "server.crt is not valid for etcd.example.com; adds the names etcd.example.com"
-    )
+    assert mentions(cluster.plan().needed.reasons["etcd1"], "server.crt", "etcd.example.com;", "etcd.example.com")
     assert cluster.run() == [set()]
 
 
@@ -435,16 +432,6 @@ def test_a_new_authority(cluster: Cluster) -> None:
     Path(cluster.directory.path, "previous-ca.crt").unlink()
     assert cluster.run() == [{"ETCD_TRUSTED_CA_FILE"}]
     assert not cluster.plan(new_authority=True).notes
-
-
-@pytest.mark.parametrize("proxy", [True, False])
-def test_a_proxy_keeps_the_files_with_which_it_would_start_again(cluster: Cluster, proxy: bool) -> None:
-    cluster.run()
-    former = [name for name in cluster.files["etcd3"] if "ca-" in name]
-    spec = cluster.plan(new_authority=True).specs[2]
-    observed = dataclasses.replace(cluster.observe()["etcd3"], process=None, files=ObservedFiles(proxy=proxy))
-    removed = certificate_files_options(spec, observed, desired_member(spec).environment).get("absent", [])
-    assert removed == ([] if proxy else former)
 
 
 def test_a_new_authority_waits_for_an_absent_member(cluster: Cluster) -> None:
@@ -571,20 +558,6 @@ def test_certificates_to_renew_wait_for_a_new_authority_that_members_accept(clus
     assert cluster.run() == []
 
 
-def test_a_directory_of_another_authority_replaces_none(cluster: Cluster, tmp_path: Path) -> None:
-    """Members would reject each other with its certificates."""
-    cluster.run()
-    directory = cluster.directory
-    Cluster(tmp_path / "other").run()
-    cluster.directory = Directory(str(tmp_path / "other"))
-    for new_authority in (False, True):
-        with pytest.raises(PlanRefused) as caught:
-            cluster.plan(new_authority=new_authority)
-        assert {refusal.code for refusal in caught.value.refusals} == {"authority-missing"}
-    cluster.directory = directory
-    assert cluster.run() == []
-
-
 @pytest.mark.long
 def test_clusters_with_a_common_directory_change_one_after_the_other(cluster: Cluster, tmp_path: Path) -> None:
     """The first one removes the peers' previous authority from there, which members of the other still have."""
@@ -625,24 +598,6 @@ def test_names_are_in_the_certificate_or_refused(cluster: Cluster) -> None:
     wrong = ("https://etcd.example.com", "etcd.example.com:2379", "straße.example")
     errors = list(check_tls(dataclasses.replace(planned.specs[0], tls_names=wrong)))
     assert [name in str(error) for name, error in zip(wrong, errors)] == [True] * 3
-
-
-@pytest.mark.parametrize(
-    ("listens", "missing"), [("", []), ("0.0.0.0", ["10.9.0.1"]), ("::", ["10.9.0.1", "2001:db8::1"])]
-)
-def test_a_certificate_has_all_addresses_that_its_member_listens_on(
-    cluster: Cluster, listens: str, missing: list[str]
-) -> None:
-    """Also those that the host got later, but for temporary ones."""
-    cluster.run()
-    cluster.set(listen_address=listens)
-    observed = cluster.observe()["etcd1"]
-    system = dataclasses.replace(
-        observed.system, addresses=("10.9.0.1", "2001:db8::1", "2001:db8::feed"), temporary=("2001:db8::feed",)
-    )
-    hosts = {**cluster.observe(), "etcd1": dataclasses.replace(observed, system=system)}
-    required = certificate_names(cluster.specs, hosts, cluster.directory.trusts() or {})["etcd1"].required
-    assert sorted(required & {*system.addresses}) == missing
 
 
 BEFORE_3_6, SINCE_3_6 = (f"ETCD_{prefix}PEER_SKIP_CLIENT_SAN_VERIFICATION" for prefix in ("EXPERIMENTAL_", ""))

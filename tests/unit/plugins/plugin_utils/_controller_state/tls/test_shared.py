@@ -36,6 +36,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls 
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
     NOW,
     Cluster,
@@ -123,7 +124,7 @@ def test_clusters_are_separated_while_applications_go_on(pair: Pair) -> None:
     assert staging.site()[0] == [{"ETCD_TRUSTED_CA_FILE"}]
     assert not staging.serves(production.application())
     assert production.serves(issued_meanwhile), "by way of the authority that has signed the new one"
-    assert "still accepted by the cluster with etcd1 (at 10.0.1.1:2380; 1.yml)" in staging.site()[1]
+    assert mentions(staging.site()[1], "10.0.1.1:2380", "1.yml", "-e etcd_tls_new_authority=true")
 
     production.run(new_authority=True)
     assert staging.site() == ([], "")
@@ -199,10 +200,10 @@ def test_the_former_authorities_turn_up_after_a_restore(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("place", "note"),
     [
-        ("original", "keep their certificates, because this cluster takes its place"),
+        ("original", "/.etcd/pki/etcd-2 -e etcd_tls_new_authority=true"),
         ("named", ""),
         ("new", ""),
-        ("missing", "all its applications need new certificates"),
+        ("missing", "-e etcd_tls_dir=DIRECTORY"),
     ],
 )
 def test_what_new_machines_mean_for_applications(tmp_path: Path, place: str, note: str) -> None:
@@ -251,7 +252,7 @@ def test_a_copy_for_other_machines_is_asked_about_only_if_it_matters(
     if variables:
         assert with_own_ca_directory(planned, Directory, check_mode=False) == (planned, "")
     else:
-        with pytest.raises(InvalidInput, match="It is not certain whether that is this cluster"):
+        with pytest.raises(InvalidInput, match=f"-e etcd_tls_dir={copied}-2"):
             with_own_ca_directory(planned, Directory, check_mode=False)
 
 

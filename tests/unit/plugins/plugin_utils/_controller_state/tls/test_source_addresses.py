@@ -9,7 +9,16 @@ from __future__ import annotations
 import dataclasses
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.source_addresses import (
+    rejected_source_addresses,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
+    running_member,
+    with_system,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import Cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import server
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_remedies import check
@@ -67,3 +76,25 @@ def test_an_address_that_peers_never_see_changes_nothing(tmp_path: Path) -> None
     cluster.network = "10.0.0.96/28"
     cluster.check_status()
     assert cluster.run() == []
+
+
+@pytest.mark.parametrize(
+    ("settings", "rejected"),
+    [
+        ({}, [GAINED_ADDRESS]),
+        ({"ETCD_LISTEN_PEER_URLS": "http://10.0.0.1:2380"}, []),
+        ({"ETCD_PEER_TRUSTED_CA_FILE": ""}, []),
+        ({"ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION": "true"}, []),
+    ],
+)
+def test_a_source_address_is_only_rejected_by_peers_that_verify_it(
+    settings: dict[str, str], rejected: list[str]
+) -> None:
+    host = with_system(running_member(), addresses=("10.0.0.1", GAINED_ADDRESS), sources={"0.0.0.0/0": GAINED_ADDRESS})
+    assert host.process is not None
+    host = dataclasses.replace(
+        host,
+        process=dataclasses.replace(host.process, environment={**host.running, **settings}),
+        data=dataclasses.replace(host.data, peer_urls={"etcd2": ("https://10.0.0.2:2380",)}),
+    )
+    assert rejected_source_addresses(host) == rejected

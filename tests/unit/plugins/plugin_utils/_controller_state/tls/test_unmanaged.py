@@ -23,9 +23,27 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import PEERS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
+    CLIENTS,
+    PEERS,
+    Directory,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.unmanaged import (
+    UnmanagedCertificate,
+    refuse_overwriting_certificate_without_key,
+    refuse_rejected_certificates,
+    unmanaged_certificates,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import is_refusal, mentions, refusal_cases
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
+    CLIENT_CA,
+    FOREIGN_CA,
+    PEER_CA,
+    bundle,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
     NOW,
     YEAR,
@@ -138,8 +156,8 @@ def test_the_former_authority_signs_until_it_is_replaced(tmp_path: Path) -> None
     cluster = FormerCluster(tmp_path / "pki")
     for new_authority in (False, True):
         refusal = cluster.refusal(new_authority=new_authority)
-        assert f"into {tmp_path}/pki as ca.crt and ca.key" in refusal
-        assert "etcd1, etcd2, etcd3 have certificates from the CA CN=etcd-ca" in refusal
+        assert mentions(refusal, f"{tmp_path}/pki", " ca.crt", " ca.key")
+        assert mentions(refusal, "etcd1, etcd2, etcd3", "CN=etcd-ca")
         assert refusal.count("[authority-missing]") == 1
     assert not (tmp_path / "pki").exists()
 
@@ -181,8 +199,8 @@ def test_clients_and_peers_may_have_other_authorities(tmp_path: Path) -> None:
         files["accepted.crt"] = certificates.to_pem(accepted.certificate)
     cluster.hand_over(clients, "ca")
     refusal = cluster.refusal()
-    assert "as peer-ca.crt and peer-ca.key" in refusal
-    copy = f"Put a copy of that file into {tmp_path}/pki/accepted."
+    assert mentions(refusal, "peer-ca.crt", "peer-ca.key")
+    copy = f"{tmp_path}/pki/accepted"
     assert copy in refusal
     for files in cluster.texts.values():
         files["accepted.crt"] = "damaged since the start"
@@ -196,6 +214,13 @@ def test_clients_and_peers_may_have_other_authorities(tmp_path: Path) -> None:
     cluster.assert_new_members_and_former_ones_accept_each_other()
 
 
+def test_a_ca_that_only_served_peers_stays_the_peer_ca(tmp_path: Path) -> None:
+    cluster = FormerCluster(tmp_path / "pki", ETCD_LISTEN_CLIENT_URLS="http://127.0.0.1:2379")
+    cluster.hand_over(cluster.authority, "ca")
+    cluster.plan()
+    assert cluster.directory.authority(PEERS, NOW).certificate == cluster.authority.certificate
+
+
 def test_an_authority_without_its_key_signs_nothing(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki")
     cluster.hand_over(cluster.authority, "ca")
@@ -207,7 +232,7 @@ def test_an_authority_without_its_key_signs_nothing(tmp_path: Path) -> None:
 def test_certificates_of_no_authority_cannot_be_replaced_one_by_one(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki", ETCD_PEER_TRUSTED_CA_FILE="", ETCD_PEER_AUTO_TLS="true")
     cluster.hand_over(cluster.authority, "ca")
-    assert "run without peer-trusted-ca-file" in cluster.refusal()
+    assert is_refusal(cluster.refusal(), "authority-missing/untrusted")
     assert next_change(cluster.specs, cluster.observe()).peers == "https", "encryption is never given up on the way"
     cluster.stopped = True
     assert len(cluster.run()) == 1
@@ -228,7 +253,7 @@ def test_another_tool_may_keep_its_certificates_in_the_same_directory(tmp_path: 
 def test_a_certificate_in_use_is_not_replaced_without_its_key(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki", AUTOBASE, ETCD_KEY_FILE=f"{AUTOBASE}/private/server.key")
     cluster.hand_over(cluster.authority, "ca")
-    with pytest.raises(PlanRefused, match=r"uses /etc/etcd/tls/server\.crt with the key /etc/etcd/tls/private"):
+    with pytest.raises(PlanRefused, match=r"/etc/etcd/tls/server\.crt .*/etc/etcd/tls/private"):
         cluster.plan()
     for environment in (*cluster.environments.values(), *cluster.former.values()):
         environment["ETCD_KEY_FILE"] = f"{AUTOBASE}/server.key"
@@ -259,7 +284,7 @@ def test_members_may_require_names_that_new_certificates_lack(
     new.set(settings={setting: name})
     for cluster in (adopted, new):
         if rejected:
-            with pytest.raises(PlanRefused, match=f"members with {setting} would reject each other"):
+            with pytest.raises(PlanRefused, match=rf"{setting}.*\[variable-invalid\]"):
                 cluster.plan()
         else:
             assert cluster.plan().needed.leaves
@@ -276,8 +301,68 @@ def test_members_that_only_accept_the_root_need_all_authorities_below_it(tmp_pat
     cluster.hand_over(company, "ca")
     (tmp_path / "pki/accepted").mkdir()
     (tmp_path / "pki/accepted/root.crt").write_text(certificates.to_pem(root.certificate))
-    assert "Append the certificates of the intermediate CAs to ca.crt" in cluster.refusal()
+    assert is_refusal(cluster.refusal(), "authority-missing/chain")
     with (tmp_path / "pki/ca.crt").open("a") as file:
         file.write(certificates.to_pem(of_policy))
     assert cluster.plan().needed.leaves
     assert len(certificates.read_certificates(certificates.sign(cluster.directory.authority(PEERS, NOW), *LEAF))) == 3
+
+
+def unmanaged(kind: str, issuer: certificates.SigningCA, **changes: str) -> UnmanagedCertificate:
+    """Return another tool's certificate from ``issuer``, for a port that trusts only ``issuer``."""
+    paths = (f"{KUBEADM}/server.crt", f"{KUBEADM}/server.key")
+    text = certificates.sign(issuer, builders.PUBLIC_KEY, ["etcd1"], builders.NOW)
+    certificate = UnmanagedCertificate("etcd1", kind, *paths, text, f"{KUBEADM}/ca.crt", bundle(issuer))
+    return dataclasses.replace(certificate, **changes)
+
+
+def cases_of(check: t.Callable[[Refusals], None]) -> list[str]:
+    try:
+        check(Refusals("etcd"))
+    except PlanRefused as error:
+        return refusal_cases(error)
+    return []
+
+
+@pytest.mark.parametrize(
+    ("certificate", "case"),
+    [
+        pytest.param(unmanaged(PEERS, PEER_CA), "", id="the same peer CA"),
+        pytest.param(unmanaged(PEERS, FOREIGN_CA), "issuer", id="another peer CA"),
+        pytest.param(unmanaged(PEERS, FOREIGN_CA, trusted_path=""), "untrusted", id="peers without a CA file"),
+        pytest.param(unmanaged(PEERS, PEER_CA, trusted=bundle(FOREIGN_CA)), "chain", id="peers trust another CA"),
+        pytest.param(unmanaged(CLIENTS, CLIENT_CA), "", id="the same client CA"),
+        pytest.param(unmanaged(CLIENTS, CLIENT_CA, trusted_path="", trusted=""), "", id="clients without a CA file"),
+        pytest.param(unmanaged(CLIENTS, FOREIGN_CA, path=""), "", id="auto-tls for clients"),
+        pytest.param(unmanaged(CLIENTS, CLIENT_CA, trusted=bundle(FOREIGN_CA)), "clients", id="other clients"),
+    ],
+)
+def test_a_switch_is_only_refused_if_a_connection_would_break(certificate: UnmanagedCertificate, case: str) -> None:
+    trusts = Directory("", texts=builders.ca_texts()).trusts() or {}
+    cases = cases_of(functools.partial(refuse_rejected_certificates, [certificate], trusts, "/pki"))
+    assert cases == ([f"authority-missing/{case}"] if case else [])
+
+
+def test_peers_may_trust_an_intermediate_ca_without_its_root() -> None:
+    intermediate = builders.build_certificate(builders.IS_CA, issuer=FOREIGN_CA)
+    trusts = Directory("", texts=builders.ca_texts(peers=intermediate)).trusts() or {}
+    certificate = unmanaged(PEERS, intermediate)
+    assert cases_of(functools.partial(refuse_rejected_certificates, [certificate], trusts, "/pki")) == []
+
+
+@pytest.mark.parametrize(
+    ("path", "is_refused"),
+    [(f"{AUTOBASE}/server.crt", True), (f"{AUTOBASE}/member.crt", False), (f"{KUBEADM}/server.crt", False)],
+)
+def test_only_a_certificate_that_the_run_overwrites_needs_its_key_beside_it(path: str, is_refused: bool) -> None:
+    certificate = unmanaged(CLIENTS, CLIENT_CA, path=path, key_path="/etc/ssl/private/etcd.key")
+    check = functools.partial(refuse_overwriting_certificate_without_key, [builders.tls_spec()], [certificate])
+    assert cases_of(check) == (["variable-invalid/tls-key"] if is_refused else [])
+
+
+def test_certificates_of_a_packages_unused_server_do_not_count(tmp_path: Path) -> None:
+    cluster = FormerCluster(tmp_path)
+    observed = cluster.observe()
+    unused = dataclasses.replace(observed["etcd1"].data, unused=True)
+    observed["etcd1"] = dataclasses.replace(observed["etcd1"], data=unused)
+    assert {certificate.host for certificate in unmanaged_certificates(cluster.specs, observed)} == {"etcd2", "etcd3"}

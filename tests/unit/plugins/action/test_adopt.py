@@ -93,7 +93,7 @@ def test_the_file_is_written_beside_the_inventory(
     for check in (True, False):
         result = adopt(monkeypatch, source, check=check)
         assert result["changed"], result
-        assert "not in this file: the hosts' servers etcd-events (-e etcd_service=etcd-events " in result["msg"]
+        assert "-e etcd_service=etcd-events -e etcd_inventory_file=FILE" in result["msg"]
         assert result["path"] == str(directory / path)
         assert (directory / path).exists() is not check
     assert yaml.safe_load((directory / path).read_text()) == WRITTEN

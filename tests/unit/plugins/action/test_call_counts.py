@@ -30,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, run
 
 SIZE = 3
@@ -194,5 +195,5 @@ def test_a_plan_does_not_use_the_partial_spec_of_an_earlier_status() -> None:
     for host in play.hosts:
         play.observe(host, for_status=host == "etcd3")
     result, _calls = play.run_once(plan)
-    assert "etcd3 was excluded from this run" in result["msg"]
+    assert mentions(result["msg"], "etcd3", "excluded")
     assert not any(part.get("failed") for part in result["hosts"].values())

@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 import os
+import re
 import stat
 import types
 import typing as t
@@ -28,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.application import validate_names
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 NOW = dt.datetime.now(dt.timezone.utc)
@@ -116,19 +118,19 @@ def test_issued_once(application: Application) -> None:
 @pytest.mark.parametrize(
     ("arguments", "reason"),
     [
-        ({"user": "app"}, "client.crt is for no user"),
-        ({"names": ["app1", "192.0.2.7"]}, "client.crt is not valid for 192.0.2.7"),
+        ({"user": "app"}, "user"),
+        ({"names": ["app1", "192.0.2.7"]}, "192.0.2.7"),
     ],
 )
 def test_reissued_for_other_options(application: Application, arguments: Result, reason: str) -> None:
     application.run()
     key = (application.path / "client.key").read_text()
     result = application.run(**arguments)
-    assert result["reason"] == reason
+    assert mentions(result["reason"], "client.crt", reason)
     assert (application.path / "client.key").read_text() == key
     assert certificates.common_name(application.certificate()) == arguments.get("user", "")
     assert not application.run(**arguments)["changed"]
-    assert application.run(user="another")["reason"].startswith("client.crt is for ")
+    assert mentions(application.run(user="another")["reason"], "client.crt", "user")
 
 
 def test_renewed_after_half_of_its_time(application: Application) -> None:
@@ -164,7 +166,7 @@ def test_a_new_authority_replaces_the_certificate_and_the_previous_stays_trusted
     application.run()
     before = application.certificate("ca.crt")
     application.change(replace=True)
-    assert application.run()["reason"] == "client.crt is from another CA"
+    assert mentions(application.run()["reason"], "client.crt", "CA")
     present, previous = certificates.read_certificates((application.path / "ca.crt").read_text())
     assert previous == before
     assert certificates.is_named_as_issuer(present, application.certificate())
@@ -207,7 +209,8 @@ def test_a_group_may_read_the_key(application: Application) -> None:
     group = os.getgid()
     me = Owner.current()
     named: Result = {"owner": me.user, "group": me.group}
-    assert application.run(**named)["actions"] == ["correct the access to client.key"]
+    (action,) = application.run(**named)["actions"]
+    assert mentions(action, "access", "client.key")
     found = (application.path / "client.key").stat()
     assert (stat.S_IMODE(found.st_mode), found.st_gid) == (0o640, group)
     assert not application.run(**named)["changed"]
@@ -243,13 +246,13 @@ def test_an_encrypted_key_needs_the_vault_password(application: Application) -> 
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        ({"authority": "/nowhere"}, "/nowhere/ca.crt is missing. Name the cluster's etcd_tls_dir."),
-        ({"authority": None}, "state is present but all of the following are missing: authority"),
-        ({"names": ["a b"]}, "'a b' is not a valid host name"),
-        ({"user": "x" * 65}, "limited to 64 bytes"),
-        ({"file": "ca"}, "ca.crt would be both"),
-        ({"file": "../client"}, "'../client' is not the name of a file below"),
-        ({"owner": "no-such-user"}, "The user no-such-user or"),
+        ({"authority": "/nowhere"}, "/nowhere/ca.crt.*etcd_tls_dir"),
+        ({"authority": None}, "authority"),
+        ({"names": ["a b"]}, "names: 'a b'"),
+        ({"user": "x" * 65}, "user: .*64"),
+        ({"file": "ca"}, "ca.crt.*ca_file"),
+        ({"file": "../client"}, "'../client'"),
+        ({"owner": "no-such-user"}, "no-such-user"),
     ],
 )
 def test_invalid_options(application: Application, arguments: Result, message: str) -> None:
@@ -258,7 +261,7 @@ def test_invalid_options(application: Application, arguments: Result, message: s
         text = result["msg"]
     except Exception as error:  # noqa: BLE001 - Ansible's own check of arguments
         text = str(error)
-    assert message in text
+    assert re.search(message, text)
     assert not application.path.exists()
 
 

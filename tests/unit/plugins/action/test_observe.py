@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     encode,
 )
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -220,7 +221,8 @@ def test_a_spec_with_undefined_variables_is_refused() -> None:
     result, module = observe(
         OBSERVED, {"spec": "described"}, described={"name": "etcd_nmae", "port": "etcd_name"}, etcd_name=1
     )
-    assert result == {"failed": True, "msg": "spec: there is no variable etcd_nmae. Define it."}
+    assert result["failed"]
+    assert mentions(result["msg"], "spec", "etcd_nmae")
     assert not module.called
 
     def act(**variables: t.Any) -> t.Any:

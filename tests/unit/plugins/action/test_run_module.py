@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
+import re
 import subprocess
 import sys
 import typing as t
@@ -39,10 +41,8 @@ PLAYBOOK = """
     - {kv_info: {}, register: short_name}
     - {action: "{{ chosen }}", register: templated_name}
     - {quorum.etcd.kv: {}, register: other_module}
-    - ansible.builtin.copy:
-        content: "{{ [full_name, short_name, templated_name, other_module] | to_json }}"
-        dest: results.json
-      vars: {ansible_python_interpreter: "{{ ansible_playbook_python }}"}
+    - ansible.builtin.debug:
+        msg: "RESULTS {{ [full_name, short_name, templated_name, other_module] | to_json | b64encode }}"
 """
 
 
@@ -64,7 +64,8 @@ def results(tmp_path_factory: pytest.TempPathFactory) -> list[dict[str, t.Any]]:
         command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
     )
     assert done.returncode == 0, done.stdout + done.stderr
-    return list(json.loads((directory / "results.json").read_text()))
+    (encoded,) = re.findall(r"RESULTS ([\w+/=]+)", done.stdout)
+    return list(json.loads(base64.b64decode(encoded)))
 
 
 def test_the_result_is_filtered_however_the_task_names_the_module(results: list[dict[str, t.Any]]) -> None:

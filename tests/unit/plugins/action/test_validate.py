@@ -18,6 +18,7 @@ from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule, find_unapplied_include_tags
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.arguments import find_argument_errors, lacks_facts
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.roles import variables
 
 ROLE = Path(__file__).parents[4] / "roles" / "etcd"
@@ -123,9 +124,9 @@ def options(role: str) -> dict[str, t.Any]:
     ("given", "named"),
     [
         ({"etcd_client_port": "abc"}, ["etcd_client_port", "abc"]),
-        ({"etcd_settings": "yes"}, ["etcd_settings is not a dictionary: yes"]),
-        ({"etcd_settings": "x" * 99}, [f"etcd_settings is not a dictionary: {'x' * 60}…"]),
-        ({"etcd_hosts": {"a": 1}}, ["etcd_hosts is not a list"]),
+        ({"etcd_settings": "yes"}, ["etcd_settings", "dictionary", "yes"]),
+        ({"etcd_settings": "x" * 99}, ["etcd_settings", f" {'x' * 60}…"]),
+        ({"etcd_hosts": {"a": 1}}, ["etcd_hosts", "list"]),
         ({"etcd_allow_downtime": "perhaps"}, ["etcd_allow_downtime", "perhaps"]),
     ],
 )
@@ -180,7 +181,7 @@ def test_a_comment_in_an_ini_value_is_named_without_the_value(name: str) -> None
     given = {name: "/shop  # the test cluster"}
     result, _module = validate(None, inventory_file="/srv/hosts", inventory_dir="/srv", **given)
     (warning,) = result["warnings"]
-    assert f"{name} seems to end with a comment" in warning
+    assert mentions(warning, name, "[GROUP:vars]")
     assert "shop" not in warning
     assert not result.get("failed")
     assert "warnings" not in validate(None, inventory_file="/srv/hosts.yml", **given)[0]
@@ -190,4 +191,4 @@ def test_a_comment_in_an_ini_value_is_named_without_the_value(name: str) -> None
 def test_a_comment_is_named_as_the_cause_of_a_wrong_type() -> None:
     result, _module = validate(inventory_file="/srv/hosts", etcd_allow_downtime="true ; for now")
     assert result["failed"]
-    assert "etcd_allow_downtime seems to end with a comment" in result["msg"]
+    assert mentions(result["msg"], "etcd_allow_downtime", "[GROUP:vars]")

@@ -23,7 +23,7 @@ class Factless(t.Dict[str, t.Any]):
 
 def test_variables_that_use_facts_are_told_with_what_to_do() -> None:
     hosts = {"etcd1": Factless(etcd_bootstrap="dns", etcd_dns_domain="example.com")}
-    with pytest.raises(AnsibleError, match=r"is undefined.*gather them in an earlier play"):
+    with pytest.raises(AnsibleError, match=r"ansible_default_ipv4.*etcd_address"):
         dns_domains(["etcd1"], hosts)
 
 

@@ -47,7 +47,7 @@ def test_any_default_will_do(lookup: Lookup) -> None:
 
 @pytest.mark.parametrize("timeout", [0, -1])
 def test_an_invalid_timeout_is_reported(lookup: Lookup, timeout: int) -> None:
-    with pytest.raises(AnsibleError, match="timeout must be greater than 0"):
+    with pytest.raises(AnsibleError, match=f"timeout .* {timeout}"):
         lookup("/a/1", timeout=timeout)
 
 

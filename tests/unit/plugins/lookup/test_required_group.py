@@ -25,12 +25,12 @@ def required_group(
 @pytest.mark.parametrize(
     ("inventory", "groups", "reason"),
     [
-        (None, {"all": []}, "there is no inventory"),
-        (["/nowhere/prod.yml"], {"all": []}, "the inventory /nowhere/prod.yml does not exist"),
-        ([__file__, "/nowhere/prod.yml"], {"all": ["web1"]}, "the inventory /nowhere/prod.yml does not exist"),
-        ([__file__], {"all": []}, f"the inventory {__file__} has no hosts"),
-        (["web1,"], {"all": ["web1"]}, "no hosts in the group etcd"),
-        (["web1,"], {"all": ["web1"], "etcd": []}, "no hosts in the group etcd"),
+        (None, {"all": []}, r"-i, .*ansible\.cfg"),
+        (["/nowhere/prod.yml"], {"all": []}, "/nowhere/prod.yml .*exist"),
+        ([__file__, "/nowhere/prod.yml"], {"all": ["web1"]}, "/nowhere/prod.yml .*exist"),
+        ([__file__], {"all": []}, f"{__file__} .*hosts"),
+        (["web1,"], {"all": ["web1"]}, "group etcd"),
+        (["web1,"], {"all": ["web1"], "etcd": []}, "group etcd"),
     ],
 )
 def test_the_reason_for_missing_hosts_is_reported(

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import generate_ca, to_pem
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -29,7 +30,7 @@ def test_a_certificate_is_text(
     options = {"path": str(path), "files": {"ca.crt": text}, "_ansible_check_mode": check_mode}
     with patch_module_args(options), pytest.raises(SystemExit):
         certificate_files.main()
-    assert "The content of ca.crt is not a string" in json.loads(capfd.readouterr().out)["msg"]
+    assert mentions(json.loads(capfd.readouterr().out)["msg"], "files: ", "ca.crt", "PEM")
     assert not path.exists()
 
 

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
@@ -111,7 +112,7 @@ def test_a_link_to_another_applications_directory_is_refused(
     link = directory_of(SERVICE, tmp_path / "app") / "etcd"
     link.symlink_to(tmp_path / "other")
     give(link, SERVICE)
-    assert f"is a symbolic link of the user {SERVICE}" in call(link / below, **options)["msg"]
+    assert mentions(call(link / below, **options)["msg"], str(link), "link", SERVICE)
     assert {path.name: access(path) for path in victim.iterdir()} == {"client.key": (OTHER, 0o600)}
 
 

@@ -111,6 +111,7 @@ def test_the_password_is_nowhere(call: Call) -> None:
 
 def test_looking(cluster: FakeCluster, call: Call) -> None:
     missing = call(discovery_token_info, token="tok")
+    assert missing.pop("problem")
     assert missing == {
         "changed": False,
         "token": "tok",
@@ -120,7 +121,6 @@ def test_looking(cluster: FakeCluster, call: Call) -> None:
         "registrations": [],
         "full": False,
         "usable": False,
-        "problem": "the token does not exist",
     }
     call(token="tok", size=1)
     assert call(discovery_token_info, token="tok")["usable"] is True

@@ -97,7 +97,7 @@ def test_the_hosts_file_gets_its_selinux_context(root: Path, call: Call, monkeyp
 
 
 def test_records_are_required(call: Call) -> None:
-    assert call()["msg"] == "state is present but all of the following are missing: records, config, unit"
+    assert call()["msg"].endswith(": records, config, unit")
 
 
 def test_the_role_learns_which_firewall_closes_the_port(

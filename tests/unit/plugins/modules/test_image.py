@@ -15,6 +15,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import image
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 NAME = "gcr.io/etcd-development/etcd:v3.6.16"
 ID = "sha256:" + "75" * 32
@@ -70,7 +71,7 @@ def test_brings_it_tells_it_and_leaves_it(calls: Path, capfd: pytest.CaptureFixt
 
 def test_says_why_no_source_gave_it(calls: Path, capfd: pytest.CaptureFixture[str]) -> None:
     failed = run_module(capfd, sources=["file:///no/such.tar", "other.example/etcd"])
-    assert failed["msg"].startswith(f"No source provided the image {NAME}: file:///no/such.tar does not exist; ")
+    assert mentions(failed["msg"], NAME, "file:///no/such.tar", "other.example/etcd")
     assert [attempt["ok"] for attempt in failed["attempts"]] == [False, False]
     assert failed["remedy"]
 
@@ -78,5 +79,4 @@ def test_says_why_no_source_gave_it(calls: Path, capfd: pytest.CaptureFixture[st
 @pytest.mark.usefixtures("calls")
 def test_invalid_image_options_before_anything_is_done(capfd: pytest.CaptureFixture[str]) -> None:
     failed = run_module(capfd, name="Etcd", timeout=0)
-    assert "name: 'Etcd' is not a valid image name" in failed["msg"]
-    assert "timeout: must be greater than 0, not 0" in failed["msg"]
+    assert mentions(failed["msg"], "name: 'Etcd'", "timeout: ")

@@ -91,7 +91,7 @@ def test_errors(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None
         lambda: call(capfd, to="n4"),
         lambda: call(capfd, to="n3"),
     )
-    assert "one of the following is required" in call(capfd)["msg"]
+    assert call(capfd)["msg"].endswith(": to, away_from")
 
 
 WANTED: dict[str, t.Any] = {"to": "", "away_from": "", "timeout": 3, "dry": False}
@@ -162,6 +162,6 @@ def test_a_leader_that_keeps_leading() -> None:
 
     cluster = FakeCluster()
     cluster_client = ClusterClient(["http://n1.example:2379"], lambda endpoint: Client(Stubborn(cluster, endpoint)))
-    late = pytest.raises(QuorumError, match="n1 is still the leader after a transfer")
+    late = pytest.raises(QuorumError, match=r"^n1 .*leader")
     with late, mock.patch.object(leadership, "time", Clock()):
         leadership.transfer_leadership(cluster_client, **{**WANTED, "to": "n2"})

@@ -15,22 +15,19 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress impo
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import port_check
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 @pytest.mark.parametrize(
     ("times", "waited", "warning"),
     [
-        (WriteTimes("/var/lib", 4096, 0.0099), 0.0, ""),
-        (WriteTimes("/var/lib", 4096, 0.049), 0.6, ""),
-        (WriteTimes("/srv", 60, 0.05), 0.6, "60 writes in /srv took up to 50 ms, and etcd needs less than 10 ms"),
-        (
-            WriteTimes("/var/lib", 234, 0.0171),
-            0.4,
-            "99 % of 234 writes in /var/lib took up to 17 ms, and etcd needs less than 10 ms",
-        ),
-        (WriteTimes("/srv", 6, 0.5), 0.0, "6 writes in /srv took up to 500 ms, and etcd needs less than 10 ms"),
-        (None, 0.0, ""),
+        (WriteTimes("/var/lib", 4096, 0.0099), 0.0, ()),
+        (WriteTimes("/var/lib", 4096, 0.049), 0.6, ()),
+        (WriteTimes("/srv", 60, 0.05), 0.6, (": 60 ", "/srv", "50 ms")),
+        (WriteTimes("/var/lib", 234, 0.0171), 0.4, ("99 %", "234", "/var/lib", "17 ms")),
+        (WriteTimes("/srv", 6, 0.5), 0.0, (": 6 ", "/srv", "500 ms")),
+        (None, 0.0, ()),
     ],
 )
 def test_a_slow_disk_is_a_warning(
@@ -38,7 +35,7 @@ def test_a_slow_disk_is_a_warning(
     monkeypatch: pytest.MonkeyPatch,
     times: WriteTimes | None,
     waited: float,
-    warning: str,
+    warning: tuple[str, ...],
 ) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text, **_options: warnings.append(text))
@@ -49,18 +46,18 @@ def test_a_slow_disk_is_a_warning(
         peer_ports.main()
     answer: dict[str, t.Any] = json.loads(capfd.readouterr().out)
     assert (answer["changed"], answer["disk"]) == (False, None if times is None else times._asdict())
-    expected = f"etcd\\x1b1: the disk is slow: {warning}. Give etcd a faster disk, or a dedicated disk. [disk-slow]"
-    assert warnings == [expected] * bool(warning)
+    values = ("etcd\\x1b1: ", *warning, "10 ms", "[disk-slow]")
+    assert [mentions(text, *values) for text in warnings] == [True] * bool(warning)
 
 
 @pytest.mark.parametrize(
     ("options", "reported"),
     [
-        ({"timeout": -1}, "timeout must be greater than 0"),
-        ({"peers": {"etcd2": "192.0.2.12:2380"}}, "'192.0.2.12:2380' is not the peer URL of etcd2"),
-        ({"peers": {"etcd2": "http://192.0.2.12:23800000"}}, "not the peer URL"),
-        ({"peers": {"etcd2": ["http://192.0.2.12:2380"]}}, "not the peer URL"),
-        ({"peers": {"etcd2": None}}, "not the peer URL"),
+        ({"timeout": -1}, "timeout"),
+        ({"peers": {"etcd2": "192.0.2.12:2380"}}, "'192.0.2.12:2380'"),
+        ({"peers": {"etcd2": "http://192.0.2.12:23800000"}}, "23800000"),
+        ({"peers": {"etcd2": ["http://192.0.2.12:2380"]}}, "etcd2"),
+        ({"peers": {"etcd2": None}}, "etcd2"),
     ],
 )
 def test_what_cannot_be_tried_does_not_count_as_open(

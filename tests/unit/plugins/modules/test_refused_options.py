@@ -55,7 +55,9 @@ def test_an_empty_list_is_refused_at_once(
     with patch_module_args({"endpoints": [], **options}), pytest.raises(SystemExit):
         module.main()
     answer = json.loads(capfd.readouterr().out)
-    assert (answer["msg"], answer["remedy"]) == ("endpoints is empty. Set endpoints.", "Set endpoints.")
+    assert answer["failed"]
+    assert answer["msg"].startswith("endpoints ")
+    assert "endpoints" in answer["remedy"]
 
 
 def test_information_on_no_endpoint_is_empty(capfd: pytest.CaptureFixture[str]) -> None:
@@ -89,5 +91,5 @@ def test_a_user_is_only_described_once() -> None:
     app = {"name": "app", "password": "secret", "certificate": False, "state": "present", "readwrite": ["/app/*"]}
     validate_users(auth.build_request({"users": [app, app]}).users, None)
     for other in ({**app, "readwrite": ["/web/*"]}, {**app, "state": "absent"}):
-        with pytest.raises(InvalidInput, match="app is in users more than once"):
+        with pytest.raises(InvalidInput, match=r"^app .*users"):
             validate_users(auth.build_request({"users": [app, other]}).users, None)

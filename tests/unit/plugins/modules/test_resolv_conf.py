@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import 
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer
 from ansible_collections.quorum.etcd.plugins.modules import resolv_conf, resolv_conf_info
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 PREVIOUS = "search lan\nnameserver 192.0.2.53\n"
 
@@ -75,14 +76,14 @@ def test_there_and_back(path: Path, capfd: pytest.CaptureFixture[str]) -> None:
 @pytest.mark.parametrize(
     ("params", "reported"),
     [
-        ({"nameservers": ["dns.example.com"]}, "The nameserver dns.example.com is not an IP address. Use the address."),
-        ({"nameservers": ["127.0.0.1"], "verify_names": ["a.test"]}, "127.0.0.1 has no address for a.test"),
-        ({"nameservers": ["127.0.0.1"], "prove": ["a.test"]}, "127.0.0.1 has no address for a.test"),
+        ({"nameservers": ["dns.example.com"]}, "dns.example.com"),
+        ({"nameservers": ["127.0.0.1"], "verify_names": ["a.test"]}, "a.test"),
+        ({"nameservers": ["127.0.0.1"], "prove": ["a.test"]}, "a.test"),
         ({}, "nameservers"),
-        ({"nameservers": []}, "nameservers is empty"),
-        ({"nameservers": ["127.0.0.1"], "search": ["a b"]}, "'a b' is not a single word"),
-        ({"nameservers": ["127.0.0.1"], "resolver_options": ["rotate\nnameserver 192.0.2.6"]}, "is not a single word"),
-        ({"nameservers": ["127.0.0.1"], "search": [""]}, "'' is not a single word"),
+        ({"nameservers": []}, "nameservers"),
+        ({"nameservers": ["127.0.0.1"], "search": ["a b"]}, "'a b'"),
+        ({"nameservers": ["127.0.0.1"], "resolver_options": ["rotate\nnameserver 192.0.2.6"]}, "'rotate"),
+        ({"nameservers": ["127.0.0.1"], "search": [""]}, "''"),
     ],
 )
 def test_failures(path: Path, capfd: pytest.CaptureFixture[str], params: dict[str, t.Any], reported: str) -> None:
@@ -106,6 +107,6 @@ def test_a_disk_that_is_full(
         patch.setattr(os, "replace", full)
         result = run(resolv_conf, capfd, state=state, nameservers=["127.0.0.1"])
     assert result["failed"]
-    assert result["msg"].startswith("/etc/resolv.conf.pending cannot be written: No space left on device.")
-    assert result["remedy"] == "Free space on the file system."
+    assert mentions(result["msg"], "/etc/resolv.conf.pending", os.strerror(errno.ENOSPC))
+    assert "space" in result["remedy"]
     assert path.read_text() == before

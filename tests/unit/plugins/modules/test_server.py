@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import shutil
 import time
 import typing as t
@@ -88,7 +89,7 @@ def test_secrets_join_the_bootstrap_environment_and_need_it() -> None:
 
 @pytest.mark.parametrize("value", ["********-42a9", "http://VALUE_SPECIFIED_IN_NO_LOG_PARAMETER:2379"])
 def test_masked_password_is_refused(value: str) -> None:
-    with pytest.raises(InvalidInput, match="a password also occurs in ETCD_DISCOVERY_TOKEN"):
+    with pytest.raises(InvalidInput, match=r"bootstrap_environment: .*ETCD_DISCOVERY_TOKEN"):
         server.build_request(params(bootstrap_environment={"A": "1", "ETCD_DISCOVERY_TOKEN": value}))
     tried(
         "modules/server.py",
@@ -124,7 +125,7 @@ def test_a_member_that_has_formed_since_is_not_removed(
     named = {"last_index": last_index, "member_id": member_id}
     options = params(state="absent", **named, config_dir=str(tmp_path), owner="root")
     module = SimpleNamespace(params=options, check_mode=False, run_command=None)
-    with pytest.raises(Refused, match="has been written to since") if kept else contextlib.nullcontext():
+    with pytest.raises(Refused, match=r"^/var/lib/etcd .*plan") if kept else contextlib.nullcontext():
         assert server.update_with_lock(module).actions == ["decommission"]  # type: ignore[arg-type]
     assert observed["last_index"] is (last_index is not None)
 
@@ -143,9 +144,12 @@ def test_a_copy_of_the_data_goes_on_in_the_background(
     monkeypatch.setattr(relocation, "nearest_existing_directory", lambda path: path)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=1 << 40))
 
+    may_finish = tmp_path / "may-finish"
+
     def update(_module: object) -> UpdateResult:
-        time.sleep(0.5)
-        return UpdateResult(pid=7)
+        while copied and not may_finish.exists():
+            time.sleep(0.01)
+        return UpdateResult(pid=os.getpid())
 
     monkeypatch.setattr(server, "update_with_lock", update)
     environment = {"ETCD_NAME": "infra1", "ETCD_DATA_DIR": str(present)}
@@ -153,10 +157,11 @@ def test_a_copy_of_the_data_goes_on_in_the_background(
     options = params(environment=environment, return_after=0.1, config_dir=str(tmp_path), owner="root")
     module = mock.Mock(params=options, check_mode=False)
     result = server.act(module)
+    may_finish.touch()
     assert bool(result.get("job")) is copied
     while result.get("job"):
         result = server.act(mock.Mock(params={**options, "job": result["job"]}, check_mode=False))
-    assert result["pid"] == 7
+    assert (result["pid"] != os.getpid()) is copied
 
 
 def test_result() -> None:
@@ -233,7 +238,7 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
     if unused:
         server._apply_state(module, context)
     else:
-        with pytest.raises(Refused, match="/var/lib/etcd/default has been written to since the plan was made"):
+        with pytest.raises(Refused, match=r"^/var/lib/etcd/default .*plan"):
             server._apply_state(module, context)
         replanned = mock.Mock(params=params(state="stopped"), check_mode=False)  # its data is that of a member
         tried(

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine import waitin
 from ansible_collections.quorum.etcd.plugins.modules import srv_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeTime
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -80,7 +81,7 @@ def test_what_is_wrong_is_no_failure(capfd: pytest.CaptureFixture[str]) -> None:
 def test_unless_waited_for(capfd: pytest.CaptureFixture[str]) -> None:
     result = run_module(capfd, expected=[{"name": "n2", "host": "n2.example.com"}], wait=True, wait_timeout=0)
     assert result["failed"]
-    assert result["msg"].startswith("The DNS records of example.com are not correct. n2 is missing")
+    assert mentions(result["msg"], "example.com", "n2.example.com")
     assert result["missing"] == ["n2"]
     tried(
         "module_utils/_discovery/dns/srv_query.py",
@@ -105,9 +106,9 @@ def test_the_client_scheme_follows_the_servers(capfd: pytest.CaptureFixture[str]
 @pytest.mark.parametrize(
     ("params", "reported"),
     [
-        ({"timeout": 0}, "must be greater than 0"),
-        ({"resolvers": ["dns.example.com"]}, "dns.example.com is not an IP address"),
-        ({"own_url": "n1"}, "n1 is not a valid peer URL"),
+        ({"timeout": 0}, "timeout"),
+        ({"resolvers": ["dns.example.com"]}, "dns.example.com"),
+        ({"own_url": "n1"}, "https://HOST:PORT"),
     ],
 )
 def test_wrong_options(capfd: pytest.CaptureFixture[str], params: dict[str, t.Any], reported: str) -> None:
@@ -127,7 +128,7 @@ def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> 
 def test_gives_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = FakeTime()
     monkeypatch.setattr(waiting, "time", clock)
-    with pytest.raises(QuorumError, match=r"The DNS records of d are not correct\. a") as caught:
+    with pytest.raises(QuorumError, match=r" d .*\. a ") as caught:
         srv_query.wait_for_correct_records(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)
     assert clock.now == 2
     assert caught.value.details["problems"] == ["a"]

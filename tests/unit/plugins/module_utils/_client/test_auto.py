@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unauthenticated,
     Unavailable,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 Answer = t.Dict[str, t.Any]
@@ -141,7 +142,7 @@ def test_library_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
     transport = AutoTransport("https://h:2379", Connection())
     with pytest.raises(Unauthenticated, match="CommonName") as refused:
         transport.call("Some/Call", {})
-    assert refused.value.remedy.endswith("Or use gRPC. There is no etcd3. Install it.")
+    assert mentions(refused.value.remedy, "gRPC", "etcd3")
     assert refused.value.endpoint == "https://h:2379"
 
 

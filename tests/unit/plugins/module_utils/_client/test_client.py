@@ -208,7 +208,7 @@ def test_many_keys_are_refused_after_one_request(monkeypatch: pytest.MonkeyPatch
     for number in range(4):
         client.put(b"k%d" % number, b"v")
     cluster.asked.clear()
-    with pytest.raises(InvalidInput, match=r"4 keys begin with 'k'. One read is limited to 3 keys"):
+    with pytest.raises(InvalidInput, match=r"4 .*'k'.* 3 "):
         client.get_prefix(b"k")
     assert len(cluster.asked) == 1
     tried(

@@ -67,7 +67,8 @@ def test_check_server_with_invalid_answers(monkeypatch: pytest.MonkeyPatch, rpc:
     monkeypatch.setattr(
         transport, "call", lambda asked, *args, **more: answer if asked == rpc else real(asked, *args, **more)
     )
-    assert "does not answer requests as etcd does" in check_endpoint(Client(transport)).problem
+    observed = check_endpoint(Client(transport))
+    assert observed.problem.startswith(observed.endpoint)
 
 
 def test_check_learner() -> None:

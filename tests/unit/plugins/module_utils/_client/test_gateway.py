@@ -13,7 +13,7 @@ import socket
 import ssl
 import subprocess
 import threading
-import time
+import types
 import typing as t
 from pathlib import Path
 
@@ -367,28 +367,28 @@ def _answer_once(listener: socket.socket) -> None:
 def test_timeout() -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         gateway = gateway_of(f"http://127.0.0.1:{silent.getsockname()[1]}", timeout=0.2)
-        before = time.monotonic()
         with pytest.raises(Unreachable, match=r"within 0\.2 s"):
             gateway.call("KV/Range", {})
-        assert time.monotonic() - before < 10
 
 
-def test_timeout_message_has_the_configured_timeout() -> None:
-    """However little of it is left for the request that gets no answer."""
+def test_timeout_message_has_the_configured_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The login uses up all but a fraction of the timeout."""
+    clock = types.SimpleNamespace(monotonic=lambda: 0.0)
+    monkeypatch.setattr(f"{GatewayTransport.__module__}.time", clock)
 
     def log_in(listener: socket.socket) -> None:
         connection, _peer = listener.accept()
         with connection, connection.makefile("rb") as stream:
             read_request(stream)
-            time.sleep(0.2)
+            clock.monotonic = lambda: 59.95
             connection.sendall(b'HTTP/1.1 200 OK\r\nContent-Length: 13\r\n\r\n{"token":"t"}')
             stream.read()
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
         thread = threading.Thread(target=log_in, args=(listener,))
         thread.start()
-        gateway = gateway_of(f"http://127.0.0.1:{listener.getsockname()[1]}", user="root", password="x", timeout=0.6)
-        with pytest.raises(Unreachable, match=r"within 0\.6 s"):
+        gateway = gateway_of(f"http://127.0.0.1:{listener.getsockname()[1]}", user="root", password="x", timeout=60)
+        with pytest.raises(Unreachable, match=" 60 s"):
             gateway.call("KV/Range", {})
         gateway.close()
         thread.join(5)

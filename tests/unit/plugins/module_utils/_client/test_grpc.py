@@ -102,7 +102,7 @@ def bare(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[None]:
 
 @pytest.mark.usefixtures("bare")
 def test_grpc_libraries_are_missing() -> None:
-    with pytest.raises(LibraryMissing, match="needs the Python library etcd3") as missing:
+    with pytest.raises(LibraryMissing, match="pip install etcd3") as missing:
         connect("http://h:2379", Connection(), transport="grpc")
     assert sys.executable in missing.value.message
     with pytest.raises(LibraryMissing):

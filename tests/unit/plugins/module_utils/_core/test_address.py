@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.address import (
@@ -87,23 +89,19 @@ def test_is_loopback(host: str, expected: bool) -> None:
         ("2001:db8::1", False, ""),
         ("etcd1.example.com", False, ""),
         ("localhost", True, ""),
-        ("localhost", False, "localhost is only reachable from the machine itself."),
-        ("::1", False, "::1 is only reachable from the machine itself."),
-        ("0.0.0.0", True, "0.0.0.0 is not an address that others can reach."),
-        ("::", True, ":: is not an address that others can reach."),
-        ("224.0.0.1", True, "224.0.0.1 is not an address that others can reach."),
-        ("fe80::1", True, "fe80::1 is not an address that others can reach."),
-        ("192.0.2.256", True, "'192.0.2.256' is neither an IP address nor a host name."),
-        ("", True, "'' is neither an IP address nor a host name."),
-        (
-            "bücher.example",
-            True,
-            "'bücher.example' is neither an IP address nor a host name. In DNS this name is xn--bcher-kva.example.",
-        ),
+        ("localhost", False, "^localhost .*itself"),
+        ("::1", False, "^::1 .*itself"),
+        ("0.0.0.0", True, "^0.0.0.0 .*others"),
+        ("::", True, "^:: .*others"),
+        ("224.0.0.1", True, "^224.0.0.1 .*others"),
+        ("fe80::1", True, "^fe80::1 .*others"),
+        ("192.0.2.256", True, "^'192.0.2.256'"),
+        ("", True, "^''"),
+        ("bücher.example", True, "^'bücher.example'.*xn--bcher-kva.example"),
     ],
 )
 def test_unreachable(host: str, alone: bool, problem: str) -> None:
-    assert unreachable_reason(host, alone=alone) == problem
+    assert re.search(problem or "^$", unreachable_reason(host, alone=alone))
 
 
 def test_a_name_as_dns_has_it() -> None:

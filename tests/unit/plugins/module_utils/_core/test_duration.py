@@ -48,10 +48,10 @@ def test_times_that_clocks_showed_twice_or_never_are_errors(monkeypatch: pytest.
     try:
         assert parse_time_or_none("2026-10-25 01:59") == parse_time_or_none("2026-10-24 23:59Z")
         assert parse_time_or_none("2026-10-25 03:00") == parse_time_or_none("2026-10-25 02:00Z")
-        with pytest.raises(ValueError, match=r"occurs twice .* write 2026-10-25T00:30:00Z or 2026-10-25T01:30:00Z"):
+        with pytest.raises(ValueError, match=r"2026-10-25T00:30:00Z .*2026-10-25T01:30:00Z"):
             parse_time_or_none("2026-10-25 02:30")
         assert parse_time_or_none("2026-10-25 02:30+02:00") == parse_time_or_none("2026-10-25T00:30:00Z")
-        with pytest.raises(ValueError, match="2026-03-29 02:30 does not exist in local time"):
+        with pytest.raises(ValueError, match=r"^2026-03-29 02:30 .*UTC"):
             parse_time_or_none("2026-03-29 02:30")
         for moment, text in (
             (parse_time("2026-10-24T23:59:59.5Z"), "2026-10-25T01:59:59.500"),
@@ -68,16 +68,16 @@ def test_times_that_clocks_showed_twice_or_never_are_errors(monkeypatch: pytest.
 @pytest.mark.parametrize(
     ("text", "instead"),
     [
-        ("24", "24h if these are hours"),
+        ("24", "24h"),
         ("20261221", "2026-12-21T00:00:00"),
         ("202612211405", "2026-12-21T14:05:00"),
         ("99999999", "99999999h"),
-        ("1.5", "a whole number of minutes"),
+        ("1.5", "minutes"),
     ],
 )
 def test_a_number_needs_a_unit(text: str, instead: str) -> None:
     """It used to be taken for seconds since 1970, so that all of a log was read."""
-    with pytest.raises(ValueError, match=f"^{text} has no unit. Write {instead}"):
+    with pytest.raises(ValueError, match=f"^{text} .*{instead}"):
         parse_point_in_time(text, 1_797_821_713.8)
     assert parse_point_in_time("1797821713.8", 0.0) == 1_797_821_713.8
     assert parse_point_in_time("2h", 7300.0) == 100.0
@@ -85,5 +85,5 @@ def test_a_number_needs_a_unit(text: str, instead: str) -> None:
 
 def test_what_is_no_time_is_an_error() -> None:
     assert parse_time("1970-01-01 01:00 UTC") == 3600.0
-    with pytest.raises(ValueError, match="'yesterday' is not a time such as 2026-12-21 14:05"):
+    with pytest.raises(ValueError, match="'yesterday'"):
         parse_time("yesterday")

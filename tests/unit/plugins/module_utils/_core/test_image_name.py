@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.image_name import ImageName
@@ -34,7 +36,7 @@ def test_names_are_expanded(text: str, written: str) -> None:
     ["", "Etcd", "a//b", "etcd:", "etcd:a b", "etcd@sha256:12", "https://gcr.io/etcd:v1", "etcd; rm", "-etcd", "a\n"],
 )
 def test_invalid_names(text: str) -> None:
-    with pytest.raises(ValueError, match="is not a valid image name"):
+    with pytest.raises(ValueError, match=re.escape(repr(text))):
         ImageName.parse(text)
 
 

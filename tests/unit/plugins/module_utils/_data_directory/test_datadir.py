@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Da
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_record
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 _RECORDED = Path(__file__).resolve().parents[3] / "fixtures" / "wal"
 _FACTS = json.loads((_RECORDED / "recorded.json").read_text())
@@ -114,12 +115,12 @@ def test_format_of_ids(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("segments", "problem"),
     [
-        ([b""], "is empty, so etcd would not start."),
-        ([begin() + entry(1), b""], "is empty, so etcd would not start."),
-        ([b"garbage, and more of it"], "is not a write-ahead log."),
-        ([bytes(64)], "is not a write-ahead log."),
-        ([record(4)], "is not a write-ahead log."),
-        ([record(4) + record(1, b"\x08\x01\x10\x02", 99)], "the checksum of its metadata does not match."),
+        ([b""], "empty"),
+        ([begin() + entry(1), b""], "empty"),
+        ([b"garbage, and more of it"], "write-ahead log"),
+        ([bytes(64)], "write-ahead log"),
+        ([record(4)], "write-ahead log"),
+        ([record(4) + record(1, b"\x08\x01\x10\x02", 99)], "checksum"),
     ],
 )
 def test_corrupt_log_counts_as_initialised(tmp_path: Path, segments: list[bytes], problem: str) -> None:
@@ -217,7 +218,7 @@ def test_unreadable_data_counts_as_initialised(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setattr(os, "listdir", refuse)
     observed = _datadir.observe(str(tmp_path))
     assert observed.state == "initialised"
-    assert observed.problem == f"{tmp_path}/member/wal cannot be read: Permission denied."
+    assert mentions(observed.problem, f"{tmp_path}/member/wal", "Permission denied")
 
 
 # --- what is left of etcd 2's API ---
@@ -364,7 +365,7 @@ def test_v2_keys_in_a_snapshot(tmp_path: Path, root: dict[str, t.Any], *, conten
 def test_invalid_snapshot(tmp_path: Path, text: bytes) -> None:
     path = write(tmp_path, begin() + snapshot(7))
     snap(tmp_path, 7, text=text)
-    assert "is not a valid snapshot" in _datadir.observe(path, v2_requests=True).problem
+    assert "0000000000000001-0000000000000007.snap" in _datadir.observe(path, v2_requests=True).problem
 
 
 # --- moving aside -------------------------------------------------------------------------------------------------
@@ -420,7 +421,7 @@ def test_move_aside_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
 
     path = write(tmp_path / "etcd", begin())
     monkeypatch.setattr(os, "rename", refuse)
-    with pytest.raises(DataError, match="etcd cannot be moved aside: Permission denied"):
+    with pytest.raises(DataError, match=f"{path} .*Permission denied"):
         _datadir.move_aside(path, now=_NOW)
     assert _datadir.observe(path).member_id == "1f"
 

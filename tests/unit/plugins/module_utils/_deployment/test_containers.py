@@ -181,7 +181,7 @@ def test_stop_container_that_outlived_its_client() -> None:
     run = Answers(inspect=CONTAINERS["docker"], stop="etcd\n")
     Engine("docker", run).stop("etcd")
     assert run.calls[-1] == ["stop", "--time=30", "etcd"]
-    with pytest.raises(ServiceError, match="did not stop the container etcd: no such luck"):
+    with pytest.raises(ServiceError, match="etcd: no such luck"):
         Engine("docker", Answers(inspect=CONTAINERS["docker"], stop=(1, "", "no such luck"))).stop("etcd")
     tried(
         "module_utils/_deployment/containers.py",

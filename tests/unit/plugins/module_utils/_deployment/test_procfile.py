@@ -71,7 +71,7 @@ def test_write_one_procfile_entry(
 
 @pytest.mark.parametrize("unit", ["m2: a", "a", "m1: a\nm2: b", "m10: a", ""])
 def test_invalid_procfile_entry(tmp_path: Path, unit: str) -> None:
-    with pytest.raises(InvalidInput, match="not a single line that begins with `m1:`"):
+    with pytest.raises(InvalidInput, match="`m1: COMMAND`"):
         entry(tmp_path).write_unit(unit)
     assert os.listdir(tmp_path) == []
     tried(
@@ -84,7 +84,7 @@ def test_invalid_procfile_entry(tmp_path: Path, unit: str) -> None:
 
 @pytest.mark.parametrize("name", ["", "a.b", "a b", "a:", "a\n"])
 def test_invalid_procfile_entry_name(tmp_path: Path, name: str) -> None:
-    with pytest.raises(InvalidInput, match="is not a valid name for a Procfile entry"):
+    with pytest.raises(InvalidInput, match=re.escape(repr(name))):
         entry(tmp_path, name)
     tried(
         "module_utils/_deployment/procfile.py",
@@ -123,7 +123,7 @@ def test_unreadable_procfile_is_not_replaced(tmp_path: Path, monkeypatch: pytest
         entry(tmp_path).write_unit(unit)
 
     monkeypatch.setattr("builtins.open", refusing)
-    with pytest.raises(ServiceError, match=re.escape(f"{path} cannot be read: Permission denied.")):
+    with pytest.raises(ServiceError, match=f"{path} .*{os.strerror(errno.EACCES)}"):
         entry(tmp_path).write_unit(unit)
     tried(
         "module_utils/_deployment/procfile.py",
@@ -167,7 +167,7 @@ def test_start_without_a_runner(tmp_path: Path, monkeypatch: pytest.MonkeyPatch)
 
 def test_directory_is_not_writable(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
-    with pytest.raises(ServiceError, match="cannot be written: Not a directory"):
+    with pytest.raises(ServiceError, match=f"{os.strerror(errno.ENOTDIR)}: {tmp_path}/file"):
         entry(tmp_path / "file").write_unit("m1: a")
     tried(
         "module_utils/_deployment/procfile.py",
@@ -180,7 +180,7 @@ def test_directory_is_not_writable(tmp_path: Path) -> None:
 def test_log_is_not_writable(tmp_path: Path) -> None:
     entry(tmp_path).write_unit("m1: a")
     (tmp_path / "log").write_text("")
-    with pytest.raises(ServiceError, match=re.escape(f"cannot be written: File exists: {tmp_path / 'log'}")):
+    with pytest.raises(ServiceError, match=f"{os.strerror(errno.EEXIST)}: {tmp_path}/log"):
         entry(tmp_path, runner="/bin/true").start()
     (tmp_path / "log").unlink()
     log = tmp_path / "log" / "m1.log"

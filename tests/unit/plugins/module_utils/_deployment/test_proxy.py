@@ -129,7 +129,7 @@ def test_certificates_count(host: Host) -> None:
 def test_one_that_does_not_come_up(host: Host, why: str, unit: str) -> None:
     getattr(host, why).add("--bad")
     bad = unit.replace("start\n", "start --bad\n")
-    with pytest.raises(ServerFailed, match=r"at 192\.0\.2\.1:2379 within 5 s: bind: in use since 0\. It was stopped"):
+    with pytest.raises(ServerFailed, match=r"192\.0\.2\.1:2379 .*5 s: bind: .*stopped"):
         run(host.world(), bad, LISTEN, timeout=5)
     assert host.process is None
 
@@ -147,7 +147,7 @@ def test_one_that_does_not_come_up(host: Host, why: str, unit: str) -> None:
     getattr(host, why).add("--bad")
     host.did.clear()
     run(host.world(), unit, LISTEN, timeout=5)
-    with pytest.raises(ServerFailed, match=r"The previous configuration was restored\.") as failed:
+    with pytest.raises(ServerFailed, match=r"restored\.") as failed:
         run(host.world(), bad, LISTEN, timeout=5)
     assert failed.value.details["log"][-1].startswith("bind: in use")
     assert host.written == add_digest(unit)[0]
@@ -157,7 +157,7 @@ def test_one_that_does_not_come_up(host: Host, why: str, unit: str) -> None:
 def test_what_was_put_back_does_not_come_up_either(host: Host) -> None:
     run(host.world(), UNIT, LISTEN, timeout=5)
     host.deaf.add("etcd")
-    with pytest.raises(ServerFailed, match="does not accept connections with it either"):
+    with pytest.raises(ServerFailed, match=r"restored, .*etcd-proxy"):
         run(host.world(), SIMPLE, LISTEN, timeout=5)
     assert host.now < 12
 
@@ -197,9 +197,9 @@ def test_a_proxy_of_another_tool_stays(host: Host, unit: str | None) -> None:
     host.written = unit
     host.did.clear()
     for dry in (True, False):
-        with pytest.raises(Refused, match=r"Another tool has set up etcd-proxy\.service"):
+        with pytest.raises(Refused, match="systemctl disable --now etcd-proxy"):
             run(host.world(dry=dry), UNIT, LISTEN, timeout=5)
-        with pytest.raises(Refused, match=r"Another tool has set up etcd-proxy\.service"):
+        with pytest.raises(Refused, match="systemctl disable --now etcd-proxy"):
             remove(host.world(dry=dry))
     assert (host.did, host.written, host.process is not None) == ([], unit, True)
 
@@ -221,7 +221,7 @@ def test_a_proxy_of_another_tool_stays(host: Host, unit: str | None) -> None:
     "text", ["", "[Unit]\n", "[Service]\n[Service]\n", f"[Service]\nEnvironment={DIGEST}=1\n", "# [Service]\n"]
 )
 def test_what_is_no_unit(host: Host, text: str) -> None:
-    with pytest.raises(InvalidInput, match="not a valid service unit"):
+    with pytest.raises(InvalidInput, match=r"\[Service\]"):
         run(host.world(), text, LISTEN, timeout=5)
     tried(
         "module_utils/_deployment/stateless.py",
@@ -259,13 +259,13 @@ def test_connections_are_tried() -> None:
 @pytest.mark.parametrize(
     ("flags", "listen", "says"),
     [
-        ("--endpoints=192.0.2.7:2379,192.0.2.1:2379", "192.0.2.1", "192.0.2.1:2379 is the proxy itself"),
-        ("--endpoints=http://localhost:2379", "127.0.0.1", "http://localhost:2379 is the proxy itself"),
-        ("--endpoints=localhost:2379", "0.0.0.0", "localhost:2379 is the proxy itself"),
-        ("\\\n  --endpoints=localhost:2379", "0.0.0.0", "localhost:2379 is the proxy itself"),
-        ('--endpoints="192.0.2.7:2379', "0.0.0.0", "ExecStart in the unit is not valid"),
-        ("--advertise-client-url=http://0.0.0.0:2379", "0.0.0.0", "0.0.0.0 is not an address that others can reach"),
-        ('"--advertise-client-url=http://localhost:2379"', "192.0.2.1", "localhost is only reachable from the machine"),
+        ("--endpoints=192.0.2.7:2379,192.0.2.1:2379", "192.0.2.1", "^192.0.2.1:2379 .*proxy_endpoints"),
+        ("--endpoints=http://localhost:2379", "127.0.0.1", "^http://localhost:2379 .*proxy_endpoints"),
+        ("--endpoints=localhost:2379", "0.0.0.0", "^localhost:2379 .*proxy_endpoints"),
+        ("\\\n  --endpoints=localhost:2379", "0.0.0.0", "^localhost:2379 .*proxy_endpoints"),
+        ('--endpoints="192.0.2.7:2379', "0.0.0.0", "ExecStart"),
+        ("--advertise-client-url=http://0.0.0.0:2379", "0.0.0.0", "0.0.0.0 .*proxy_advertise_url"),
+        ('"--advertise-client-url=http://localhost:2379"', "192.0.2.1", "localhost .*proxy_advertise_url"),
     ],
 )
 def test_addresses_by_which_a_proxy_is_of_no_use(host: Host, flags: str, listen: str, says: str) -> None:

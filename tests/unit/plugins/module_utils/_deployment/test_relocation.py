@@ -32,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation
     plan_moves,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 _LINK = os.link
@@ -222,7 +223,8 @@ def test_obstacles(machine: Machine, data: str, wal: str, made: str, problem: st
 
 def test_a_configured_mount_that_is_missing(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: (f"{machine.root}/ssd", f"{machine.root}/x"))
-    assert machine.problems(machine.places("old", "ssd/wal")) == [f"no file system is mounted at {machine.root}/ssd"]
+    (problem,) = machine.problems(machine.places("old", "ssd/wal"))
+    assert mentions(problem, "mounted", f"{machine.root}/ssd")
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: None)
     assert machine.problems(machine.places("old", "ssd/wal")) == [data_locations.MOUNTS_UNREADABLE], "it may be missing"
 
@@ -328,9 +330,7 @@ def test_a_copy_of_what_a_running_server_has_open_is_older(machine: Machine) -> 
         process.communicate()
 
 
-@pytest.mark.parametrize(
-    ("ends", "text"), [((5, 5), "a copy of the data. You can remove that copy"), ((5, 9), "newer data")]
-)
+@pytest.mark.parametrize(("ends", "text"), [((5, 5), "remove"), ((5, 9), "newer")])
 def test_a_copy_beside_the_data(
     machine: Machine, monkeypatch: pytest.MonkeyPatch, ends: tuple[int, int], text: str
 ) -> None:
@@ -339,9 +339,9 @@ def test_a_copy_beside_the_data(
     monkeypatch.setattr(_relocation, "read_member_and_cluster_id", lambda _log: ("a1", "cc"))
     lasts = {machine.before.log: (2, ends[0]), after.log: (2, ends[1])}
     monkeypatch.setattr(_relocation, "last_entry", lambda log: lasts[log])
-    assert all(text in problem for problem in machine.problems(after))
+    assert {text in problem for problem in machine.problems(after)} == {True}
     monkeypatch.setattr(_relocation, "read_member_and_cluster_id", lambda log: (log, "cc"))
-    assert all("is already there" in problem for problem in machine.problems(after))
+    assert {text in problem for problem in machine.problems(after)} == {False}
 
 
 def test_how_far_a_copy_is(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import os
+import re
 import stat
 import subprocess
 import typing as t
@@ -205,7 +206,7 @@ def test_start_resets_failures_and_does_not_wait(root: Path, verb: str) -> None:
 def test_start_fails(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     run = Systemctl()
     run.answers["start"] = (5, "", "Failed to start etcd.service: Unit etcd.service not found.\n")
-    with pytest.raises(ServiceError, match=r"Failed to start etcd.service: Unit etcd.service not found\."):
+    with pytest.raises(ServiceError, match=re.escape(run.answers["start"][2].strip())):
         unit(root, run).start()
 
     def mend() -> None:
@@ -228,7 +229,7 @@ def test_stopping(root: Path, shown: str, fails: bool) -> None:
     assert run.verbs == ["stop etcd.service"]
     run.answers["stop"] = (1, "", "no")
     if fails:
-        with pytest.raises(ServiceError, match=r"systemd did not stop etcd.service: no\."):
+        with pytest.raises(ServiceError, match=r"stop etcd\.service: no\."):
             unit(root, run).stop()
 
         def mend() -> None:
@@ -252,7 +253,7 @@ def test_systemd_is_not_running(tmp_path: Path) -> None:
     assert service.environment() == {}
     service.stop()
     for refused in (service.start, service.restart, service.enable):
-        with pytest.raises(ServiceError, match="systemd is not running on this machine"):
+        with pytest.raises(ServiceError, match="etcd_deployment"):
             refused()
     assert run.calls == []
 

@@ -105,7 +105,7 @@ def test_a_changeable_release_of_the_collection_is_never_given_to_root(root: Pat
     shutil.chown("opt/3.6.16/etcd", "nobody")
     assert not has_trusted_files("opt/3.6.16")
     assert corrections(paths_in(root)) == {"opt/3.6.16/etcd": "reinstall"}
-    with pytest.raises(Refused, match="belongs to the user nobody"):
+    with pytest.raises(Refused, match=r"nobody.*chown -h root: \S*/opt/3\.6\.16/etcd`"):
         correct_unsafe_paths(paths_in(root), check_mode=False)
 
 

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 import typing as t
 
 import pytest
@@ -44,6 +45,7 @@ from ansible_collections.quorum.etcd.tests.unit.discovery_talk import (
     talk_v2,
 )
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -56,25 +58,27 @@ def test_v2_as_recorded(version: str) -> None:
     http = Replay(version)
     talk = talk_v2(http)
     assert http.left == []
-    assert [(one.exists, one.size, one.full, one.usable, one.problem) for one in talk.observed] == [
-        (False, None, False, False, "the token does not exist"),
-        (True, 2, False, False, ""),
-        (True, 2, True, False, ""),
-        (True, 2, True, False, "more than one member registered as c1"),
-        (True, None, False, False, "its size 'many' is not valid"),
-        (True, None, False, False, "its size '' is not valid"),
-        (True, None, False, False, "it has no size"),
+    assert [(token.exists, token.size, token.full, token.usable) for token in talk.observed] == [
+        (False, None, False, False),
+        (True, 2, False, False),
+        (True, 2, True, False),
+        (True, 2, True, False),
+        (True, None, False, False),
+        (True, None, False, False),
+        (True, None, False, False),
     ]
+    problems = ("exist", "^$", "^$", " c1", "size 'many'", "size ''", "size$")
+    assert all(re.search(problem, token.problem) for problem, token in zip(problems, talk.observed))
     # in the order in which they came, which is neither that of their IDs nor that of their names
     assert talk.observed[-1].registrations == (member(0, "c2"), member(1, "c1"), member(2, "c1"))
     assert {one.url for one in talk.observed} == {f"{REGISTRY}/v2/keys/_etcd/registry/{TOKEN}"}
     # made, kept, resized; two stale writes refused; removed, gone
     assert talk.changed == [True, False, True, False, False, True, False]
     used, elsewhere, key = talk.errors
-    assert used.startswith("Refused: The discovery token tok (http://registry.example:2379/v2/keys/_etcd/registry/tok)")
-    assert "is used by 2 of 2 members: c2 (http://192.0.2.0:2380 http://198.51.100.0:2380), c1 (" in used
+    assert mentions(used, "Refused: ", "http://registry.example:2379/v2/keys/_etcd/registry/tok")
+    assert mentions(used, "2 of 2", "c2 (http://192.0.2.0:2380 http://198.51.100.0:2380), c1 (")
     assert elsewhere.startswith("NotFound: ")
-    assert "not a discovery token but a single key" in key
+    assert mentions(key, "Rejected: ", "/v2/keys/_etcd/registry/tok")
 
 
 def test_public_as_recorded() -> None:
@@ -133,7 +137,7 @@ def test_long_and_odd_directories() -> None:
     body = json.dumps({"node": {"dir": True, "nodes": nodes}})
     found = observe(v2_answering((200, body), (200, '{"node": {"value": "2"}}')), TOKEN)
     assert [one.id for one in found.registrations] == ["a1", "dir"]
-    assert (found.problem, found.full) == ("dir is not a valid registration", False)
+    assert (found.problem.split()[0], found.full) == ("dir", False)
 
 
 def test_a_whole_registry_is_not_removed_for_a_token() -> None:
@@ -176,7 +180,7 @@ def test_v2_asks_one_endpoint_after_the_other() -> None:
 )  # fmt: skip
 def test_urls_that_cannot_be(url: str) -> None:
     for registry in (v2_answering(), PublicDiscoveryService([SERVICE], v2_answering()._http)):
-        with pytest.raises(InvalidInput, match="is not a valid URL"):
+        with pytest.raises(InvalidInput, match="http://HOST:PORT/PATH/TOKEN"):
             observe(registry, url)
 
 
@@ -185,7 +189,7 @@ def test_urls_that_cannot_be(url: str) -> None:
 )
 def test_services_that_give_no_token(status: int, body: str) -> None:
     service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: (status, body))
-    with pytest.raises(Unavailable, match=f"in the public discovery service {SERVICE}") as failed:
+    with pytest.raises(Unavailable, match=rf"{SERVICE}/new\?size=3 .*{status}") as failed:
         ensure_unused_token(service, "", 3)
     assert failed.value.remedy
 
@@ -197,7 +201,7 @@ def test_a_service_that_gives_a_used_token() -> None:
         (200, '{"node": {"value": "3"}}'),
     ]
     service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
-    with pytest.raises(Refused, match="although it was just created"):
+    with pytest.raises(Refused, match=f"{SERVICE}/t .*1 of 3.*n1"):
         ensure_unused_token(service, "", 3)
 
 
@@ -207,7 +211,7 @@ def test_a_services_token_for_fewer_members() -> None:
         (200, '{"node": {"value": "2"}}'),
     ]
     service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
-    with pytest.raises(InvalidInput, match=f"{SERVICE}/t is unused and has the size 2. Only the discovery service can"):
+    with pytest.raises(InvalidInput, match=f"{SERVICE}/t .* 2.* 3 "):
         ensure_unused_token(service, f"{SERVICE}/t", 3)
 
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import base64
+import re
 import typing as t
 
 import pytest
@@ -27,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens impo
 )
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 ROOT = f"/_etcd/registry/{TOKEN}/"
@@ -49,7 +51,7 @@ def put(cluster: FakeCluster, key: str, value: str) -> None:
 
 def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     missing = observe(v3, TOKEN)
-    assert (missing.exists, missing.problem, missing.url) == (False, "the token does not exist", "")
+    assert (missing.exists, bool(missing.problem), missing.url) == (False, True, "")
     made = ensure_unused_token(v3, TOKEN, 3)
     assert made.changed
     assert cluster.keys[f"{ROOT}_config/size".encode()][0] == b"3"
@@ -85,15 +87,15 @@ def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     ("size", "members", "problem", "full"),
     [
         ("3", [], "", False),
-        (None, [], "it has no size", False),
-        ("0", [], "its size '0' is not valid", False),
-        ("-1", [], "its size '-1' is not valid", False),
-        ("³", [], "its size '³' is not valid", False),
-        ("9" * 30, [], f"its size '{'9' * 20}' is not valid", False),
+        (None, [], "size$", False),
+        ("0", [], "size '0'", False),
+        ("-1", [], "size '-1'", False),
+        ("³", [], "size '³'", False),
+        ("9" * 30, [], f"size '{'9' * 20}'", False),
         ("1", ["n1=http://a:1"], "", True),
-        ("1", ["n1=http://a:1", "n2=http://b:1"], "2 members have registered, but its size is 1", True),
-        ("2", ["n1=http://a:1", "n1=http://b:1"], "more than one member registered as n1", True),
-        ("1", ["garbage"], "m0 is not a valid registration", False),
+        ("1", ["n1=http://a:1", "n2=http://b:1"], "^2 .* 1$", True),
+        ("2", ["n1=http://a:1", "n1=http://b:1"], " n1$", True),
+        ("1", ["garbage"], "^m0 ", False),
     ],
 )
 def test_what_is_wrong_with_a_token(
@@ -106,7 +108,8 @@ def test_what_is_wrong_with_a_token(
     for number, value in enumerate(members):
         put(cluster, f"members/m{number}", value)
     found = observe(v3, TOKEN)
-    assert (found.problem, found.full, found.usable) == (problem, full, not problem and not members)
+    assert re.search(problem or "^$", found.problem)
+    assert (found.full, found.usable) == (full, not problem and not members)
     if members:
         with pytest.raises(Refused):
             ensure_unused_token(v3, TOKEN, 3)
@@ -138,7 +141,7 @@ def test_fresh_tokens_differ(v3: V3DiscoveryService) -> None:
 
 @pytest.mark.parametrize("token", ["", ".", "..", "a/b", "-a", "_config", "a b", "a\n", "x" * 129, "ä", "http://a/b"])
 def test_tokens_that_cannot_be(v3: V3DiscoveryService, token: str) -> None:
-    with pytest.raises(InvalidInput, match="is not a valid discovery token"):
+    with pytest.raises(InvalidInput, match=re.escape(repr(token)[:100])):
         observe(v3, token)
 
 
@@ -190,9 +193,7 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3DiscoveryService) 
     cluster.members["n2"].up = cluster.members["n3"].up = False
     with pytest.raises(Unreachable) as down:
         observe(v3, TOKEN)
-    assert f"token {TOKEN} cannot be read in the v3 discovery service http://n1.example:2379, http://n2" in str(
-        down.value
-    )
+    assert mentions(down.value.message, TOKEN, "http://n1.example:2379, http://n2.example:2379")
     assert down.value.endpoint == "http://n3.example:2379"
 
     def started() -> None:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -116,7 +117,7 @@ def test_a_metrics_directory_that_is_a_link_of_the_exporter(
     write_gauges(config, "backup", {"revision": 7})
     remove_metrics(config, "backup")
     assert list(secret.parent.iterdir()) == [secret]
-    assert "The metrics cannot be written" in capsys.readouterr().err
+    assert config["metrics"] in capsys.readouterr().err
 
 
 def test_the_copy_of_a_survivor_follows_no_link(tmp_path: Path, secret: Path) -> None:
@@ -150,7 +151,7 @@ def test_a_copy_for_the_controller_is_not_written_through_a_link(tmp_path: Path,
 def test_an_archived_wal_cannot_name_a_file_to_write(tmp_path: Path, secret: Path) -> None:
     content = Content(0, (SEGMENT, 0, 0, 0), raft_name=str(secret), raft_data="00")
     piece = write_piece(str(tmp_path), Piece("", 0, 0.0, 0, 0), content, b"")
-    with pytest.raises(SnapshotError, match="not the name of a raft snapshot"):
+    with pytest.raises(SnapshotError, match=re.escape(repr(str(secret)))):
         replay.create_data_dir("", piece, str(tmp_path / "data"))
     assert secret.read_text() == "untouched"
 

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.pinned_paths 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, ensure_private_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import _remove_abandoned_copies
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.removal import _check_directory_owners
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
@@ -96,7 +97,7 @@ def test_a_user_may_link_to_its_own_files_only(tmp_path: Path, private: Path) ->
     ensure_private_directory(str(tmp_path / "disk"), SERVICE)
     assert read_pinned(service_link(tmp_path / "own", tmp_path / "disk") + "/member/snap/db") == b"data"
     for path in (service_link(tmp_path / "a", private / "marker"), service_link(tmp_path / "b", private) + "/marker"):
-        with pytest.raises(OSError, match="to files of another user"):
+        with pytest.raises(OSError, match=r"link .*nobody"):
             read_pinned(path)
     with pytest.raises(OSError, match="levels of symbolic links"):
         read_pinned(service_link(tmp_path / "loop", tmp_path / "loop"))
@@ -116,13 +117,13 @@ def test_the_cleanup_after_a_move_follows_no_link(tmp_path: Path, private: Path,
     mirror_data(before, after, str(tmp_path), SERVICE, now=0, keep=lambda: None)
     (tmp_path / "old" / replaced).rename(tmp_path / "renamed")
     service_link(tmp_path / "old" / replaced, private)
-    assert "as another user has linked it elsewhere" in " ".join(clean_up_moves(after, str(tmp_path), 0))
+    assert mentions(" ".join(clean_up_moves(after, str(tmp_path), 0)), "leave", f"{tmp_path}/old/member/wal")
 
 
 def test_a_move_reads_no_file_of_root(tmp_path: Path, private: Path) -> None:
     before = member_in(tmp_path / "old")
     service_link(tmp_path / "old/restored", private / "marker")
-    with pytest.raises(DataError, match="to files of another user"):
+    with pytest.raises(DataError, match=r"restored .*link .*nobody"):
         mirror_data(before, DataDirectories.of(f"{tmp_path}/new"), str(tmp_path), SERVICE, now=0, keep=lambda: None)
 
 
@@ -133,7 +134,7 @@ def test_the_service_only_gets_the_parent_of_its_wal(tmp_path: Path) -> None:
 
 
 def test_defragmentation_removes_no_file_behind_a_link(tmp_path: Path, private: Path) -> None:
-    with pytest.raises(Refused, match="to files of another user"):
+    with pytest.raises(Refused, match=r"snap .*link .*nobody"):
         _remove_abandoned_copies(service_link(tmp_path / "snap", private), check_mode=False)
 
 

@@ -74,13 +74,17 @@ OTHERS = [
 ]
 
 
+def needs_reboot_for_kernel(os_family: str, running: str, machine: Path) -> bool:
+    return ["kernel" in reason for reason in reboot_reasons(os_family, running, str(machine))] == [True]
+
+
 @pytest.mark.parametrize(("running", "other"), NEWER)
 def test_a_newer_kernel_of_the_same_kind(
     machine: Path, monkeypatch: pytest.MonkeyPatch, running: str, other: str
 ) -> None:
     boot(machine, monkeypatch, running)
     install(machine, other)
-    assert reboot_reasons("Debian", running, str(machine)) == ("a newer kernel is installed",)
+    assert needs_reboot_for_kernel("Debian", running, machine)
     boot(machine, monkeypatch)
     assert reboot_reasons("Debian", other, str(machine)) == ()
 
@@ -90,14 +94,14 @@ def test_a_kernel_that_the_machine_did_not_boot(machine: Path, monkeypatch: pyte
     boot(machine, monkeypatch, "6.1.0-18-amd64", "6.1.0-20-amd64")
     assert reboot_reasons("Debian", "6.1.0-18-amd64", str(machine)) == ()
     install(machine, "6.1.0-21-amd64")
-    assert reboot_reasons("Debian", "6.1.0-18-amd64", str(machine)) == ("a newer kernel is installed",)
+    assert needs_reboot_for_kernel("Debian", "6.1.0-18-amd64", machine)
 
 
 def test_a_new_kernel_on_an_efi_partition_has_an_old_time(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     boot(machine, monkeypatch, "6.12.1-1-default", "6.12.2-1-default")
     (machine / "lib/modules/6.12.2-1-default").mkdir(parents=True)
     (machine / "lib/modules/6.12.2-1-default/modules.builtin").touch()
-    assert reboot_reasons("Suse", "6.12.1-1-default", str(machine)) == ("a newer kernel is installed",)
+    assert needs_reboot_for_kernel("Suse", "6.12.1-1-default", machine)
 
 
 @pytest.mark.parametrize(("running", "other"), OTHERS)
@@ -115,13 +119,13 @@ def test_a_kernel_that_has_only_its_modules_directory(machine: Path, monkeypatch
         (machine / "lib/modules" / release).mkdir(parents=True)
     assert reboot_reasons("Suse", "6.4.1-1-default", str(machine)) == (), "one was removed and left its directory"
     (machine / "lib/modules/6.4.2-1-default/vmlinuz").touch()
-    assert reboot_reasons("Suse", "6.4.1-1-default", str(machine)) == ("a newer kernel is installed",)
+    assert needs_reboot_for_kernel("Suse", "6.4.1-1-default", machine)
 
 
 def test_a_kernel_that_was_replaced_under_its_name(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     install(machine, "6.1.0-18-amd64")
     _boot(monkeypatch, time.time() - HOUR)
-    assert reboot_reasons("Debian", "6.1.0-18-amd64", str(machine)) == ("a newer kernel is installed",)
+    assert needs_reboot_for_kernel("Debian", "6.1.0-18-amd64", machine)
 
 
 def test_a_container_has_no_kernel(machine: Path) -> None:
@@ -165,7 +169,9 @@ def test_red_hats_core_packages(machine: Path, monkeypatch: pytest.MonkeyPatch) 
         os.utime(machine / name, (1, 1))  # packages keep the time at which they were built
     assert reboot_reasons("RedHat", "5.14.0", str(machine)) == ()
     _boot(monkeypatch, time.time() - HOUR)
-    assert reboot_reasons("RedHat", "5.14.0", str(machine)) == ("updates need it: glibc, systemd",)
+    assert [reason.endswith(": glibc, systemd") for reason in reboot_reasons("RedHat", "5.14.0", str(machine))] == [
+        True
+    ]
 
 
 def test_a_server_is_away_for_an_hour_at_most(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -104,7 +104,7 @@ def test_only_links_of_root_are_followed(
     if allowed:
         ensure_private_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
     else:
-        with pytest.raises(DataError, match="is a link that root does not own"):
+        with pytest.raises(DataError, match=f"{tmp_path}/link .*root"):
             ensure_private_directory(f"{tmp_path}/link{suffix}", Owner("u", "g"))
     assert mode_of(tmp_path / "there") == (0o700 if allowed else 0o755)
 

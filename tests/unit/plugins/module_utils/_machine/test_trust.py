@@ -81,9 +81,9 @@ def test_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -> Non
     directory = tmp_path / "etcd"
     directory.mkdir(mode=0o700)
     os.chown(directory, NOBODY.pw_uid, 0)
-    with pytest.raises(Refused, match="belongs to the user nobody"):
+    with pytest.raises(Refused, match=f"nobody.*chown root: {directory}`"):
         reclaim_directory(str(directory), "etcd")
-    with pytest.raises(Refused, match="belongs to the user nobody"):
+    with pytest.raises(Refused, match=f"nobody.*chown root: {directory}`"):
         reclaim_directory(str(directory / "below"), "nobody")
     reclaim_directory(str(directory), "nobody")
     status = directory.stat()

@@ -51,7 +51,7 @@ def test_a_file_system_that_does_not_answer_is_named(tmp_path: Path, monkeypatch
     statvfs = os.statvfs
     monkeypatch.setattr(unresponsive, "SILENCE_SECONDS", 0.2)
     monkeypatch.setattr(os, "statvfs", lambda path: signal.pause() if path == "/mnt/nas" else statvfs(path))
-    with pytest.raises(Unresponsive, match=r"/mnt/nas did not answer within 0.2 s"):
+    with pytest.raises(Unresponsive, match=r"/mnt/nas .* 0\.2 s"):
         require_responsive(["/mnt/nas"])
 
     def repair() -> None:

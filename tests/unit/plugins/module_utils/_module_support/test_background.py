@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, ReleaseError
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.background import run_in_background
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -67,14 +68,16 @@ def test_work_that_was_killed_is_begun_again_by_the_next_run(tmp_path: Path) -> 
     done = tmp_path / "done"
 
     def work() -> dict[str, t.Any]:
-        (tmp_path / "pid").write_text(str(os.getpid()))
+        (tmp_path / "pid.new").write_text(str(os.getpid()))
+        (tmp_path / "pid.new").rename(tmp_path / "pid")
         return waits_for(done)()
 
     def run_again() -> None:
         done.touch()
         assert run_in_background(work, lambda: "", LATER)["text"] == ""
 
-    first = run_in_background(work, lambda: "", {**AT_ONCE, "return_after": 0.5})
+    first = run_in_background(work, lambda: "", AT_ONCE)
+    assert poll_until((tmp_path / "pid").exists, bool, 60, 0.01)
     os.kill(int((tmp_path / "pid").read_text()), signal.SIGKILL)
     tried(
         "module_utils/_module_support/background.py",

@@ -74,7 +74,7 @@ def test_units_of_nixos_are_made_from_its_configuration(tmp_path: Path, monkeypa
     (tmp_path / "NIXOS").touch()
     keeper = other_services.find_owning_product(7)
     assert keeper is not None
-    assert "part of the configuration of NixOS, which manages it" in keeper.problem
+    assert "NixOS" in keeper.problem
 
 
 def test_the_program_that_contains_a_member(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.adoptable import AdoptableService
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 ARGUMENTS = ("etcd", "--name=cp1", "--data-dir=/var/lib/etcd", "--initial-advertise-peer-urls=https://192.0.2.1:2380")
@@ -203,8 +204,8 @@ def server(monkeypatch: pytest.MonkeyPatch) -> None:
     [
         (Engines(), ""),
         (Engines(unit="etcd.service"), ""),
-        (Engines(unit="quadlet.service"), "its container is run by quadlet.service"),
-        (Engines(changes=False), "docker would start its container again at the next boot"),
+        (Engines(unit="quadlet.service"), "quadlet.service"),
+        (Engines(changes=False), "boot"),
         (Engines(changes=False, restarts="no"), ""),
     ],
 )
@@ -212,7 +213,7 @@ def test_containers_that_can_and_cannot_be_stopped_for_good(engines: Engines, pr
     keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
     assert keeper.name == "etcd1"
-    assert keeper.problem.startswith(problem)
+    assert problem in keeper.problem
     assert bool(keeper.problem) == bool(keeper.remedy) == bool(problem)
 
 
@@ -252,7 +253,7 @@ def test_a_container_that_another_one_would_follow() -> None:
         engines.containers[0]["Config"]["Labels"] = {name.replace("_", "."): value for name, value in labels.items()}
         taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
-    with pytest.raises(Refused, match=r"would start another server with its data .* without Docker Swarm"):
+    with pytest.raises(Refused, match=r"^Docker Swarm "):
         run_by(com_docker_swarm_task="x")
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
@@ -385,7 +386,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(_process, "systemd_unit", lambda _pid: "kv.service")
     keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
-    assert "container of kv.service that is not run by rootful Docker or Podman" in keeper.problem
+    assert mentions(keeper.problem, "kv.service", "rootful")
     contained = {71}
     monkeypatch.setattr(_process, "find_etcd_servers", lambda: [71])
     monkeypatch.setattr(_process, "in_container", contained.__contains__)
@@ -474,7 +475,7 @@ def test_a_server_that_does_not_stop_goes_on_as_before(manifest: Path, monkeypat
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: True)
     monkeypatch.setattr(supervisors, "STOP_TIMEOUT_SECONDS", 0.0)
     control = supervisors.SupervisorControl(SystemdService("etcd", no_command), no_command)
-    with pytest.raises(ServiceError, match="did not stop its server"):
+    with pytest.raises(ServiceError, match=rf"kubelet \({manifest}\) .* 0 s"):
         control.stop(Supervisor("kubelet", str(manifest)), 8)
     assert manifest.exists()
 

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory im
     render_inventory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
 
@@ -221,7 +222,8 @@ def test_the_etcd_of_something_else_is_left_to_it() -> None:
     other = change(other, "service", keeper=Supervisor("owner", "k3s", problem="its etcd is part of k3s"))
     other = dataclasses.replace(change(other, process=None, local=None), services=("",))
     assert list(content([*servers, other])["hosts"]) == [*HOSTS]
-    assert refusals_by_code(refused([other])) == {"no-server": ["control1 has an etcd that is part of k3s"]}
+    (subject,) = refusals_by_code(refused([other]))["no-server"]
+    assert mentions(subject, "control1", "k3s")
 
 
 @pytest.mark.parametrize("address", ["192.0.2.11", "kv"])
@@ -251,7 +253,8 @@ def test_hosts_of_the_inventory_may_be_the_same_machine() -> None:
 
 def test_hosts_without_etcd_are_refused() -> None:
     error = refused([without_server(server) for server in cluster(PLAIN, "a", "b")], {"c": "is unreachable"})
-    assert refusals_by_code(error) == {"no-server": ["a, b, c is unreachable"]}
+    (subject,) = refusals_by_code(error)["no-server"]
+    assert mentions(subject, "a, b, c ", "unreachable")
 
 
 @pytest.mark.parametrize(

@@ -166,7 +166,8 @@ def test_a_server_whose_certificate_has_another_ca_is_not_called_broken() -> Non
 )
 def test_a_gateway_that_cannot_serve_needs_no_repair_or_password(problem: str) -> None:
     error = refused([change(SERVER, "local", members=None, status=None, denied=True, problem=problem)])
-    assert error.remedy.startswith("Install the Python library etcd3")
+    assert "python3-etcd3" in error.remedy
+    assert "etcd_auth_password" not in error.remedy
 
 
 def test_members_that_accept_only_local_clients() -> None:

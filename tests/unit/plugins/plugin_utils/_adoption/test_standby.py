@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import (
     change,
@@ -101,14 +102,15 @@ def test_a_standby_without_its_host_is_not_to_be_promoted() -> None:
 def test_standby_members_alone_need_the_other_hosts() -> None:
     error = refused(two_sides()[3:])
     assert refusals_by_code(error) == {"member-without-host": ["etcd4", "etcd5", "etcd6"]}
-    assert "Add the hosts of the primary data center" in error.remedy
+    assert mentions(error.remedy, "-i", "etcd_datacenter", "quorum.etcd.failover")
 
 
 def test_voters_that_need_a_login_are_not_called_missing() -> None:
     servers = two_sides(with_users=True)
     denied = {"members": None, "status": None, "denied": True, "problem": "user name is empty"}
     error = refused([*(change(voter, "local", **denied) for voter in servers[:3]), *servers[3:]])
-    assert error.remedy == "Add -e etcd_auth_password=PASSWORD, with the password of the etcd user root."
+    assert "-e etcd_auth_password=PASSWORD" in error.remedy
+    assert "member-without-host" not in refusals_by_code(error)
 
 
 @pytest.mark.parametrize("with_users", [False, True])
@@ -117,7 +119,8 @@ def test_a_learner_of_an_interrupted_switchover_is_not_to_be_promoted(with_users
     environment = {name: value for name, value in learner.observed.running.items() if name != STANDS_BY}
     error = refused([*others, change(learner, "process", environment=environment)])
     assert refusals_by_code(error) == {"member-is-learner": ["etcd6"]}
-    assert error.remedy.startswith("Remove it (etcdctl member remove 16), and leave its host out.")
+    assert "etcdctl member remove 16" in error.remedy
+    assert "promote" not in error.remedy
     remaining = others[0].observed.local.members[:5]  # type: ignore[union-attr,index]
     assert (
         len(content([*(change(voter, "local", members=remaining) for voter in others[:3]), *others[3:]])["hosts"]) == 5

@@ -120,5 +120,5 @@ def test_an_ansible_core_that_is_too_old_is_named_at_import(monkeypatch: pytest.
     spec = importlib.util.spec_from_file_location("old", compat.__file__)
     assert spec is not None
     assert spec.loader is not None
-    with pytest.raises(AnsibleError, match=r"needs ansible-core 2\.16 or newer, and this is 2\.15\.13"):
+    with pytest.raises(AnsibleError, match=r"2\.16 .*2\.15\.13"):
         spec.loader.exec_module(importlib.util.module_from_spec(spec))

@@ -73,11 +73,13 @@ class Host:
 def test_keys_that_steer_ansible_are_dropped(tmp_path: Path) -> None:
     facts = {"etcd_status_file": "/etc/passwd", "discovered_interpreter_python": "/usr/bin/python3"}
     answer = {"changed": True, "key": "a", "add_host": {"host_name": "x"}, "ansible_stats": {}, "ansible_facts": facts}
-    assert Host(tmp_path, answer).run(run_module) == {
+    result = Host(tmp_path, answer).run(run_module)
+    (warning,) = result.pop("warnings")
+    assert warning.endswith(": add_host, ansible_stats, etcd_status_file")
+    assert result == {
         "changed": True,
         "key": "a",
         "ansible_facts": {"discovered_interpreter_python": "/usr/bin/python3"},
-        "warnings": ["Ignored undocumented keys in the answer of a host: add_host, ansible_stats, etcd_status_file"],
     }
 
 

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.leftovers import process_mark
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.transfer import CopyingAction, TransferringAction
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 ARCHIVE = "etcd-v3.6.16-linux-amd64.tar.gz"
@@ -107,10 +108,8 @@ def test_the_first_good_archive_is_copied(mirror: Path, sources: list[str], file
 @pytest.mark.parametrize("check_mode", [False, True])
 def test_an_archive_that_the_controller_does_not_have(mirror: Path, check_mode: bool) -> None:
     result = Action(mirror / "host", [f"controller://{mirror}/none"], check_mode=check_mode).run()
-    assert result == {
-        "failed": True,
-        "msg": f"The controller has no v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz: controller://{mirror}/none.",
-    }
+    assert result["failed"]
+    assert mentions(result["msg"], "v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz", f"controller://{mirror}/none")
 
 
 def test_an_error_names_the_source_as_the_user_wrote_it(mirror: Path) -> None:

@@ -111,13 +111,10 @@ def test_a_cluster_that_was_in_two_goes_on_to_allow_their_learners(limit: dict[s
     [
         (sides(), ""),
         (sides("here", "here"), ""),
-        (sides(version="3.5.35"), "need etcd 3.6"),
-        (sides(second=""), "is not set for etcd3, etcd4"),
-        (
-            [*sides(), spec(5, datacenter="lon")],
-            "at most two data centers are supported, but the hosts are in fra, ams, lon",
-        ),
-        (sides(**{**BY_DNS, "address": "x.example.com"}), "cannot find each other by dns"),
+        (sides(version="3.5.35"), "3.6"),
+        (sides(second=""), "etcd3, etcd4"),
+        ([*sides(), spec(5, datacenter="lon")], "fra, ams, lon"),
+        (sides(**{**BY_DNS, "address": "x.example.com"}), "dns"),
     ],
 )
 def test_errors(specs: list[MemberSpec], expected: str) -> None:

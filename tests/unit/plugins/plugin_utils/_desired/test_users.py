@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.va
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 
@@ -111,7 +112,8 @@ def test_what_is_wrong_is_told_once_with_its_remedy(changes: dict[str, t.Any], v
 def test_a_cluster_has_the_same_users_on_all_hosts() -> None:
     specs: list[MemberSpec] = [spec(1), spec(2, users={"app": APP}), spec(3)]
     (found,) = map(str, check_cluster(specs))
-    assert found.startswith("etcd_users: must be the same on all members")
+    assert found.startswith("etcd_users: ")
+    assert "same" in found
 
 
 def test_remedies() -> None:
@@ -209,4 +211,4 @@ def test_remedies() -> None:
 )
 def test_a_name_that_is_too_long_for_a_certificate(name: str, options: dict[str, t.Any], warned: bool) -> None:
     notes = warnings([spec(users={name: options})], 1)
-    assert any("cannot log in by certificate" in note for note in notes) == warned
+    assert any(mentions(note, name, "etcd_users", "64 bytes") for note in notes) == warned

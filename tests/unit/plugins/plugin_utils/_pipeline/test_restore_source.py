@@ -57,7 +57,7 @@ def test_the_latest_snapshot_is_not_guessed(tmp_path: Path) -> None:
     hosts = observed_with(etcd1=((1000.0, 6000.0),))
     assert find_source("latest", "etcd", hosts, str(tmp_path / "missing")).kind == "moment"
     (tmp_path / "copies").touch()
-    with pytest.raises(InvalidInput, match="It may have the latest snapshot"):
+    with pytest.raises(InvalidInput, match=f"etcd_restore: {tmp_path}/copies "):
         find_source("latest", "etcd", hosts, str(tmp_path / "copies"))
 
 
@@ -86,7 +86,7 @@ def test_a_moment_comes_from_the_host_with_the_least_log_to_read() -> None:
 @pytest.mark.parametrize(
     ("revisions", "text"),
     [
-        ((53_190, 53_190), "ago, revision 53,190, from the WAL archive on etcd1"),
+        ((53_190, 53_190), "ago, revision 53,190, from"),
         ((53_190, 53_201), "ago, revision 53,190 to 53,201, from"),
         ((53_190, 0), "ago, revision 53,190 or later, from"),
         ((0, 0), "ago, from"),
@@ -312,7 +312,7 @@ def test_the_longest_log_that_is_left_may_be_that_of_another_cluster() -> None:
     hosts = hosts_with(
         etcd1={"cluster_id": "aaaaaa", "last_index": 9}, etcd2={"cluster_id": "bbbbbb", "last_index": 70}
     )
-    with pytest.raises(InvalidInput, match="several clusters: aaaaaa on etcd1, bbbbbb on etcd2"):
+    with pytest.raises(InvalidInput, match=r"aaaaaa on etcd1, bbbbbb on etcd2.*etcd_restore=survivors@ID"):
         find_source("survivors", "etcd", hosts, "", ids=("aaaaaa",))
     chosen = find_source("survivors@aaaaaa", "etcd", hosts, "", ids=("bbbbbb",))
     assert (chosen.kind, chosen.host, chosen.restore.hosts.identity.ids) == ("data", "etcd1", ("aaaaaa",))

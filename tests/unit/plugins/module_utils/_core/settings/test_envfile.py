@@ -131,11 +131,11 @@ def test_parse_as_systemd_does(text: str, expected: dict[str, str]) -> None:
         ("ETCD_A", "a\x00b", "control characters"),
         ("ETCD_A", "\x7f", "control characters"),
         ("ETCD_A", "\udcff", "control characters"),
-        ("ETCD-A", "a", "is not a valid name"),
-        ("", "a", "is not a valid name"),
-        ("1A", "a", "is not a valid name"),
-        ("ETCD_A", "a" * (MAX_VARIABLE_BYTES - len("ETCD_A=")), "longer than the kernel allows"),
-        ("ETCD_A", "é" * (MAX_VARIABLE_BYTES // 2), "longer than the kernel allows"),
+        ("ETCD-A", "a", "^'ETCD-A'"),
+        ("", "a", "^''"),
+        ("1A", "a", "^'1A'"),
+        ("ETCD_A", "a" * (MAX_VARIABLE_BYTES - len("ETCD_A=")), "ETCD_A.*kernel"),
+        ("ETCD_A", "é" * (MAX_VARIABLE_BYTES // 2), "ETCD_A.*kernel"),
     ],
 )
 @pytest.mark.parametrize("render", [render_quoted, render_raw])

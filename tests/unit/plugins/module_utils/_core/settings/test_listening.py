@@ -12,6 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.listen_
     port_conflicts,
     unassigned_addresses,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 BRIDGE = "exec docker run \\\n  --publish=192.0.2.1:2379:2379 \\\n  --publish=[::1]:2380:2380 \\\n"
 
@@ -48,23 +49,21 @@ def test_unassigned_addresses(host: str, expected: tuple[str, ...]) -> None:
 @pytest.mark.parametrize(
     ("other", "expected"),
     [
-        (
-            Listener("192.0.2.1", 2379, 8, "etcd", "old.service"),
-            "port 2379 is in use by process 8 (etcd, old.service)",
-        ),
-        (Listener("0.0.0.0", 2379, 8, "python3"), "port 2379 is in use by process 8 (python3)"),
-        (Listener("::", 2379), "port 2379 is in use by another process"),
-        (Listener("127.0.0.1", 2379, 8, "etcd", "old.service"), ""),
-        (Listener("192.0.2.1", 2380, 8, "etcd", "old.service"), ""),
-        (Listener("192.0.2.1", 2379, 8, "etcd", "etcd.service"), ""),
-        (Listener("192.0.2.1", 2379, 8, "etcd", "etcd-proxy.service"), ""),
+        (Listener("192.0.2.1", 2379, 8, "etcd", "old.service"), ["2379", "8", "etcd", "old.service"]),
+        (Listener("0.0.0.0", 2379, 8, "python3"), ["2379", "8", "python3"]),
+        (Listener("::", 2379), ["2379"]),
+        (Listener("127.0.0.1", 2379, 8, "etcd", "old.service"), []),
+        (Listener("192.0.2.1", 2380, 8, "etcd", "old.service"), []),
+        (Listener("192.0.2.1", 2379, 8, "etcd", "etcd.service"), []),
+        (Listener("192.0.2.1", 2379, 8, "etcd", "etcd-proxy.service"), []),
     ],
 )
-def test_port_conflicts(other: Listener, expected: str) -> None:
-    assert port_conflicts([("192.0.2.1", 2379)], [other], service="etcd") == ((expected,) if expected else ())
+def test_port_conflicts(other: Listener, expected: list[str]) -> None:
+    conflicts = port_conflicts([("192.0.2.1", 2379)], [other], service="etcd")
+    assert [mentions(conflict, *expected) for conflict in conflicts] == ([True] if expected else [])
 
 
 def test_a_proxy_of_another_tool_does_not_stop_for_the_server() -> None:
     proxy = Listener("0.0.0.0", 2379, 8, "etcd", "etcd-proxy.service")
     (conflict,) = port_conflicts([("192.0.2.1", 2379)], [proxy], service="etcd", proxy=False)
-    assert conflict == "port 2379 is in use by process 8 (etcd, etcd-proxy.service)"
+    assert mentions(conflict, "2379", "8", "etcd-proxy.service")

@@ -59,14 +59,14 @@ def test_other_members_of_an_archive_are_ignored(tmp_path: Path, member: tarfile
 def test_program_must_be_a_regular_file(tmp_path: Path, kind: bytes, target: str) -> None:
     good = [(evil(f"{TOP}/{name}"), program(name, "3.6.16")) for name in PROGRAMS[1:]]
     (tmp_path / "a.tar.gz").write_bytes(packed([*good, (evil(f"{TOP}/etcd", kind, target), b"")]))
-    with pytest.raises(ReleaseError, match="its etcd is not a regular file"):
+    with pytest.raises(ReleaseError, match=r"a\.tar\.gz .* etcd "):
         unpack(str(tmp_path / "a.tar.gz"), str(tmp_path / "into"), TOP, PROGRAMS)
 
 
 def test_duplicate_program_is_rejected(tmp_path: Path) -> None:
     twice = [(evil(f"{TOP}/{name}"), b"x") for name in (*PROGRAMS, "etcd")]
     (tmp_path / "a.tar.gz").write_bytes(packed(twice))
-    with pytest.raises(ReleaseError, match="its etcd is not a regular file"):
+    with pytest.raises(ReleaseError, match=r"a\.tar\.gz .* etcd "):
         unpack(str(tmp_path / "a.tar.gz"), str(tmp_path / "into"), TOP, PROGRAMS)
 
 

@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases import go_build as release_go
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.download import UrlFetcher
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 PROXY = "https://proxy.example.com"
 SECRET = "https://user:geheim@proxy.example.com"
@@ -145,7 +146,7 @@ def test_without_a_directory_the_proxies_are_only_checked(monkeypatch: pytest.Mo
     machine, environ = Machine({}), {"GOPROXY": PROXY, "PATH": "/nonexistent"}
     builder = release_go.GoBuilder(run=machine, fetcher=Network(mod()), environ=environ, machine="x86_64")
     assert builder(VERSION, "amd64", "") == {}
-    with pytest.raises(ReleaseError, match=r"no module proxy provides etcd 3\.6\.99"):
+    with pytest.raises(ReleaseError, match=rf"3\.6\.99: {PROXY} .*404"):
         builder(Version(3, 6, 99), "amd64", "")
     assert machine.builds == []
 
@@ -209,8 +210,8 @@ def test_no_proxy(tmp_path: Path, installed: t.Callable[[str], str], setting: st
 @pytest.mark.parametrize(
     ("answer", "reported"),
     [
-        (ReleaseError("timed out after 10 s"), "https://proxy.example.com timed out after 10 s"),
-        (b"<html>login</html>", "https://proxy.example.com did not return a go.mod"),
+        (ReleaseError("timed out after 10 s"), "10 s"),
+        (b"<html>login</html>", "go.mod"),
     ],
 )
 def test_proxy_without_this_version(
@@ -220,7 +221,7 @@ def test_proxy_without_this_version(
     network = Network({next(iter(mod(proxy=SECRET))): answer})
     with pytest.raises(ReleaseError) as caught:
         build(tmp_path / "work", network, machine, environ={"GOPROXY": SECRET})
-    assert reported in caught.value.message
+    assert mentions(caught.value.message, "https://proxy.example.com", reported)
     assert "geheim" not in caught.value.message
     assert machine.builds == []
 
@@ -305,7 +306,7 @@ def test_toolchain_with_wrong_hash_is_rejected(
 ) -> None:
     machine = Machine({})
     evil = zipped(tmp_path / "evil.zip", {**FILES, "bin/go": b"evil"})
-    with pytest.raises(ReleaseError, match=f"{NAME}.zip has the hash h1:.*, expected h1:"):
+    with pytest.raises(ReleaseError, match=f"{NAME}.zip .*h1:.*h1:"):
         build(tmp_path / "work", Network({**mod(), ZIP: evil}), machine)
     assert machine.builds == []
     assert not (tmp_path / "work" / "toolchain").exists()
@@ -326,12 +327,12 @@ def test_download_is_not_a_zip(tmp_path: Path) -> None:
         release_go.unpack_module(str(tmp_path / "m.zip"), str(tmp_path / "m"), "m@v1/")
 
 
-@pytest.mark.parametrize(("there", "reported"), [("", "Go is not installed"), ("1.19.8", r"Go 1\.19\.8 is too old")])
+@pytest.mark.parametrize(("there", "reported"), [("", "installed"), ("1.19.8", r"1\.19\.8")])
 def test_no_toolchain_for_this_machine(
     tmp_path: Path, installed: t.Callable[[str], str], there: str, reported: str
 ) -> None:
     machine = Machine({installed("go"): there} if there else {})
-    with pytest.raises(ReleaseError, match=f"{reported}, and none can be downloaded for linux-s390x"):
+    with pytest.raises(ReleaseError, match=rf"{reported}.*linux-s390x.*Go 1\.21"):
         build(tmp_path / "work", Network(mod()), machine, uname="s390x")
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 from pathlib import Path
 
@@ -19,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.i
     ensure,
     install_registry_ca,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 NAME = "gcr.io/etcd-development/etcd:v3.6.16"
@@ -127,9 +129,7 @@ def test_image_with_another_version_is_replaced(check_mode: bool) -> None:
     engine = Fake()
     engine.names[NAME] = OLD
     if not check_mode:
-        with pytest.raises(
-            ReleaseError, match=r": the existing image contains etcd 3\.6\.14, not 3\.6\.16; .* cannot be pulled"
-        ):
+        with pytest.raises(ReleaseError, match=r"3\.6\.14.*3\.6\.16; .*pulled"):
             reconcile(engine)
 
 
@@ -169,7 +169,7 @@ def test_full_disk_is_reported_with_the_engines_storage(tmp_path: Path) -> None:
     with pytest.raises(ReleaseError) as caught:
         reconcile(engine, f"file://{archive}")
     assert caught.value.message.startswith(f"A disk is full: {tmp_path} has ")
-    assert "write /etcd: no space left on device" in caught.value.message
+    assert mentions(caught.value.message, f"file://{archive}", "write /etcd")
 
     def free_space() -> None:
         engine.remote[str(archive)] = RIGHT
@@ -257,7 +257,7 @@ def test_archive_is_rejected_for_a_pinned_image(tmp_path: Path) -> None:
     archive = tmp_path / "etcd.tar"
     archive.write_bytes(b"")
     engine = Fake("docker", remote={str(archive): RIGHT})
-    with pytest.raises(ReleaseError, match=f"does not have the digest {DIGEST}"):
+    with pytest.raises(ReleaseError, match=f"file://{archive} .*{DIGEST}"):
         reconcile(engine, f"file://{archive}", name=f"{NAME}@{DIGEST}")
 
 
@@ -274,9 +274,7 @@ def test_check_mode_finds_a_source_and_fetches_nothing(there: bool) -> None:
 
 
 def test_check_mode_fails_if_no_source_has_the_image() -> None:
-    with pytest.raises(
-        ReleaseError, match=r"no\.tar does not exist; mirror:5000/etcd:v3\.6\.16 does not exist in its registry"
-    ):
+    with pytest.raises(ReleaseError, match=r"file:///no\.tar .*; mirror:5000/etcd:v3\.6\.16 .*registry"):
         reconcile(Fake(), "file:///no.tar", "mirror:5000/etcd", images=["mirror:5000/etcd:v3.6.14"], **PLAIN)
 
 
@@ -345,23 +343,17 @@ def test_trust_a_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
 @pytest.mark.parametrize(
     ("options", "said"),
     [
-        ({"name": "Etcd"}, "name: 'Etcd' is not a valid image name"),
-        (
-            {"sources": ["https://a/b"]},
-            "sources: 'https://a/b' is not an image name, a file:// URL or a controller:// URL",
-        ),
-        ({"sources": ["http://[::1/etcd"]}, r"sources: 'http://\[::1/etcd' is not"),
-        ({"sources": ["file://host/a"]}, "sources: 'file://host/a' is not"),
-        (
-            {"registries": {"a": {"tls": False}}},
-            "registries: 'a' must be a host name with the keys ca and insecure only",
-        ),
+        ({"name": "Etcd"}, "name: 'Etcd'"),
+        ({"sources": ["https://a/b"]}, "sources: 'https://a/b'"),
+        ({"sources": ["http://[::1/etcd"]}, "sources: 'http://[::1/etcd'"),
+        ({"sources": ["file://host/a"]}, "sources: 'file://host/a'"),
+        ({"registries": {"a": {"tls": False}}}, "registries: 'a'"),
         ({"registries": {"a/b": {}}}, "registries: 'a/b'"),
-        ({"timeout": 0}, "timeout: must be greater than 0, not 0"),
+        ({"timeout": 0}, "timeout: "),
     ],
 )
 def test_invalid_image_options(options: dict[str, t.Any], said: str) -> None:
-    with pytest.raises(InvalidInput, match=said.replace("(", r"\(")):
+    with pytest.raises(InvalidInput, match=re.escape(said)):
         desired_image(**{"name": NAME, "sources": [], **options})
     valid: dict[str, t.Any] = {
         "name": NAME,

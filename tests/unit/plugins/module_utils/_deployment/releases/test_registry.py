@@ -57,7 +57,7 @@ class Registry(BaseHTTPRequestHandler):
 def registry(request: pytest.FixtureRequest) -> t.Iterator[tuple[str, str]]:
     handler = type("Handler", (Registry,), {"kind": request.param})
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
-        thread = threading.Thread(target=server.serve_forever)
+        thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
         thread.start()
         yield request.param, f"127.0.0.1:{server.server_port}"
         server.shutdown()

@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.download import UrlFetcher
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.sources import Builder
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.release_archive import PROGRAMS, TOP, WHOLE, archive, program
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -452,7 +453,7 @@ def test_unwritable_cache_is_a_warning(place: Place) -> None:
     place.cache.write_text("a file")
     outcome = place.ensure(FakeFetcher(mirror(archive())), cache=str(place.cache))
     assert outcome.changed
-    assert f"could not be cached in {place.cache}" in outcome.warnings[0]
+    assert mentions(outcome.warnings[0], str(place.cache), os.strerror(errno.ENOTDIR))
 
 
 @pytest.mark.parametrize("check_mode", [True, False])
@@ -492,7 +493,7 @@ def test_build_without_a_cache(place: Place) -> None:
     assert not place.ensure(FakeFetcher({}), sources=["go"]).changed
 
 
-@pytest.mark.parametrize(("says", "reason"), [("", "go: there is no Go."), ("3.6.15", "go: its etcd is not 3.6.16")])
+@pytest.mark.parametrize(("says", "reason"), [("", "go: .*Go"), ("3.6.15", "go: .*3.6.16.*3.6.15")])
 def test_failed_build(place: Place, says: str, reason: str) -> None:
     with pytest.raises(ReleaseError, match=reason):
         place.ensure(FakeFetcher({}), sources=["go"], builder=FakeBuilder(says))
@@ -580,7 +581,7 @@ def test_previous_release_is_restored_if_the_rename_fails(place: Place, monkeypa
 
     with monkeypatch.context() as patch:
         patch.setattr(os, "rename", rename)
-        with pytest.raises(ReleaseError, match=r"cannot be installed in .*: No space left on device"):
+        with pytest.raises(ReleaseError, match=f"{place.dest}: {os.strerror(errno.ENOSPC)}"):
             place.ensure(FakeFetcher(mirror(archive())))
     previous = release.installed_release(str(place.dest))
     assert previous is not None
@@ -642,28 +643,29 @@ def test_a_directory_that_cannot_be_written(place: Place, monkeypatch: pytest.Mo
 
 
 @pytest.mark.parametrize(
-    ("sources", "free", "warnings"),
+    ("sources", "free", "needed"),
     [
-        ([MIRROR], 90, ()),
-        ([MIRROR], 89, ("etcd 3.6.16 may not fit: {} has 89 MB free, and up to 90 MB are needed.",)),
-        (["go", MIRROR], 90, ()),
-        (["go"], 90, ("etcd 3.6.16 may not fit: {} has 90 MB free, and up to 2000 MB are needed.",)),
+        ([MIRROR], 90, None),
+        ([MIRROR], 89, 90),
+        (["go", MIRROR], 90, None),
+        (["go"], 90, 2000),
     ],
 )
 def test_check_mode_warns_about_disk_space(
-    place: Place, monkeypatch: pytest.MonkeyPatch, sources: list[str], free: int, warnings: tuple[str, ...]
+    place: Place, monkeypatch: pytest.MonkeyPatch, sources: list[str], free: int, needed: int | None
 ) -> None:
     monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=free * 10**6))
     fetcher = FakeFetcher(mirror(archive()))
     outcome = place.ensure(fetcher, sources=sources, builder=lambda *_args: {}, check_mode=True)
     about_space = [warning for warning in outcome.warnings if "pinned checksum" not in warning]
-    assert about_space == [warning.format(place.root) for warning in warnings]
+    values = (str(place.root), f" {free} MB", f" {needed} MB")
+    assert [mentions(warning, *values) for warning in about_space] == ([True] if needed else [])
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
 def test_dest_is_a_file(place: Place, check_mode: bool) -> None:
     (place.root / "opt").write_text("a file")
-    with pytest.raises(Refused, match="cannot be read: Not a directory"):
+    with pytest.raises(Refused, match=f"{place.dest} .*{os.strerror(errno.ENOTDIR)}"):
         place.ensure(FakeFetcher(mirror(archive())), check_mode=check_mode)
 
     def choose_another() -> object:
@@ -774,7 +776,7 @@ def test_a_release_that_another_user_can_change_is_installed_again(place: Place)
     place.ensure(fetcher)
     shutil.chown(place.dest / "etcdctl", "nobody")
     shutil.chown(place.dest.parent, "nobody")
-    with pytest.raises(Refused, match="belongs to the user nobody"):
+    with pytest.raises(Refused, match=f"nobody.*chown root: {place.dest.parent}`"):
         place.ensure(fetcher)
     shutil.chown(place.dest.parent, "root")
     assert place.ensure(fetcher).changed

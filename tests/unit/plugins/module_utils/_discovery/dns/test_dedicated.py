@@ -93,7 +93,7 @@ def test_without_dnsmasq_nothing_is_changed(dns: Dns) -> None:
 def test_an_invalid_configuration_changes_nothing(dns: Dns) -> None:
     dns.serve("port=53\n")
     dns.host.did.clear()
-    with pytest.raises(ServiceError, match="would not start with this configuration: dnsmasq: bad option at line 1"):
+    with pytest.raises(ServiceError, match="dnsmasq: bad option"):
         dns.dedicated().serve("no-such-option\n", UNIT, "", 53, timeout=5, accepted=pytest.fail)
     assert (dns.config.read_text(), dns.host.did) == ("port=53\n", [])
 
@@ -101,14 +101,14 @@ def test_an_invalid_configuration_changes_nothing(dns: Dns) -> None:
 def test_an_invalid_unit_changes_nothing(dns: Dns) -> None:
     dns.serve("port=53\n")
     dns.host.did.clear()
-    with pytest.raises(InvalidInput, match="not a valid service unit"):
+    with pytest.raises(InvalidInput, match=r"\[Service\]"):
         dns.dedicated().serve("local-ttl=5\n", "[Unit]\n", "", 53, timeout=5, accepted=pytest.fail)
     assert (dns.config.read_text(), dns.host.did) == ("port=53\n", [])
 
 
 def test_nothing_is_written_for_an_unmanaged_service(dns: Dns) -> None:
     dns.host.written = UNIT
-    with pytest.raises(Refused, match="Another tool has set up"):
+    with pytest.raises(Refused, match="systemctl disable --now"):
         dns.dedicated().serve("port=53\n", UNIT, "", 53, timeout=5, accepted=pytest.fail)
     assert (dns.config.exists(), dns.host.did) == (False, [])
 
@@ -121,7 +121,7 @@ def test_a_configuration_with_which_it_does_not_start_is_rolled_back(dns: Dns) -
         return dns.config.read_text() == "port=53\n" and accepts(host, port)
 
     dns.host.accepts = only_with_the_previous_one  # type: ignore[method-assign]
-    with pytest.raises(ServerFailed, match=r"The previous configuration was restored\."):
+    with pytest.raises(ServerFailed, match=r"restored\."):
         dns.serve("listen-address=192.0.2.9\n")
     assert dns.serve("port=53\n")[1].actions == []
 
@@ -142,7 +142,7 @@ def test_after_a_killed_run_the_configuration_that_served_last_is_restored(dns: 
     with pytest.raises(KeyboardInterrupt):
         dns.serve("log-facility=/nowhere/log\n")
     dns.host.sleep = sleep  # type: ignore[method-assign]
-    with pytest.raises(ServerFailed, match=r"The previous configuration was restored\."):
+    with pytest.raises(ServerFailed, match=r"restored\."):
         dns.serve("log-facility=/nowhere/log\n")
     assert dns.serve("port=53\n")[1].actions == []
 

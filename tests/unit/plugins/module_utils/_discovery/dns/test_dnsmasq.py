@@ -16,7 +16,6 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq as _dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import (
     Dnsmasq,
     Result,
@@ -46,7 +45,7 @@ def waiting_at(monkeypatch: pytest.MonkeyPatch) -> list[set[str]]:
         addresses.append(set(given))
         return contextlib.nullcontext()
 
-    monkeypatch.setattr(_dnsmasq, "hold_queries", queries_wait)
+    monkeypatch.setattr(dnsmasq, "hold_queries", queries_wait)
     return addresses
 
 
@@ -158,11 +157,15 @@ class Host:
         return Dnsmasq(self.run, service, root=str(self.root))
 
 
+def use_clock_of(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(dnsmasq, "time", host)
+    monkeypatch.setattr(waiting, "time", host)
+
+
 @pytest.fixture
 def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     host = Host(tmp_path)
-    monkeypatch.setattr(_dnsmasq, "time", host)
-    monkeypatch.setattr(waiting, "time", host)
+    use_clock_of(host, monkeypatch)
     return host
 
 
@@ -237,19 +240,16 @@ def test_the_directory_that_it_reads(host: Host, arguments: t.Sequence[str], con
 @pytest.mark.parametrize(
     ("text", "restarts", "problem"),
     [
-        (
-            "no-such-option\n",
-            0,
-            "not start with this configuration: dnsmasq: bad option at line 1 of x. The previous configuration",
-        ),
-        ("listen-address=192.0.2.9\n", 2, "does not start: failed to create listening socket; FAILED to start up."),
-        ("port=5353\n", 2, "dnsmasq.service does not serve: "),
+        ("no-such-option\n", 0, "dnsmasq: bad option"),
+        ("listen-address=192.0.2.9\n", 2, "start: failed to create listening socket; FAILED to start up."),
+        ("port=5353\n", 2, "serve: "),
     ],
 )
 @pytest.mark.parametrize("before", ["", RECORDS])
 def test_what_dnsmasq_does_not_start_with_is_taken_back(
-    host: Host, text: str, restarts: int, problem: str, before: str
+    host: Host, monkeypatch: pytest.MonkeyPatch, text: str, restarts: int, problem: str, before: str
 ) -> None:
+    monkeypatch.setattr(dnsmasq, "_START_TIMEOUT_SECONDS", 0.3)
     host.serve()
     if before:
         host.dnsmasq().add(before)
@@ -308,11 +308,11 @@ def test_a_run_killed_anywhere_is_finished_by_the_next(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, killed: str
 ) -> None:
     monkeypatch.setattr(os, "fsync", bool)
-    monkeypatch.setattr(dnsmasq, "_START_TIMEOUT_SECONDS", 0.3)
+    monkeypatch.setattr(dnsmasq, "_START_TIMEOUT_SECONDS", 0.1)
     previous = "txt-record=example.com,previous\n"
     for allowed in range(100):
         host = Host(tmp_path / str(allowed))
-        monkeypatch.setattr(_dnsmasq, "time", host)
+        use_clock_of(host, monkeypatch)
         host.serve()
         host.dnsmasq().add(previous)
         with monkeypatch.context() as patch:
@@ -360,7 +360,7 @@ def test_an_enabled_service_that_does_not_run_is_started(host: Host) -> None:
     assert host.units["dnsmasq"].state == "active"
     host.stop()
     host.write("/etc/dnsmasq.d/lan.conf", "listen-address=192.0.2.9\n")
-    with pytest.raises(ServiceError, match=r"dnsmasq\.service does not start: failed to create listening socket"):
+    with pytest.raises(ServiceError, match=r"dnsmasq\.service .*listening socket"):
         host.dnsmasq().add(RECORDS)
 
     def correct() -> Result:
@@ -407,7 +407,7 @@ def test_another_service_is_not_replaced(host: Host, unit: str) -> None:
         host.serve()
         return host.dnsmasq().add(RECORDS)
 
-    with pytest.raises(Refused, match=r"has a dnsmasq\.service that the role did not install"):
+    with pytest.raises(Refused, match=r"dnsmasq\.service .*dnsmasq_service"):
         host.dnsmasq().add(RECORDS)
     assert host.dnsmasq().remove() == Result()
     tried(
@@ -426,14 +426,14 @@ def test_another_service_is_not_replaced(host: Host, unit: str) -> None:
             "/usr/sbin/dnsmasq",
             "/system.slice/libvirtd.service",
             "017AA8C0:0035",
-            "192.168.122.1, port 53, which is in use by dnsmasq (libvirtd.",
+            r"192\.168\.122\.1, port 53.* dnsmasq \(libvirtd\.service\)",
         ),
-        ("/usr/sbin/dnsmasq", "/system.slice/docker-a.scope", ANY, "0.0.0.0, port 53, which is in use by dnsmasq."),
+        ("/usr/sbin/dnsmasq", "/system.slice/docker-a.scope", ANY, r"0\.0\.0\.0, port 53.* dnsmasq\."),
         (
             "/usr/sbin/named",
             "/system.slice/named.service",
             "0100007F:0035",
-            "127.0.0.1, port 53, which is in use by named (named.service)",
+            r"127\.0\.0\.1, port 53.* named \(named\.service\)",
         ),
         ("/lib/systemd/systemd-resolved", "/system.slice/systemd-resolved.service", "3500007F:0035", ""),
         ("/usr/bin/other", "/system.slice/other.service", "00000000:0050", ""),
@@ -445,9 +445,8 @@ def test_servers_of_other_programs_are_left_alone(
     host.units["libvirtd"] = Unit(PID, enabled=True, state="active")
     host.process(program, group, address=address)
     if problem:
-        with pytest.raises(Refused) as caught:
+        with pytest.raises(Refused, match=problem):
             host.dnsmasq().add(RECORDS)
-        assert f"dnsmasq cannot listen on {problem}" in caught.value.message
     else:
         assert host.dnsmasq().add(RECORDS) == Result()
     assert host.restarts == 0
@@ -579,6 +578,6 @@ def test_queries_are_held_until_the_queued_restart_is_over(
         states = ("ActiveState=active\nMainPID=7", "ActiveState=activating\nMainPID=0", outcome)
         return 0, states[min(int(host.now), 2)], ""
 
-    monkeypatch.setattr(_dnsmasq, "hold_queries", hold_queries)
+    monkeypatch.setattr(dnsmasq, "hold_queries", hold_queries)
     dnsmasq.DnsService("dnsmasq", run, 53, lambda: ["192.0.2.53"], root=str(host.root)).restart()
     assert released_at == [pytest.approx(2, abs=0.2)]

@@ -86,5 +86,5 @@ def test_a_file_that_a_container_engine_has_mounted(
         write_block(str(path), "dns", "192.0.2.1 etcd1")
         assert path.read_text() == OWN + BLOCK
     else:
-        with pytest.raises(Refused, match="hosts cannot be written: Operation not permitted"):
+        with pytest.raises(Refused, match=f"{path} .*{os.strerror(errno.EPERM)}"):
             write_block(str(path), "dns", "192.0.2.1 etcd1")

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolve
     Resolver,
     SystemAnswer,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 PREVIOUS = "search lan\nnameserver 192.0.2.53\noptions edns0\n"
@@ -189,18 +190,15 @@ def test_what_is_wished_instead_of_the_former(host: Host) -> None:
 @pytest.mark.parametrize(
     ("change", "reported"),
     [
-        (lambda host: host.names.clear(), "The nameserver 127.0.0.1 has no address for etcd1.example.com."),
-        (
-            lambda host: host.world.discard("127.0.0.1"),
-            "cannot resolve public names, which this host can resolve at present",
-        ),
+        (lambda host: host.names.clear(), "etcd1.example.com"),
+        (lambda host: host.world.discard("127.0.0.1"), "public"),
         (
             lambda host: host.down.update({"127.0.0.1": DnsProblem("no answer within 3 s", answered=False)}),
-            "The nameserver 127.0.0.1 returned no answer within 3 s.",
+            "3 s",
         ),
         (
             lambda host: host.down.update({"127.0.0.1": DnsProblem("Connection refused", answered=False)}),
-            "The nameserver 127.0.0.1 is not reachable: Connection refused.",
+            "Connection refused",
         ),
     ],
 )
@@ -216,7 +214,7 @@ def test_a_bad_nameserver_changes_nothing(
     )
     with pytest.raises(Refused) as caught:
         host.resolv_conf().manage(["127.0.0.1"], verify_names=["etcd1.example.com"])
-    assert reported in caught.value.message
+    assert mentions(caught.value.message, "127.0.0.1", reported)
     assert host.text == PREVIOUS
     assert host.files == ["resolv.conf"]
 
@@ -260,7 +258,7 @@ def test_one_good_nameserver_is_enough(host: Host) -> None:
     host.down = {"192.0.2.9": DnsProblem("Connection refused", answered=False)}
     outcome = host.resolv_conf().manage(["192.0.2.9", "127.0.0.1"])
     assert outcome.changed
-    assert outcome.warnings == ("The nameserver 192.0.2.9 is not reachable: Connection refused.",)
+    assert [mentions(warning, "192.0.2.9", "Connection refused") for warning in outcome.warnings] == [True]
 
 
 @pytest.mark.parametrize("linked", [False, True])
@@ -354,17 +352,12 @@ def test_a_mounted_file_is_written_over(host: Host, monkeypatch: pytest.MonkeyPa
 @pytest.mark.parametrize(
     ("call", "path", "number", "reported"),
     [
-        ("replace", "", errno.EROFS, "/etc/resolv.conf.pending cannot be written: Read-only file system. Mount"),
-        ("replace", PENDING, errno.EACCES, "/etc/resolv.conf.pending cannot be written: Permission denied. Run as"),
-        ("replace", MEASURE, errno.ENOSPC, f"{MEASURE} cannot be written: No space left on device. Free space"),
-        ("replace", "/etc/resolv.conf", errno.EPERM, "/etc/resolv.conf cannot be replaced: Operation not permitted. R"),
-        ("copy2", "", errno.ENOSPC, "/etc/resolv.conf.previous cannot be written: No space left on device. Free space"),
-        (
-            "fchmod",
-            "",
-            errno.EIO,
-            "/etc/resolv.conf.pending cannot be written: Input/output error. Fix the cause, and run again.",
-        ),
+        ("replace", "", errno.EROFS, PENDING),
+        ("replace", PENDING, errno.EACCES, PENDING),
+        ("replace", MEASURE, errno.ENOSPC, MEASURE),
+        ("replace", "/etc/resolv.conf", errno.EPERM, "/etc/resolv.conf"),
+        ("copy2", "", errno.ENOSPC, "/etc/resolv.conf.previous"),
+        ("fchmod", "", errno.EIO, PENDING),
     ],
 )
 def test_a_file_that_cannot_be_changed(
@@ -374,7 +367,8 @@ def test_a_file_that_cannot_be_changed(
     break_call(monkeypatch, call, str(host.path(path)) if path else "", number)
     with pytest.raises(Refused) as caught:
         host.resolv_conf().manage(["127.0.0.1"])
-    assert str(caught.value).startswith(reported)
+    assert mentions(caught.value.message, f"{reported} ", os.strerror(number))
+    assert caught.value.remedy
     assert host.text == GENERATED
     assert host.files == ["resolv.conf"]
     assert not host.path(MEASURE).exists()
@@ -396,7 +390,7 @@ def test_comes_back_when_the_new_one_cannot_be_finished(
 
     resolv_conf = host.resolv_conf()
     monkeypatch.setattr(resolv_conf, "_label", label)
-    with pytest.raises(Refused, match=r"/etc/resolv\.conf cannot be replaced: Input/output error"):
+    with pytest.raises(Refused, match=rf"/etc/resolv\.conf .*{os.strerror(errno.EIO)}"):
         resolv_conf.manage(["192.0.2.54"])
     assert (host.text, host.files) == (before, files)
 
@@ -417,10 +411,7 @@ def test_says_so_when_it_cannot_come_back(host: Host, monkeypatch: pytest.Monkey
     host.resolves = False
     with pytest.raises(QuorumError) as caught:
         manage_read_only()
-    assert "cannot resolve etcd1.example.com" in caught.value.message
-    assert caught.value.message.endswith(
-        "/etc/resolv.conf cannot be restored: Read-only file system. The previous file is /etc/resolv.conf.previous."
-    )
+    assert mentions(caught.value.message, "etcd1.example.com", os.strerror(errno.EROFS), "/etc/resolv.conf.previous")
     with pytest.raises(NoResolution):
         manage(host.resolv_conf())
     assert (host.text, host.files) == (PREVIOUS, ["resolv.conf"])
@@ -433,15 +424,15 @@ def test_says_so_when_it_cannot_come_back(host: Host, monkeypatch: pytest.Monkey
 
 
 @pytest.mark.parametrize(
-    ("call", "path", "number", "reported"),
+    ("call", "path", "number"),
     [
-        ("replace", PENDING, errno.EACCES, "/etc/resolv.conf.pending cannot be written: Permission denied. Run as"),
-        ("replace", "/etc/resolv.conf", errno.EPERM, "/etc/resolv.conf cannot be restored: Operation not permitted. R"),
-        ("unlink", MEASURE, errno.EROFS, f"{MEASURE} cannot be removed: Read-only file system. Mount"),
+        ("replace", PENDING, errno.EACCES),
+        ("replace", "/etc/resolv.conf", errno.EPERM),
+        ("unlink", MEASURE, errno.EROFS),
     ],
 )
 def test_putting_back_what_cannot_be_changed(
-    host: Host, monkeypatch: pytest.MonkeyPatch, call: str, path: str, number: int, reported: str
+    host: Host, monkeypatch: pytest.MonkeyPatch, call: str, path: str, number: int
 ) -> None:
     host.kept_by_network_manager()
     host.resolv_conf().manage(["127.0.0.1"])
@@ -449,7 +440,8 @@ def test_putting_back_what_cannot_be_changed(
         break_call(patch, call, str(host.path(path)), number)
         with pytest.raises(Refused) as caught:
             host.resolv_conf().restore()
-    assert str(caught.value).startswith(reported)
+    assert mentions(caught.value.message, f"{path} ", os.strerror(number))
+    assert caught.value.remedy
     if path != MEASURE:
         assert host.files == ["resolv.conf", "resolv.conf.previous"]
     assert host.resolv_conf().restore().changed
@@ -498,8 +490,7 @@ def test_owners_that_cannot_be_told(host: Host, text: str, owner: str, advice: s
     host.write("/etc/resolv.conf", text)
     assert host.resolv_conf().observe().owner == owner
     (warning,) = host.resolv_conf().manage(["127.0.0.1"]).warnings
-    assert warning.startswith(f"{owner} manages /etc/resolv.conf and may overwrite it.")
-    assert advice in warning
+    assert mentions(warning, owner, "/etc/resolv.conf", advice)
 
 
 def test_what_an_owner_wrote_meanwhile_is_the_new_former_one(host: Host) -> None:

@@ -184,11 +184,10 @@ def test_the_machine_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
         found = system_addresses(["known", "slow", "unknown"], 0.2)
     finally:
         release.set()
-    assert found == {
-        "known": SystemAnswer(("192.0.2.9", "192.0.2.10")),
-        "slow": SystemAnswer(problem="no answer within 0.2 s"),
-        "unknown": SystemAnswer(problem="Name or service not known"),
-    }
+    assert found.pop("known") == SystemAnswer(("192.0.2.9", "192.0.2.10"))
+    assert "0.2 s" in found["slow"].problem
+    assert "not known" in found["unknown"].problem
+    assert {name: answer.addresses for name, answer in found.items()} == {"slow": (), "unknown": ()}
 
 
 def test_library_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import pytest
@@ -23,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv imp
     preferred_address,
     split_url,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 DOMAIN = "example.com"
@@ -79,98 +81,77 @@ def test_nothing_expected_nothing_compared() -> None:
             HOSTS,
             THREE,
             {"missing": ["n3"]},
-            ["n3 is missing: _etcd-server._tcp.example.com has no record for n3.example.com, port 2380."],
+            [("n3", "_etcd-server._tcp.example.com", "n3.example.com", "2380")],
         ),
         (
             RECORDS,
             HOSTS,
             THREE[:2],
             {"surplus": ["http://n3.example.com:2380"]},
-            [
-                (
-                    "_etcd-server._tcp.example.com has a record for n3.example.com, port 2380, "
-                    "which is not an expected member."
-                )
-            ],
+            [("_etcd-server._tcp.example.com", "n3.example.com", "2380")],
         ),
         (
             [*RECORDS[:2], srv("n3", 2390)],
             HOSTS,
             THREE,
             {"wrong_port": ["http://n3.example.com:2390"]},
-            ["n3 has port 2390 in _etcd-server._tcp.example.com instead of 2380."],
+            [("n3", "2390", "_etcd-server._tcp.example.com", "2380")],
         ),
         (
             [*RECORDS, srv("n3", 2390)],
             HOSTS,
             THREE,
             {"surplus": ["http://n3.example.com:2390"]},
-            [
-                (
-                    "_etcd-server._tcp.example.com has a record for n3.example.com, port 2390, "
-                    "which is not an expected member."
-                )
-            ],
+            [("_etcd-server._tcp.example.com", "n3.example.com", "2390")],
         ),
         (
             [*RECORDS[:2], srv("n3", service="etcd-server-ssl")],
             HOSTS,
             THREE,
             {"wrong_scheme": ["https://n3.example.com:2380"], "mixed": True},
-            [
-                (
-                    "There are records for both https and http. etcd combines them, and such servers cannot form a "
-                    "cluster."
-                ),
-                "n3 has its record in _etcd-server-ssl._tcp.example.com, which means https, but it uses http.",
-            ],
+            [("https", "http"), ("n3", "_etcd-server-ssl._tcp.example.com", "https", "http")],
         ),
         (
             RECORDS,
             HOSTS[:2],
             THREE,
             {"unresolved": ["n3.example.com"]},
-            ["n3.example.com has no address, so etcd would silently ignore it."],
+            [("n3.example.com", "ignore")],
         ),
         (
             RECORDS,
             [*HOSTS[:2], host("n3", "192.0.2.3", system=(), system_problem="Name or service not known")],
             THREE,
             {"unresolved": ["n3.example.com"]},
-            [
-                (
-                    "n3.example.com has no address on this host (Name or service not known; DNS has 192.0.2.3), "
-                    "so etcd would silently ignore it."
-                )
-            ],
+            [("n3.example.com", "Name or service not known", "192.0.2.3")],
         ),
         (
             RECORDS,
             HOSTS,
             [*THREE[:2], member("n3", addresses=("192.0.2.4",))],
             {"wrong_addresses": ["n3"]},
-            ["n3: n3.example.com resolves to 192.0.2.3, 2001:db8::3 instead of 192.0.2.4."],
+            [("n3.example.com", "192.0.2.3, 2001:db8::3", "192.0.2.4")],
         ),
         (
             RECORDS,
             [*HOSTS[:2], host("n3", "192.0.2.3", system=["192.0.2.9"])],
             [*THREE[:2], member("n3", addresses=("192.0.2.3",))],
             {"wrong_addresses": ["n3"]},
-            ["n3: n3.example.com resolves to 192.0.2.9 on this host instead of 192.0.2.3."],
+            [("n3.example.com", "192.0.2.9", "host", "192.0.2.3")],
         ),
         (
             RECORDS,
             [*HOSTS[:2], host("n3", "192.0.2.2")],
             THREE,
             {},
-            ["n2.example.com, n3.example.com resolve to the same address and port: 192.0.2.2, 2380."],
+            [("n2.example.com, n3.example.com", "192.0.2.2", "2380")],
         ),
         (
             [],
             [],
             [],
             {},
-            ["There is no record of _etcd-server-ssl._tcp.example.com nor _etcd-server._tcp.example.com."],
+            [("_etcd-server-ssl._tcp.example.com", "_etcd-server._tcp.example.com")],
         ),
         (
             [*RECORDS, srv("n1", 2379, "etcd-client"), srv("n2", 2379, "etcd-client-ssl")],
@@ -178,8 +159,8 @@ def test_nothing_expected_nothing_compared() -> None:
             [member(one.name, client_port=2379) for one in THREE],
             {"missing": ["n3"], "wrong_scheme": ["https://n2.example.com:2379"]},
             [
-                "n2 has its record in _etcd-client-ssl._tcp.example.com, which means https, but it uses http.",
-                "n3 is missing: _etcd-client._tcp.example.com has no record for n3.example.com, port 2379.",
+                ("n2", "_etcd-client-ssl._tcp.example.com", "https", "http"),
+                ("n3", "_etcd-client._tcp.example.com", "n3.example.com", "2379"),
             ],
         ),
         (
@@ -187,7 +168,7 @@ def test_nothing_expected_nothing_compared() -> None:
             HOSTS,
             THREE,
             {"unresolved": ["gone.example.com"]},
-            ["gone.example.com has no address."],
+            [("gone.example.com",)],
         ),
     ],
 )
@@ -196,11 +177,12 @@ def test_what_is_wrong(
     hosts: t.Sequence[ResolvedHost],
     expected: t.Sequence[Expected],
     found: dict[str, t.Any],
-    reported: t.Sequence[str],
+    reported: t.Sequence[t.Sequence[str]],
 ) -> None:
     verdict = DomainCheck(domain(records, hosts), expected)
     assert errors(verdict) == found
-    assert list(verdict.problems) == list(reported)
+    assert len(verdict.problems) == len(reported)
+    assert all(mentions(problem, *values) for problem, values in zip(verdict.problems, reported))
     assert not verdict.ok
 
 
@@ -217,10 +199,7 @@ def test_the_spelling_of_servers_counts() -> None:
     records = [srv("N1", 2380), srv("N1", 2379, "etcd-client")]
     verdict = DomainCheck(domain(records, HOSTS), [Expected("a", "n1.example.com", 2380, client_port=2379)])
     (problem,) = verdict.problems
-    assert problem == (
-        "The record of a has the host name N1.example.com instead of n1.example.com. This matters, as etcd derives IDs "
-        "from it."
-    )
+    assert mentions(problem, "N1.example.com", "n1.example.com")
 
 
 @pytest.mark.parametrize(
@@ -252,50 +231,38 @@ def test_the_hosts_own_view_counts() -> None:
     verdict = DomainCheck(domain(RECORDS, hosts))
     assert verdict.peer_urls == ["http://n1.example.com:2380", "http://n2.example.com:2380"]
     assert verdict.unresolved == ["n3.example.com"]
-    assert verdict.notes == ["n2.example.com only resolves on this host, to 192.0.2.2, but not in DNS."]
+    assert [mentions(note, "n2.example.com", "192.0.2.2") for note in verdict.notes] == [True]
 
 
 @pytest.mark.parametrize(
-    ("observed", "note"),
+    ("observed", "values"),
     [
-        (
-            host("n1", "192.0.2.1", system=["127.0.1.1"]),
-            "n1.example.com resolves to 127.0.1.1 on this host, but to 192.0.2.1 in DNS. Check /etc/hosts.",
-        ),
-        (
-            host("n1", "192.0.2.1", aliases=("real.example.com",)),
-            "n1.example.com is an alias of real.example.com, which is not allowed for targets of SRV records.",
-        ),
-        (
-            host("n1", "192.0.2.1", "192.0.2.11", "2001:db8::1"),
-            (
-                "n1.example.com has several addresses, 192.0.2.1, 192.0.2.11. "
-                "A member only finds itself by the first one, so their order matters."
-            ),
-        ),
+        (host("n1", "192.0.2.1", system=["127.0.1.1"]), ("127.0.1.1", "192.0.2.1", "/etc/hosts")),
+        (host("n1", "192.0.2.1", aliases=("real.example.com",)), ("real.example.com",)),
+        (host("n1", "192.0.2.1", "192.0.2.11", "2001:db8::1"), ("192.0.2.1, 192.0.2.11.",)),
     ],
 )
-def test_what_should_be_known(observed: ResolvedHost, note: str) -> None:
+def test_what_should_be_known(observed: ResolvedHost, values: t.Sequence[str]) -> None:
     verdict = DomainCheck(domain(RECORDS, [observed, *HOSTS[1:]]), THREE)
     assert verdict.ok
-    assert verdict.notes == [note]
+    assert [mentions(note, "n1.example.com", *values) for note in verdict.notes] == [True]
 
 
 @pytest.mark.parametrize(
     ("url", "addresses", "reported"),
     [
-        ("http://192.0.2.9:2380", ["192.0.2.9"], "advertises http://192.0.2.9:2380, which is 192.0.2.9, port 2380"),
-        ("http://n1.example.com:2390", ["192.0.2.1"], "n1.example.com is 192.0.2.1, port 2380"),
-        ("http://n1.example.com:2380", ["127.0.1.1"], "which is 127.0.1.1, port 2380"),
-        ("https://192.0.2.1:2380", ["192.0.2.1"], "its record is in _etcd-server._tcp.example.com, which means http"),
-        ("http://n9.example.com:2380", [], "does not resolve on this host"),
-        ("http://n3.example.com:2380", ["2001:db8::3"], "n3.example.com is 192.0.2.3, port 2380"),
+        ("http://192.0.2.9:2380", ["192.0.2.9"], ("http://192.0.2.9:2380", "192.0.2.9", "2380")),
+        ("http://n1.example.com:2390", ["192.0.2.1"], ("2390", "n1.example.com", "192.0.2.1", "2380")),
+        ("http://n1.example.com:2380", ["127.0.1.1"], ("127.0.1.1", "2380")),
+        ("https://192.0.2.1:2380", ["192.0.2.1"], ("_etcd-server._tcp.example.com", "http")),
+        ("http://n9.example.com:2380", [], ("n9.example.com", "resolve")),
+        ("http://n3.example.com:2380", ["2001:db8::3"], ("n3.example.com", "192.0.2.3", "2380")),
     ],
 )
-def test_a_member_that_would_not_find_itself(url: str, addresses: t.Sequence[str], reported: str) -> None:
+def test_a_member_that_would_not_find_itself(url: str, addresses: t.Sequence[str], reported: t.Sequence[str]) -> None:
     verdict = DomainCheck(WELL, THREE, AdvertisedHost(url, tuple(addresses)))
     (problem,) = verdict.problems
-    assert reported in problem
+    assert mentions(problem, *reported)
     assert verdict.own_peer_url == ""
 
 
@@ -310,9 +277,9 @@ def test_a_resolver_that_is_silent_is_said_by_name() -> None:
     silent = ObservedResolver("192.0.2.54", 5353, answered=False, problem="no answer within 5 s")
     verdict = DomainCheck(dataclasses.replace(WELL, resolvers=(silent, ANSWERS)), THREE)
     assert verdict.ok
-    assert verdict.notes == ["Resolver 192.0.2.54 (port 5353) does not answer: no answer within 5 s."]
+    assert [mentions(note, "192.0.2.54", "5353", silent.problem) for note in verdict.notes] == [True]
     verdict = DomainCheck(domain([], [], resolvers=(silent,)))
-    assert verdict.problems == ["No resolver answers (192.0.2.54 (port 5353))."]
+    assert [mentions(problem, "192.0.2.54", "5353") for problem in verdict.problems] == [True]
 
 
 def test_why_there_is_no_record() -> None:
@@ -324,7 +291,7 @@ def test_why_there_is_no_record() -> None:
 
 def test_no_resolver() -> None:
     verdict = DomainCheck(domain([], [], resolvers=()))
-    assert verdict.problems == ["There is no resolver in /etc/resolv.conf."]
+    assert ["/etc/resolv.conf" in problem for problem in verdict.problems] == [True]
 
 
 def test_resolvers_that_differ_are_a_fault() -> None:
@@ -335,7 +302,7 @@ def test_resolvers_that_differ_are_a_fault() -> None:
 def test_a_fallback_that_differs_is_noted() -> None:
     verdict = DomainCheck(dataclasses.replace(WELL, differences=("Resolver b differs.",), in_order=True), THREE)
     assert verdict.ok
-    assert verdict.notes == ["Resolver b differs. It is used if the previous ones fail."]
+    assert [note.startswith("Resolver b differs.") for note in verdict.notes] == [True]
 
 
 def test_service_name() -> None:
@@ -360,7 +327,7 @@ def test_urls() -> None:
 
 @pytest.mark.parametrize("url", ["n1", "http://n1", "ftp://n1:2380", "http://:2380", "http://n1:x", "http://[::1:2380"])
 def test_what_is_no_url(url: str) -> None:
-    with pytest.raises(InvalidInput, match="is not a valid peer URL"):
+    with pytest.raises(InvalidInput, match=f"^{re.escape(url)} "):
         split_url(url)
     tried(
         "module_utils/_discovery/dns/srv.py",

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certific
     find_read_obstacle,
     observed_certificates,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 BLOCK = "-----BEGIN CERTIFICATE-----\nMA==\n-----END CERTIFICATE-----\n"
 
@@ -33,7 +34,7 @@ def test_files_that_the_server_cannot_read_are_a_problem(tmp_path: Path, mode: i
     assert not found.problem
     path.chmod(mode)
     (found,) = observed_certificates([], str(tmp_path), str, owner)
-    assert found.problem == f"has a wrong owner or mode ({path})" or not os.access(path, os.R_OK)
+    assert mentions(found.problem, "mode", str(path)) or not os.access(path, os.R_OK)
     (found,) = observed_certificates([], str(tmp_path), str, None)
     assert not found.problem or mode == 0
 
@@ -67,7 +68,7 @@ def test_what_etcd_cannot_read_is_a_problem_of_the_file(tmp_path: Path, data: by
     path.write_bytes(data)
     environment = {"ETCD_TRUSTED_CA_FILE": str(path)}
     (found,) = observed_certificates([environment], str(tmp_path), str)
-    assert found.problem.startswith("is not a plain text file in PEM format")
+    assert mentions(found.problem, "PEM", "openssl x509")
     path.write_bytes("# Büro\r\n".encode("latin-1") + BLOCK.encode())
     (found,) = observed_certificates([environment], str(tmp_path), str)
     assert not found.problem

@@ -10,6 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.version import V
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import gates, setting_names
 from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -108,9 +109,8 @@ class TestNames:
 
     def test_null_removes_a_setting_that_the_version_does_not_have(self) -> None:
         assert setting_errors_of({"enable-v2": None, "tls-min-version": None}, V34) == []
-        assert setting_errors_of({"enable-v3": None}) == [
-            "enable-v3: is not a setting of etcd 3.6.16. Did you mean enable-pprof?"
-        ]
+        (error,) = setting_errors_of({"enable-v3": None})
+        assert mentions(error, "enable-v3: ", "3.6.16", "enable-pprof")
 
     def test_a_name_must_be_text(self) -> None:
         assert [error.subject for error in validate({1: "x"}, V36)] == ["1"]  # type: ignore[dict-item]

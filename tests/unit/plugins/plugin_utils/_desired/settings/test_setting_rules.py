@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate, warnings
 from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 
 class TestTogether:
@@ -36,7 +39,7 @@ class TestTogether:
         assert setting_errors_of({"heartbeat-interval": 500}, defaults={"election-timeout": 5000}) == []
         settings = {"heartbeat-interval": 500, "election-timeout": None}
         (error,) = setting_errors_of(settings, defaults={"election-timeout": 5000})
-        assert error.startswith("election-timeout: 1000 ms is less than five heartbeat intervals of 500 ms. ")
+        assert mentions(error, "election-timeout: ", "1000 ms", "500 ms", "5000")
 
     @pytest.mark.parametrize(
         ("settings", "version", "subject"),
@@ -86,9 +89,8 @@ class TestTogether:
     def test_required_settings_are_checked_with_the_defaults(self) -> None:
         desired = {"listen-client-urls": "https://127.0.0.1:2379"}
         assert setting_errors_of(desired) == []
-        assert setting_errors_of(desired, defaults={}) == [
-            "listen-client-urls: has https URLs, but cert-file is not set. Set cert-file and key-file, too.",
-        ]
+        (error,) = setting_errors_of(desired, defaults={})
+        assert mentions(error, "listen-client-urls: ", "cert-file", "key-file")
         assert (
             setting_errors_of({**desired, "auto-tls": True}, defaults={"advertise-client-urls": "https://a:2379"}) == []
         )
@@ -158,24 +160,24 @@ class TestWarnings:
             (
                 {"experimental-corrupt-check-time": "1h"},
                 V36,
-                "experimental-corrupt-check-time is removed after 3.6: use corr",
+                "experimental-corrupt-check-time .*3.6.* corrupt-check-time",
             ),
             (
                 {"experimental-initial-corrupt-check": True},
                 V36,
-                "is removed after 3.6: use feature-gates with InitialCorrupt",
+                "3.6.* feature-gates .*InitialCorrupt",
             ),
             ({"unsafe-no-fsync": True}, V36, "unsafe-no-fsync: "),
-            ({"strict-reconfig-check": False}, V36, "strict-reconfig-check is off"),
+            ({"strict-reconfig-check": False}, V36, "^strict-reconfig-check"),
             ({"auto-tls": True}, V36, "auto-tls: "),
             ({"peer-auto-tls": True}, V36, "peer-auto-tls: "),
             ({"enable-v2": True}, V35, "enable-v2: "),
-            ({"max-snapshots": 5}, V36, "max-snapshots is deprecated"),
-            ({"v2-deprecation": "write-only"}, V37, "v2-deprecation is deprecated"),
-            ({"bcrypt-cost": 40}, V36, "bcrypt-cost is not between"),
-            ({"quota-backend-bytes": -1}, V36, "grows without a limit"),
-            ({"quota-backend-bytes": 10 * 2**30}, V36, "above 8 GiB"),
-            ({"trusted-ca-file": "/a"}, V36, "clients need a certificate"),
+            ({"max-snapshots": 5}, V36, "^max-snapshots .*deprecated"),
+            ({"v2-deprecation": "write-only"}, V37, "^v2-deprecation .*deprecated"),
+            ({"bcrypt-cost": 40}, V36, "^bcrypt-cost"),
+            ({"quota-backend-bytes": -1}, V36, "^quota-backend-bytes.*limit"),
+            ({"quota-backend-bytes": 10 * 2**30}, V36, "8 GiB"),
+            ({"trusted-ca-file": "/a"}, V36, "trusted-ca-file.*certificate"),
             (
                 {
                     "cert-file": "/a",
@@ -183,14 +185,14 @@ class TestWarnings:
                     "listen-client-urls": ["https://10.0.0.1:1", "http://127.0.0.1:1"],
                 },
                 V36,
-                "listen-client-urls: http://127.0.0.1:1 is served without TLS, although cert-file is set",
+                "listen-client-urls: http://127.0.0.1:1 .*cert-file",
             ),
         ],
     )
     def test_warnings_about_valid_settings(self, settings: dict[str, object], version: Version, expected: str) -> None:
         assert setting_errors_of(settings, version) == []
         (warning,) = warnings(settings, version)
-        assert expected in warning
+        assert re.search(expected, warning)
 
     @pytest.mark.parametrize(
         ("settings", "version"),

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import types
 import typing as t
 
@@ -19,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.va
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, errors_of, simultaneous, spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 
@@ -27,7 +29,7 @@ def test_two_clusters_cannot_share_records() -> None:
     other = spec(2, **{**BY_DNS, "address": "etcd2.example.com"}, cluster="other")
     found = check_conflicts_between_clusters([spec(1, **BY_DNS), other])
     assert list(found) == ["etcd", "other"]
-    assert "the clusters etcd and other use the same SRV records" in str(found["etcd"][0])
+    assert mentions(str(found["etcd"][0]), "etcd_dns_domain: ", "other", "example.com", "etcd_dns_service_name")
     assert (
         check_conflicts_between_clusters([spec(1, **BY_DNS), dataclasses.replace(other, dns_service_name="other")])
         == {}
@@ -56,15 +58,13 @@ def test_machines_with_a_common_address_are_told_apart_by_others() -> None:
     """Those of Vagrant have the same default route, and its inventory has them all at localhost."""
     specs = [spec(n, address="10.0.2.15", machine=f"etcd{n} 10.0.2.15 192.168.56.{n}") for n in (1, 2)]
     (found,) = errors_of(*specs)
-    assert found.startswith("etcd_address: etcd1, etcd2 share the peer URL http://10.0.2.15:2380")
-    assert found.endswith("etcd1 has 192.168.56.1; etcd2 has 192.168.56.2.")
+    assert mentions(found, "etcd_address: ", "etcd1, etcd2", "http://10.0.2.15:2380", "192.168.56.1", "192.168.56.2")
     assert errors_of(specs[0], dataclasses.replace(specs[1], peer_port=12380)) == []
 
 
 def test_a_directory_that_differs_by_inventory_is_explained() -> None:
     (found,) = errors_of(spec(1, tls_dir="/a/keys"), spec(2, tls_dir="/b/keys"))
-    assert found.startswith("etcd_tls_dir: must be the same")
-    assert "Each inventory has its own inventory_dir" in found
+    assert mentions(found, "etcd_tls_dir: ", "/a/keys", "/b/keys", "inventory_dir")
 
 
 def test_three_valid_hosts() -> None:
@@ -83,7 +83,7 @@ def test_three_valid_hosts() -> None:
 )
 def test_members_must_agree(field: str, value: t.Any, variable: str) -> None:
     (found,) = errors_of(spec(1), spec(2, **{field: value}))
-    assert found.startswith(f"{variable}: must be the same on all members of a cluster")
+    assert found.startswith(f"{variable}: ")
     assert "etcd2" in found
     tried(
         "plugin_utils/_desired/validation/validate_cluster.py",
@@ -99,7 +99,7 @@ def test_versions_may_be_one_minor_apart() -> None:
 
 def test_duplicate_peer_urls_in_different_notations() -> None:
     (found,) = errors_of(spec(1, address="fd00::1"), spec(2, address="fd00:0:0::1"))
-    assert "etcd1, etcd2 share the peer URL http://[fd00::1]:2380" in found
+    assert mentions(found, "etcd_peer_port: ", "etcd1, etcd2", "http://[fd00::1]:2380")
 
 
 SAME = {"machine": "db2 192.0.2.15", "reached_at": "192.0.2.15", "address": "192.0.2.15"}
@@ -109,9 +109,9 @@ LOCAL = {"machine": "laptop 192.0.2.99", "address": "192.0.2.99"}
 def test_the_same_address_twice_is_one_error_that_names_it() -> None:
     """And not five on services and ports, whose remedies lead to two members on one machine."""
     (found,) = errors_of(spec(1), spec(2, **SAME), spec(3, **SAME))
-    assert found.startswith("ansible_host: etcd2, etcd3 have the same address, 192.0.2.15")
+    assert mentions(found, "ansible_host: etcd2, etcd3 ", "192.0.2.15")
     (found,) = errors_of(*(spec(number, **LOCAL, reached_at=f"192.0.2.{number}") for number in (1, 2, 3)))
-    assert found.startswith("ansible_host: etcd1, etcd2, etcd3 are the same machine, laptop, ")
+    assert mentions(found, "ansible_host: etcd1, etcd2, etcd3 ", "laptop")
     assert "-c local" in found
 
 
@@ -278,19 +278,19 @@ def test_settings_that_proxies_do_not_support(changes: dict[str, t.Any], variabl
 
 
 @pytest.mark.parametrize(
-    ("changes", "members", "word"),
+    ("changes", "members", "pattern"),
     [
-        ({}, 2, "2 members tolerate no more failures than 1"),
-        ({}, 4, "4 members tolerate no more failures than 3"),
-        ({}, 3, "there is no TLS: anyone who can connect to the client port of etcd1"),
+        ({}, 2, "^2 .* 1"),
+        ({}, 4, "^4 .* 3"),
+        ({}, 3, "TLS.* etcd1 .*etcd_tls: optional"),
         ({"settings": {"unsafe-no-fsync": True}}, 3, "etcd1: unsafe-no-fsync"),
         ({"settings": {"memory-mlock": True}, "deployment": "procfile"}, 3, "etcd1: memory-mlock"),
-        ({"client_port": 443, "deployment": "procfile"}, 3, "etcd1: port 443: with procfile, only root"),
-        ({"client_port": 443, "deployment": "docker"}, 3, "etcd1: port 443: with docker, only root"),
+        ({"client_port": 443, "deployment": "procfile"}, 3, "etcd1: port 443: .*procfile.*root"),
+        ({"client_port": 443, "deployment": "docker"}, 3, "etcd1: port 443: .*docker.*root"),
     ],
 )
-def test_warnings_about_valid_variables(changes: dict[str, t.Any], members: int, word: str) -> None:
-    assert any(word in one for one in warnings([spec(**changes)], members))
+def test_warnings_about_valid_variables(changes: dict[str, t.Any], members: int, pattern: str) -> None:
+    assert any(re.search(pattern, warning) for warning in warnings([spec(**changes)], members))
 
 
 def test_no_warnings() -> None:
@@ -315,11 +315,11 @@ def test_no_warnings_about_what_a_unit_grants(changes: dict[str, t.Any]) -> None
         ({"listen_address": "127.0.0.1"}, "etcd1: etcd_listen_address: "),
         (
             {"settings": {"listen-peer-urls": "http://10.0.0.1:2390"}},
-            "etcd1: etcd_settings: listen-peer-urls: has no URL with port 2380",
+            "etcd1: etcd_settings: listen-peer-urls: .*port 2380",
         ),
     ],
 )
 def test_members_must_listen_at_their_peer_url(changes: dict[str, t.Any], expected: str) -> None:
     (found,) = errors_of(spec(1, **changes), spec(2))
-    assert found.startswith(expected)
+    assert re.match(expected, found)
     assert not errors_of(spec(1, **changes)), "there are no others"

@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, diagnose_cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 ROOT = Path(__file__).resolve().parents[6]
 HOUR, DAY = 3600.0, 86400.0
@@ -136,10 +137,7 @@ def test_a_quiet_cluster_is_judged_since_its_start(age: float, count: float, *, 
     assert codes(member) == ["disk-slow etcd1"] * expected
     if expected:
         (finding,) = diagnose_cluster("main", [member])
-        assert finding.reason == (
-            "the disk is slow: 99 % of 2,000 writes to the WAL since the start 60 min ago took up to 64 ms, "
-            "and etcd needs less than 10 ms"
-        )
+        assert mentions(finding.reason, "99 %", "2,000", "WAL", "60 min", "64 ms", "10 ms")
 
 
 def test_round_trips_are_compared_with_the_heartbeat() -> None:

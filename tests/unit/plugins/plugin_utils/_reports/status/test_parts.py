@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedHost, Versions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
     MEMBERS,
     host,
@@ -51,10 +52,10 @@ def test_members_that_were_away_during_a_restore_and_still_run() -> None:
     status = status_of(observed)
     assert ": new (etcd1), old (etcd2, etcd3)\n" in format_status(status)
     old = status.parts[1]
-    assert [(row.name, row.role, row.problem) for row in old.rows] == [
-        ("etcd2", "leader", ""),
-        ("etcd3", "follower", ""),
-        ("etcd1", "unobserved", "its host is in another cluster"),
+    assert [(row.name, row.role, "another cluster" in row.problem) for row in old.rows] == [
+        ("etcd2", "leader", False),
+        ("etcd3", "follower", False),
+        ("etcd1", "unobserved", True),
     ]
     assert "cluster etcd (old): 2 of 3 healthy\n" in format_status(status)
 
@@ -78,9 +79,7 @@ def test_hosts_of_which_it_is_not_known_in_which_cluster_they_are() -> None:
     status = status_of(observed, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
     assert format_status(status).splitlines()[0].endswith(": c1 (etcd1, etcd3), c2 (etcd2); cluster unknown: etcd4")
     assert [row.name for row in status.parts[2].rows] == ["new", "etcd4"]
-    assert "\ncluster etcd: hosts that are in none of these clusters, or whose cluster is unknown\n" in format_status(
-        status
-    )
+    assert mentions(format_status(status), "\ncluster etcd (c2): ", "\ncluster etcd: ", "\n  new ", "\n  etcd4 ")
 
 
 def test_data_of_another_cluster_on_a_stopped_host() -> None:

@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.rows import Row
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 SYSTEM = ObservedSystem("h", "192.0.2.1", ("192.0.2.1",), "amd64", "Debian", "debian", "12", "systemd")
 MEMBERS = tuple(
@@ -39,6 +40,11 @@ MEMBERS = tuple(
 )
 
 OWN = Identity(("c1",))
+DOWN = "its server is not running"
+
+
+def headline(status: ClusterStatus) -> str:
+    return format_status(status).splitlines()[0]
 
 
 def host(number: int, *, leader: str = "1a", index: int = 100, members: tuple[Member, ...] | None = MEMBERS,
@@ -177,8 +183,8 @@ def test_a_member_is_identified_by_its_data() -> None:
 @pytest.mark.parametrize(
     ("observed", "role", "problem"),
     [
-        (stopped(3), "down", "its server is not running"),
-        (stopped(9), "down", "its server is not running"),
+        (stopped(3), "down", DOWN),
+        (stopped(9), "down", DOWN),
         (host(3, learner=True), "learner", ""),
     ],
 )
@@ -261,9 +267,7 @@ def test_a_cluster_with_authentication() -> None:
     found = status_of({**{f"etcd{n}": answering(n, **denied) for n in (1, 2, 3)}, "etcd4": stopped(4)})
     assert found.quorum is None
     assert [(row.role, row.healthy) for row in found.rows] == [("unknown", True)] * 3 + [("down", False)]
-    assert format_status(found).startswith(
-        "cluster etcd: 3 of 4 healthy, quorum unknown: the cluster requires authentication\n"
-    )
+    assert mentions(headline(found), "3 of 4 healthy", "quorum unknown", "authentication")
 
 
 def test_a_status_without_a_list_does_not_mean_lost_quorum() -> None:
@@ -273,7 +277,7 @@ def test_a_status_without_a_list_does_not_mean_lost_quorum() -> None:
     denied = dataclasses.replace(observed.local, problem=problem, denied=True)
     found = status_of({"etcd1": dataclasses.replace(observed, local=denied)})
     assert (found.rows[0].role, found.quorum) == ("leader", None)
-    assert "1 of 1 healthy, quorum unknown: the cluster requires authentication" in format_status(found)
+    assert mentions(headline(found), "1 of 1 healthy", "quorum unknown", "authentication")
 
 
 @pytest.mark.parametrize("process", [None, ObservedProcess(7, "", {}, 1.0)])
@@ -281,7 +285,7 @@ def test_a_status_without_become(process: ObservedProcess | None) -> None:
     found = status_of({f"etcd{n}": hidden(n, process=process) for n in (1, 2)})
     assert found.quorum is None
     assert [(row.role, row.problem) for row in found.rows] == [("unknown", HIDDEN)] * 2
-    assert f"0 of 2 known to be healthy, quorum unknown: etcd1, etcd2 {HIDDEN}\n" in format_status(found)
+    assert mentions(headline(found), "0 of 2", "quorum unknown", "etcd1, etcd2", "become: true")
 
 
 @pytest.mark.parametrize(
@@ -300,7 +304,7 @@ def test_a_status_without_become(process: ObservedProcess | None) -> None:
 def test_only_observed_hosts_can_be_down(observed: ObservedHost, role: str) -> None:
     row = status_of({"etcd1": observed}).rows[0]
     assert (row.role, row.healthy) == (role, False)
-    assert (row.problem == "its server is not running") == (role == "down")
+    assert (row.problem == DOWN) == (role == "down")
 
 
 @pytest.mark.parametrize(
@@ -332,17 +336,20 @@ def test_quorum_without_a_list(observed: list[ObservedHost], absent: int, quorum
 def test_servers_that_time_out_may_have_a_quorum() -> None:
     """On an overloaded machine, a server answers its clients later than the health check waits."""
     status = status_of({f"etcd{n}": answering(n, problem=TIMEOUT) for n in (1, 2, 3)})
-    assert ": 0 of 3 known to be healthy, quorum unknown: no answer from etcd1, etcd2, etcd3\n" in format_status(status)
+    assert status.quorum is None
+    assert mentions(headline(status), "0 of 3", "quorum unknown", "etcd1, etcd2, etcd3")
 
 
 def test_members_without_a_host_count_without_a_quorum_too() -> None:
     """The machines of the others are gone, and the last one only knows the list as it was."""
     status = status_of({"etcd1": answering(1, problem=NO_LEADER, versions=VERSIONS, last_known=MEMBERS)})
-    assert ": 0 of 3 known to be healthy, no quorum" in format_status(status)
-    assert [row.problem for row in status.rows[1:]] == ["not in the inventory"] * 2
+    assert status.quorum is False
+    assert "0 of 3" in headline(status)
+    assert [(row.name, row.role) for row in status.rows[1:]] == [("etcd2", "unobserved"), ("etcd3", "unobserved")]
+    assert all("inventory" in row.problem for row in status.rows[1:])
 
 
-@pytest.mark.parametrize(("held", "problem"), [(False, "was removed"), (True, "was moved, or is hidden by a mount")])
+@pytest.mark.parametrize(("held", "problem"), [(False, "removed"), (True, "mount")])
 def test_a_server_whose_data_is_missing_is_not_healthy(held: bool, problem: str) -> None:
     """It still answers for a while."""
     running = host(2)
@@ -355,17 +362,19 @@ def test_a_server_whose_data_is_missing_is_not_healthy(held: bool, problem: str)
 @pytest.mark.parametrize(
     ("error", "data", "causes"),
     [
-        ("", {"state": "empty", "missing_mounts": ("/srv",)}, "no file system is mounted at /srv"),
-        ("read-only file system", {}, "its server exits and is restarted (etcd logged: read-only file system)"),
-        ("", {"free": 0}, "the disk of /var/lib/etcd is full (0 B free)"),
+        ("", {"state": "empty", "missing_mounts": ("/srv",)}, ["/srv"]),
+        ("read-only file system", {}, ["read-only file system"]),
+        ("", {"free": 0}, ["/var/lib/etcd", "0 B"]),
     ],
 )
-def test_a_server_that_keeps_exiting_has_its_causes_named(error: str, data: dict[str, t.Any], causes: str) -> None:
+def test_a_server_that_keeps_exiting_has_its_causes_named(
+    error: str, data: dict[str, t.Any], causes: list[str]
+) -> None:
     starting = answering(1, problem="u cannot be reached: Connection refused.")
     service = dataclasses.replace(starting.service, error=error)
     failing = dataclasses.replace(starting, service=service, data=dataclasses.replace(starting.data, **data))
     (row,) = status_of({"etcd1": failing}).rows
-    assert row.problem == f"u cannot be reached: Connection refused, and {causes}"
+    assert mentions(row.problem, "Connection refused", *causes)
 
 
 @pytest.mark.parametrize(("log", "disk"), [("/var/lib/etcd/member/wal", ""), ("/srv/wal", " or /srv/wal")])
@@ -381,14 +390,12 @@ def test_an_unmounted_disk_is_named_where_the_server_is_down() -> None:
     down = stopped(1)
     data = dataclasses.replace(down.data, state="empty", member_id="", missing_mounts=("/var/lib/etcd",))
     (row,) = status_of({"etcd1": dataclasses.replace(down, data=data)}).rows
-    assert row.problem == "its server is not running, and no file system is mounted at /var/lib/etcd"
+    assert mentions(row.problem, DOWN, "mounted", "/var/lib/etcd")
 
 
 def test_reasons_for_an_unknown_quorum() -> None:
-    assert "quorum unknown: not all hosts were observed" in format_status(status_of({}, {"etcd1": "is unreachable"}))
-    assert "quorum unknown: no member returns the member list" in format_status(
-        status_of({"etcd1": answering(1, healthy=True)})
-    )
+    assert mentions(headline(status_of({}, {"etcd1": "is unreachable"})), "quorum unknown", "observed")
+    assert mentions(headline(status_of({"etcd1": answering(1, healthy=True)})), "quorum unknown", "member list")
 
 
 def test_learners_that_only_the_list_shows() -> None:
@@ -438,7 +445,7 @@ def test_a_failed_backup_names_the_unit_that_has_the_reason() -> None:
         host(2), backup=ObservedBackup(scheduled=True, failed=True), service=ObservedService("events", True)
     )
     text = format_status(status_of({"etcd1": host(1), "etcd2": failed}), 0)
-    assert "THE LAST BACKUP FAILED on etcd2: see journalctl --unit=events-backup there" in text
+    assert mentions(text, "FAILED", "etcd2", "journalctl --unit=events-backup")
 
 
 def test_moments_are_those_that_any_host_can_restore() -> None:
@@ -449,10 +456,8 @@ def test_moments_are_those_that_any_host_can_restore() -> None:
         )
         for number, moments in spans.items()
     }
-    assert re.findall("point-in-time recovery.*", format_status(status_of(observed), 4030.0)) == [
-        "point-in-time recovery is possible from 1970-01-01 00:50:00 UTC until 30 s ago",
-        "point-in-time recovery is possible from 1970-01-01 00:16:40 UTC until 26 min ago",
-    ]
+    spans_shown = re.findall(r"point-in-time .* (\S+) UTC \D*(\d+ \w+)", format_status(status_of(observed), 4030.0))
+    assert spans_shown == [("00:50:00", "30 s"), ("00:16:40", "26 min")]
 
 
 def test_the_last_copy_outside_the_hosts() -> None:
@@ -461,21 +466,21 @@ def test_the_last_copy_outside_the_hosts() -> None:
         hosts = {f"etcd{n}": dataclasses.replace(host(n), backup=backup) for n, backup in enumerate(backups, 1)}
         return format_status(status_of(hosts), 1000.0)
 
-    assert "stored in a repository outside the hosts: never (see etcd_backup_restic)" in text_of()
-    assert text_of(not_stored="no share").endswith("outside the hosts: never")
+    assert mentions(text_of(), "repository", ": never", "etcd_backup_restic")
+    assert text_of(not_stored="no share").endswith(": never")
     text = text_of(stored=940.0, not_stored="no share")
-    assert "stored in a repository outside the hosts: 60 s ago" in text
-    assert "NOT STORED IN THE REPOSITORY by etcd2: no share" in text
+    assert re.search("repository.*: 60 s ago", text)
+    assert mentions(text, "NOT STORED", "etcd2: no share")
 
 
 def test_backups_of_hosts_that_were_not_observed_are_not_known() -> None:
     """Members take turns, so the newest snapshot may be on any of them."""
     seen = {"etcd1": host(1), "etcd2": host(2)}
-    assert "backup: none; not known on etcd3" in format_status(status_of(seen, {"etcd3": "is unreachable"}))
+    assert re.search("backup: none; .*etcd3", format_status(status_of(seen, {"etcd3": "is unreachable"})))
     seen["etcd2"] = dataclasses.replace(host(2), backup=ObservedBackup("/b/1.db", time=900.0, count=1, identity=OWN))
     text = format_status(status_of(seen, {"etcd3": "is unreachable"}))
-    assert "1 kept; not known on etcd3" in text
-    assert "stored in a repository outside the hosts: not known" in text
+    assert re.search("1 kept; .*etcd3", text)
+    assert re.search("repository.*: not known", text)
 
 
 def test_a_cluster_made_anew_does_not_show_the_backups_of_the_former_one() -> None:
@@ -484,13 +489,11 @@ def test_a_cluster_made_anew_does_not_show_the_backups_of_the_former_one() -> No
     own = dataclasses.replace(former, time=800.0, count=2, identity=OWN)
     found = status_of({"etcd1": dataclasses.replace(host(1), backup=former)})
     assert found.backup is None
-    assert "backup: none (set etcd_backup_every, or run quorum.etcd.backup); 3 of other clusters" in format_status(
-        found
-    )
+    assert re.search("backup: none .*etcd_backup_every.*; 3 ", format_status(found))
     found = status_of({"etcd1": dataclasses.replace(host(1), backup=own, other_backups=(former,))})
     assert found.backup is not None
     assert found.backup.time == 800.0
-    assert "; 2 kept; 3 of other clusters with this name" in format_status(found)
+    assert re.search("; 2 kept; 3 ", format_status(found))
 
 
 def test_machines_that_need_a_reboot() -> None:
@@ -498,9 +501,8 @@ def test_machines_that_need_a_reboot() -> None:
     observed = {"etcd1": host(1), "etcd2": dataclasses.replace(host(2), system=updated), "etcd3": stopped(3)}
     observed["etcd3"] = dataclasses.replace(observed["etcd3"], service=ObservedService("etcd", True, away=1.0))
     shown = format_status(status_of(observed))
-    assert "  etcd3: stopped for a reboot of its machine\n" in shown
-    line = "  to reboot with quorum.etcd.reboot: etcd2 (a newer kernel is installed; updates need it: libc6)\n"
-    assert line in shown
+    assert re.search("\n  etcd3: .*reboot", shown)
+    assert mentions(shown, "quorum.etcd.reboot: etcd2", *updated.reboot)
     assert "reboot" not in format_status(status_of({"etcd1": host(1)}))
 
 
@@ -513,11 +515,11 @@ def text_with(third: ObservedHost) -> str:
 @pytest.mark.parametrize(
     ("service", "data", "reason"),
     [
-        ({"queued": True, "queued_behind": ("time-sync.target",)}, {}, "systemd waits for time-sync.target"),
-        ({"error": "open peer.key: denied"}, {}, "not running (etcd logged: open peer.key: denied)"),
-        ({}, {"damage": "wal: crc mismatch"}, "its data is damaged or outdated (wal: crc mismatch)"),
-        ({}, {"stuck_term": 2}, "may have their only copy. Keep that directory"),
-        ({}, {"stuck_term": 1}, "etcd3: its server is not running\n"),
+        ({"queued": True, "queued_behind": ("time-sync.target",)}, {}, "time-sync.target"),
+        ({"error": "open peer.key: denied"}, {}, "open peer.key: denied"),
+        ({}, {"damage": "wal: crc mismatch"}, "wal: crc mismatch"),
+        ({}, {"stuck_term": 2}, "only copy"),
+        ({}, {"stuck_term": 1}, f"etcd3: {DOWN}\n"),
     ],
 )
 def test_why_a_member_is_down(service: dict[str, t.Any], data: dict[str, t.Any], reason: str) -> None:

@@ -171,7 +171,7 @@ def test_another_file_is_never_overwritten(
     assert yaml.safe_load((directory / "adopted.yml").read_text()) == WRITTEN
 
 
-def test_comments_of_people_are_no_difference(directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_added_comments_do_not_count_as_a_change(directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (directory / "inventory.yml").write_text(f"# Our cluster\n{yaml.safe_dump(WRITTEN)}")
     assert not adopt(monkeypatch, "inventory.yml")["changed"]
 
@@ -185,7 +185,7 @@ def test_commands_with_a_path_can_be_copied(directory: Path, monkeypatch: pytest
     assert """-e '{etcd_inventory_file: "our clusters/adopted.yml"}'.""" in result["msg"]
 
 
-def test_a_directory_that_does_not_exist(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_directory_for_the_inventory_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     result = adopt(monkeypatch, ",".join(ADDRESSES), path="missing/inventory.yml")
     assert [refusal["code"] for refusal in result["refusals"]] == ["inventory-not-writable"]
 

@@ -32,12 +32,12 @@ OPTIONS = {**DEFAULTS, "service": "etcd", "config_dir": "/etc/etcd-backup", "eve
         ("restic", {"RESTIC_REPO": "/mnt/nas", "RESTIC_PASSWORD": "x"}, False),
     ],
 )
-def test_what_units_cannot_use_is_refused(option: str, value: object, valid: bool) -> None:
+def test_paths_that_units_cannot_use_are_refused(option: str, value: object, valid: bool) -> None:
     problems = [problem.subject for problem in validate_options({**OPTIONS, option: value})]
     assert problems == ([] if valid else [option])
 
 
-def test_a_path_that_is_not_absolute() -> None:
+def test_a_relative_path_is_refused() -> None:
     tried(
         "plugin_utils/_pipeline/schedule_options.py",
         "Begin it with /.",

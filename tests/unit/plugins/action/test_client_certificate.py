@@ -94,7 +94,7 @@ def application(
     os.umask(before)
 
 
-def test_issued_once(application: Application) -> None:
+def test_a_certificate_is_issued_only_once(application: Application) -> None:
     planned = application.run(check_mode=True)
     assert not application.path.exists()
     result = application.run()
@@ -122,7 +122,7 @@ def test_issued_once(application: Application) -> None:
         ({"names": ["app1", "192.0.2.7"]}, "192.0.2.7"),
     ],
 )
-def test_reissued_for_other_options(application: Application, arguments: Result, reason: str) -> None:
+def test_changed_options_reissue_the_certificate(application: Application, arguments: Result, reason: str) -> None:
     application.run()
     key = (application.path / "client.key").read_text()
     result = application.run(**arguments)
@@ -133,7 +133,7 @@ def test_reissued_for_other_options(application: Application, arguments: Result,
     assert mentions(application.run(user="another")["reason"], "client.crt", "user")
 
 
-def test_renewed_after_half_of_its_time(application: Application) -> None:
+def test_a_certificate_is_renewed_at_half_of_its_lifetime(application: Application) -> None:
     application.change(NOW - dt.timedelta(days=800), replace=True)
     application.run()
     key = certificates.make_key()[1]
@@ -145,7 +145,7 @@ def test_renewed_after_half_of_its_time(application: Application) -> None:
         assert not application.run()["changed"]
 
 
-def test_a_renewal_waits_for_the_key_of_the_authority(application: Application) -> None:
+def test_a_renewal_waits_for_the_key_of_the_ca(application: Application) -> None:
     application.change(NOW - dt.timedelta(days=1300), replace=True)
     application.run()
     authority = Directory(str(application.authority)).authority("ca", NOW)
@@ -162,7 +162,7 @@ def test_a_renewal_waits_for_the_key_of_the_authority(application: Application) 
             assert (application.path / "client.crt").read_text() == old
 
 
-def test_a_new_authority_replaces_the_certificate_and_the_previous_stays_trusted(application: Application) -> None:
+def test_a_new_ca_replaces_the_certificate_and_the_previous_stays_trusted(application: Application) -> None:
     application.run()
     before = application.certificate("ca.crt")
     application.change(replace=True)
@@ -184,7 +184,7 @@ def test_an_interrupted_run_is_finished(application: Application, lost: str) -> 
     assert not application.run()["changed"]
 
 
-def test_files_as_kubeadm_names_them(application: Application) -> None:
+def test_files_can_have_the_names_that_kubeadm_uses(application: Application) -> None:
     names: Result = {"file": "apiserver-etcd-client", "ca_file": "etcd/ca.crt"}
     application.run(**names)
     assert set(application.files()) == {"apiserver-etcd-client.crt", "apiserver-etcd-client.key", "etcd/ca.crt"}
@@ -194,7 +194,7 @@ def test_files_as_kubeadm_names_them(application: Application) -> None:
     assert not application.run(**names, state="absent", authority=None)["changed"]
 
 
-def test_a_file_that_would_be_both() -> None:
+def test_the_certificate_and_the_ca_file_need_different_names() -> None:
     tried(
         "plugin_utils/_controller_state/tls/application.py",
         "Set file or ca_file.",
@@ -216,7 +216,7 @@ def test_a_group_may_read_the_key(application: Application) -> None:
     assert not application.run(**named)["changed"]
 
 
-def test_the_key_of_the_authority_is_only_needed_to_sign(application: Application) -> None:
+def test_the_key_of_the_ca_is_only_needed_to_sign(application: Application) -> None:
     application.run()
     (application.authority / "ca.key").unlink()
     assert not application.run()["changed"]
@@ -226,7 +226,7 @@ def test_the_key_of_the_authority_is_only_needed_to_sign(application: Applicatio
         assert "ca.key is missing" in result["msg"]
 
 
-def test_authorities_in_a_variable(application: Application) -> None:
+def test_cas_can_come_from_a_variable(application: Application) -> None:
     names = ("ca.crt", "ca.key")
     texts = {name: (application.authority / name).read_text() for name in names}
     application.variables["etcd_tls_authorities"] = texts
@@ -255,7 +255,9 @@ def test_an_encrypted_key_needs_the_vault_password(application: Application) -> 
         ({"owner": "no-such-user"}, "no-such-user"),
     ],
 )
-def test_invalid_options(application: Application, arguments: Result, message: str) -> None:
+def test_invalid_options_are_refused_before_anything_is_written(
+    application: Application, arguments: Result, message: str
+) -> None:
     try:
         result = application.run(**arguments)
         text = result["msg"]
@@ -265,7 +267,7 @@ def test_invalid_options(application: Application, arguments: Result, message: s
     assert not application.path.exists()
 
 
-def test_the_authority_of_the_cluster_in_the_inventory(application: Application, tmp_path: Path) -> None:
+def test_the_inventory_selects_the_ca_among_clusters_of_one_name(application: Application, tmp_path: Path) -> None:
     """``prod.yml`` and ``staging.yml`` have clusters of the same name, and the play names the default directory."""
     default = tmp_path / ".etcd/pki/etcd"
     authorities = {}

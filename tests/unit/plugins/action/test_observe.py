@@ -124,7 +124,7 @@ def test_the_spec_is_evaluated_with_the_observation() -> None:
     assert module.call_args.args[0] == "quorum.etcd.server_info"
 
 
-def test_what_a_host_shows_is_no_template() -> None:
+def test_observed_values_are_not_templated() -> None:
     observed = {**OBSERVED, "server": {**OBSERVED["server"], "nonce": "{{ 7 * 7 }}"}}
     variables = {**VARIABLES, "etcd_name": trust_as_template("{{ __etcd_observed.server.nonce }}")}
     assert observe(observed, {"spec": "described"}, **variables)[0]["spec"]["name"] == "{{ 7 * 7 }}"

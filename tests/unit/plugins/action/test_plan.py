@@ -234,13 +234,13 @@ def test_keys_in_clear_text_are_encrypted_with_a_note(tmp_path: Path, monkeypatc
     assert notes[1] == []
 
 
-def test_a_host_that_has_failed_before_the_role_is_no_reason_for_a_smaller_cluster() -> None:
+def test_a_host_that_failed_before_the_role_counts_as_absent() -> None:
     """A rescue keeps it in the play."""
     theirs = HostVars({**hostvars(observe(world())), "etcd3": {"ansible_failed_result": {"failed": True}}})
     assert [host.host for host in gather("etcd1", HOSTS, variables(theirs)).absent] == ["etcd3"]
 
 
-def test_a_healthy_table() -> None:
+def test_gather_returns_the_specs_and_observations_of_all_hosts() -> None:
     observed = observe(world())
     for host in HOSTS:
         cluster = gather(host, HOSTS, variables(hostvars(observed)))
@@ -284,7 +284,7 @@ class Factless(t.Dict[str, t.Any]):
         return None
 
 
-def test_names_made_from_facts_of_an_unobserved_host() -> None:
+def test_a_name_may_depend_on_facts_of_an_unobserved_host() -> None:
     theirs, lists = hostvars(observe(world())), {"active": HOSTS[:2], "everyone": HOSTS[:2]}
     theirs["etcd3"] = Factless(etcd_name=..., etcd_cluster_name="etcd")
     assert [one.name for one in gather("etcd1", HOSTS, variables(theirs, **lists)).absent] == ["etcd3"]
@@ -384,7 +384,7 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
     )
 
 
-def test_a_cluster_to_destroy_that_does_not_exist() -> None:
+def test_destroying_an_unknown_cluster_is_refused() -> None:
     def destroy(name: str) -> None:
         known = variables(hostvars(observe(world(formed=True)), **{host: {"destroy": [name]} for host in HOSTS}))
         plan_cluster.refuse_unknown_clusters(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
@@ -409,7 +409,7 @@ def restoring(prefixes: t.Any) -> Cluster:
 
 
 @pytest.mark.parametrize("prefixes", ["", ",", [], [""], ["/app/", ""]], ids=repr)
-def test_keys_that_begin_with_nothing_are_no_restore_of_everything(prefixes: t.Any) -> None:
+def test_an_empty_prefix_of_keys_to_restore_is_refused(prefixes: t.Any) -> None:
     """As with -e etcd_restore_keys=$PREFIX, where the shell has no such variable."""
     with pytest.raises(InvalidInput, match=r"etcd_restore_keys: is empty"):
         plan_cluster.refuse_empty_keys(restoring(prefixes))
@@ -602,7 +602,7 @@ def test_options_of_modules_are_those_that_the_modules_have() -> None:
     assert "group" not in parts["etcd2"]["server"], "an empty option is left to the module"
 
 
-def test_the_part_of_a_bootstrap() -> None:
+def test_a_bootstrap_starts_all_hosts_in_one_turn() -> None:
     _cluster, parts = planned(observe(world()))
     for number, host in enumerate(HOSTS, start=1):
         mine = parts[host]
@@ -629,7 +629,7 @@ def test_new_members_and_all_others_reach_each_other() -> None:
     assert planned(observe(world(formed=True)))[1]["etcd1"]["new_peers"] == {}
 
 
-def test_ports_that_a_firewall_closes() -> None:
+def test_ports_that_a_firewall_closes_are_in_the_host_plan() -> None:
     observed = observe(world())
     for host, closed in {"etcd1": (2380, 2379), "etcd2": ()}.items():
         observed[host] = dataclasses.replace(observed[host], firewall=ObservedFirewall("ufw", closed))
@@ -764,7 +764,7 @@ def test_a_release_with_a_wrong_version_is_installed_again() -> None:
     assert host_part(desired_member(cluster.specs[0]), made, cluster, at_once=True)["releases"]
 
 
-def test_the_parts_of_a_roll() -> None:
+def test_a_rolling_restart_gives_each_host_its_own_turn() -> None:
     _cluster, parts = planned(observe(world(formed=True)))
     acts = {host: [bool(step) for step in parts[host]["steps"]].index(True) for host in HOSTS}
     order = sorted(HOSTS, key=lambda host: acts[host])
@@ -833,7 +833,7 @@ def test_the_cluster_is_planned_again_after_a_cold_start() -> None:
         gather("etcd1", HOSTS, variables(theirs, active=["etcd1", "etcd2"]), rounds=1)
 
 
-def test_what_records_should_name() -> None:
+def test_the_host_plan_lists_the_expected_srv_records() -> None:
     """Hosts to remove do not take part in a first start."""
     spec = {"bootstrap": "dns", "dns_domain": "example.com", "dns_hosts": ["etcd1"], "remove": ["etcd3"]}
     specs: dict[str, t.Any] = {
@@ -933,7 +933,7 @@ def test_modules_change_only_the_cluster_that_was_planned_for() -> None:
         assert {mine[module]["cluster_id"] for module in ("member", "server")} == {observed["etcd1"].data.cluster_id}
 
 
-def test_parts_hold_no_secrets() -> None:
+def test_host_plans_contain_no_secrets() -> None:
     observed = observe(world(formed=True))
     process = observed["etcd1"].process
     assert process is not None
@@ -953,7 +953,7 @@ def two_clusters(**of_b: t.Any) -> dict[str, t.Any]:
 
 
 @pytest.mark.parametrize("mistake", ["variable", "unexpected"])
-def test_a_mistake_in_one_cluster_ends_no_other(monkeypatch: pytest.MonkeyPatch, mistake: str) -> None:
+def test_an_error_in_one_cluster_does_not_stop_other_clusters(monkeypatch: pytest.MonkeyPatch, mistake: str) -> None:
     known = two_clusters(**({"version": "3.6"} if mistake == "variable" else {}))
     if mistake == "unexpected":
         made = _secured_plan.plan_with_tls
@@ -982,7 +982,7 @@ def test_the_first_host_of_a_refused_cluster_has_the_reasons() -> None:
     assert codes == {"variable-invalid"}, "each host has them as data"
 
 
-def test_hosts_without_anything_to_do_have_no_part() -> None:
+def test_idle_hosts_have_no_host_plan() -> None:
     made = world()
     specs = [desired_member(one) for one in gather("etcd1", HOSTS, variables(hostvars(observe(made)))).specs]
     assert run(made, specs, PlanOptions("etcd")) == "bootstrap"
@@ -1095,7 +1095,7 @@ def played(tmp_path: Path, plays: str, extra: t.Mapping[str, t.Any], **environme
 
 @pytest.mark.long
 @in_checkout
-def test_in_a_real_play(tmp_path: Path) -> None:
+def test_a_real_play_prints_plans_and_refusals_once_and_rejects_free_and_serial(tmp_path: Path) -> None:
     """The strategy is found where it is set, the plan is printed once, and one host shows a refusal in full."""
     shown = {host: one["__etcd_observed"] for host, one in hostvars(observe(world())).items()}
     faulty = {host: {**one, "spec": {**one["spec"], "version": "3.6"}} for host, one in shown.items()}

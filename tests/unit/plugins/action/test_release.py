@@ -56,7 +56,7 @@ def test_own_checksums_take_precedence_over_upstreams(own: t.Any, expected: str,
         {"version": "3.6.14", "checksums": {"3.6.14": 1}},
     ],
 )
-def test_the_module_says_what_is_wrong(options: dict[str, t.Any]) -> None:
+def test_invalid_options_are_left_for_the_module_to_report(options: dict[str, t.Any]) -> None:
     checksums = release.with_checksums(options).get("checksums")
     assert checksums == options.get("checksums", checksums)
     assert checksums in (None, {}, options.get("checksums"))

@@ -91,7 +91,7 @@ def test_the_playbook_runs_beside_the_inventory_for_this_cluster_alone(inventory
     assert calls(inventory) == [f"{place} --limit=e1 quorum.etcd.site", f"{place} --limit=b1,b2 quorum.etcd.backup"]
 
 
-def test_a_person_gets_the_command(inventory: Inventory) -> None:
+def test_a_manual_remedy_prints_its_command(inventory: Inventory) -> None:
     text = answer(inventory, "etcdInsufficientMembers", "etcdMemberDown")
     assert text.endswith(f"\n  ansible-playbook --inventory={inventory.path} --limit=e1 quorum.etcd.site")
     assert not calls(inventory)
@@ -141,13 +141,13 @@ def test_notifications_that_have_waited_do_not_count(inventory: Inventory) -> No
     assert len(calls(inventory)) == 1
 
 
-def test_a_trial_does_not_count(inventory: Inventory) -> None:
+def test_check_mode_does_not_count_as_an_attempt(inventory: Inventory) -> None:
     assert not any(answer(inventory, "etcdMemberDown", check=True) for _number in range(5))
     assert len(calls(inventory)) == 5
     assert all(call.endswith("quorum.etcd.site --check") for call in calls(inventory))
 
 
-def test_what_the_rulebook_passes_has_no_templates() -> None:
+def test_the_rulebook_passes_no_templates_to_the_module() -> None:
     """Ansible would evaluate those in the text of an alert."""
     alerts = [{"status": "firing", "labels": {"alertname": "{{ lookup('pipe', 'id') }}", "job": "{% 'ü' %}"}}]
     event = {"payload": {"status": "firing", "alerts": alerts}, "meta": {"received_at": "2026-12-21T03:00:00.5Z"}}

@@ -148,7 +148,7 @@ def test_credentials_are_passed_to_modules_that_connect() -> None:
         assert "secret" not in str(result)
 
 
-def test_certificates_are_signed_by_the_authorities_that_the_plan_was_made_with(
+def test_certificates_are_signed_by_the_cas_that_the_plan_was_made_with(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     directory = Directory(str(tmp_path))

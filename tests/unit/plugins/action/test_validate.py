@@ -59,7 +59,7 @@ def test_facts_are_gathered_if_a_variable_uses_them(address: str) -> None:
     module.assert_called_once()
 
 
-def test_facts_are_no_templates() -> None:
+def test_facts_are_not_templated() -> None:
     facts = {"ansible_facts": {"ansible_fqdn": "{{ nowhere }}"}}
     assert validate(facts, etcd_address="{{ ansible_fqdn }}")[0] == {"changed": False, **facts}
 
@@ -111,7 +111,7 @@ def test_rules_of_the_role_are_checked_once_types_are_right() -> None:
     ],
     ids=["by way of another", "injected", "gathered", "circle", "not a template", "not asked for"],
 )
-def test_which_variables_lack_facts(variables: dict[str, t.Any], expected: bool) -> None:
+def test_variables_that_need_missing_facts_are_detected(variables: dict[str, t.Any], expected: bool) -> None:
     assert lacks_facts(["a"], variables) is expected
 
 
@@ -130,7 +130,7 @@ def options(role: str) -> dict[str, t.Any]:
         ({"etcd_allow_downtime": "perhaps"}, ["etcd_allow_downtime", "perhaps"]),
     ],
 )
-def test_one_fault_is_one_line(given: dict[str, t.Any], named: list[str]) -> None:
+def test_each_error_is_reported_on_one_line(given: dict[str, t.Any], named: list[str]) -> None:
     (found,) = find_argument_errors(options("etcd"), given)
     assert all(word in found for word in named), found
     assert len(found) < 300
@@ -168,7 +168,9 @@ def test_text_and_what_was_left_empty_are_valid() -> None:
         (["always"], ["web"], []),
     ],
 )
-def test_tags_that_an_include_does_not_pass_on(inner: list[str], selected: list[str], lost: list[str]) -> None:
+def test_tags_that_an_include_does_not_pass_on_are_found(
+    inner: list[str], selected: list[str], lost: list[str]
+) -> None:
     """Ansible then leaves out all tasks of the role, and the run is green."""
     include = types.SimpleNamespace(statically_loaded=False, tags=["etcd"], _parent=None)
     block = types.SimpleNamespace(statically_loaded=True, tags=[], _parent=include)

@@ -49,7 +49,9 @@ def stats(**hosts: str) -> AggregateStats:
         ({}, {}, False, "failed"),
     ],
 )
-def test_the_outcome(hosts: dict[str, str], failures: dict[str, t.Any], *, check_mode: bool, outcome: str) -> None:
+def test_the_outcome_follows_from_the_results_of_the_hosts(
+    hosts: dict[str, str], failures: dict[str, t.Any], *, check_mode: bool, outcome: str
+) -> None:
     assert summarize_run(stats(**hosts), failures, check_mode=check_mode)["outcome"] == outcome
 
 
@@ -59,7 +61,7 @@ def test_a_refusal_that_all_hosts_of_a_cluster_report_is_listed_once() -> None:
     assert (content["failed"], content["unreachable"], content["errors"]) == (["a", "b"], ["c"], {})
 
 
-def test_hosts_that_are_in_several_clusters() -> None:
+def test_hosts_with_different_cluster_ids_are_reported_as_mixed() -> None:
     parts = [{"id": "c1", "rows": [{"host": "a"}, {"host": ""}]}, {"id": "", "rows": [{"host": "b"}]}]
     clusters = [{"name": "events", "parts": []}, {"name": "etcd", "parts": parts}]
     assert find_mixed_clusters({"clusters": clusters}) == {

@@ -21,7 +21,7 @@ class Factless(t.Dict[str, t.Any]):
         return super().get(key, default)
 
 
-def test_variables_that_use_facts_are_told_with_what_to_do() -> None:
+def test_variables_that_need_missing_facts_are_reported() -> None:
     hosts = {"etcd1": Factless(etcd_bootstrap="dns", etcd_dns_domain="example.com")}
     with pytest.raises(AnsibleError, match=r"ansible_default_ipv4.*etcd_address"):
         dns_domains(["etcd1"], hosts)
@@ -34,6 +34,6 @@ def test_settings_that_do_not_matter_may_use_facts() -> None:
     assert found["tls"] is False
 
 
-def test_variables_that_are_not_valid_are_told() -> None:
+def test_invalid_variables_are_reported() -> None:
     with pytest.raises(AnsibleError, match="etcd1: etcd_dns_domain"):
         dns_domains(["etcd1"], {"etcd1": {"etcd_bootstrap": "dns"}})

@@ -35,13 +35,15 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
         ({"etcd_address": "127.0.0.1", "etcd_tls": True}, "127.0.0.1:2379", "https"),
     ],
 )
-def test_where_metrics_are(variables: dict[str, t.Any], target: str, scheme: str) -> None:
+def test_targets_have_the_address_and_scheme_of_the_metrics(
+    variables: dict[str, t.Any], target: str, scheme: str
+) -> None:
     (found,) = scrape_targets(["n1"], {"n1": variables})
     assert found["targets"] == [target]
     assert found["labels"] == {"cluster": "etcd", "instance": "n1", "__scheme__": scheme}
 
 
-def test_names_are_no_templates() -> None:
+def test_names_are_not_templated() -> None:
     hostvars = {"n1": {"ansible_host": "{{ 7 * 7 }}", "etcd_name": "{{ 7 * 7 }}"}}
     variables = {**OMIT, "hostvars": hostvars, "targets": scrape_targets(["n1"], hostvars)}
     rendered = Templar(DataLoader(), variables).template(trust_as_template("{{ targets | list }}"))
@@ -74,7 +76,7 @@ def test_invalid_variables_are_reported(name: str, value: str) -> None:
     )
 
 
-def test_members_that_stand_by_have_metrics_elsewhere() -> None:
+def test_standby_members_are_scraped_at_their_metrics_url() -> None:
     """They would be reported as down: clients are served on their own machines only."""
     variables = {"etcd_datacenter": "ams", "etcd_settings": {"listen-metrics-urls": "http://0.0.0.0:2381"}}
     (found,) = scrape_targets(["n1"], {"n1": variables})

@@ -19,6 +19,6 @@ def test_a_value_that_may_be_vaulted_is_not_shown(value: t.Any) -> None:
     assert "sesame" not in str(refused.value)
 
 
-def test_an_unknown_type() -> None:
+def test_an_unknown_type_is_an_error() -> None:
     with pytest.raises(AnsibleError, match="Use list or dict"):
         typed("a", "lists")

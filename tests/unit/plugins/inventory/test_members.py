@@ -39,7 +39,7 @@ def render(inventory: InventoryData, text: str) -> t.Any:
 
 
 @pytest.mark.parametrize("cached", [False, True])
-def test_nothing_of_a_cluster_is_a_template(tmp_path: Path, cached: bool) -> None:
+def test_values_from_a_cluster_are_not_templated(tmp_path: Path, cached: bool) -> None:
     path = tmp_path / "etcd_members.yml"
     cache = f"cache: true\ncache_plugin: jsonfile\ncache_connection: {tmp_path}/cache\n" if cached else ""
     path.write_text(f"plugin: quorum.etcd.members\n{cache}")

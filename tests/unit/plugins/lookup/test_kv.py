@@ -38,7 +38,7 @@ def test_terms_may_be_lists(lookup: Lookup) -> None:
     assert lookup(["/a/", "/b/"], prefix=True) == [{"/a/1": "1", "/a/2": "2"}, {"/b/1": "1"}]
 
 
-def test_any_default_will_do(lookup: Lookup) -> None:
+def test_the_default_may_have_any_type(lookup: Lookup) -> None:
     assert lookup("/a/1", "/nowhere", default=None) == ["1", None]
     assert lookup("/nowhere", default="") == [""]
     with pytest.raises(AnsibleError, match="Set default"):

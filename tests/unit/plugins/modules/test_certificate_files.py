@@ -68,7 +68,9 @@ def test_only_root_can_give_files_away(
     assert not list(tmp_path.iterdir())
 
 
-def test_remedies(capfd: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedies_for_invalid_options_and_missing_permissions(
+    capfd: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def call(**options: t.Any) -> dict[str, t.Any]:
         with patch_module_args({"path": str(tmp_path), **options}), pytest.raises(SystemExit):
             certificate_files.main()

@@ -38,7 +38,9 @@ def call(capfd: pytest.CaptureFixture[str], **options: t.Any) -> Result:
     return answer
 
 
-def test_a_cluster(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_healthy_cluster_is_reported_with_its_leader_and_members(
+    cluster: FakeCluster, capfd: pytest.CaptureFixture[str]
+) -> None:
     answer = call(capfd, _ansible_check_mode=True)
     assert answer["changed"] is False
     assert (answer["quorum"], answer["healthy"], answer["complete"], answer["problems"]) == (True, True, True, [])
@@ -65,7 +67,7 @@ def test_everything_returned_is_documented(cluster: FakeCluster, capfd: pytest.C
     assert set(answer["leader"]) == set(documented["leader"]["contains"])
 
 
-def test_a_wait_that_ends_in_time(cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_wait_ends_when_the_cluster_is_ready(cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch) -> None:
     cluster.members["n3"].up = False
 
     def start() -> None:
@@ -81,7 +83,7 @@ def test_a_wait_that_ends_in_time(cluster: FakeCluster, monkeypatch: pytest.Monk
 @pytest.mark.parametrize(
     ("wait_for", "reported"), [("quorum", "had no quorum"), ("healthy", "not healthy"), ("complete", "not complete")]
 )
-def test_a_wait_that_does_not(
+def test_a_wait_fails_at_its_timeout(
     cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch, wait_for: str, reported: str
 ) -> None:
     for name in ("n2", "n3"):
@@ -96,7 +98,9 @@ def test_a_wait_that_does_not(
     assert failed.value.details["members"], "what was seen last comes with it"
 
 
-def test_an_error(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
+def test_remedies_for_a_wrong_cluster_id_and_a_missing_password(
+    cluster: FakeCluster, capfd: pytest.CaptureFixture[str]
+) -> None:
     tried(
         "module_utils/_module_support/argspec.py",
         "Use the ID that the module quorum.etcd.cluster_info returns.",

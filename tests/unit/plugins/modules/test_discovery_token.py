@@ -47,7 +47,7 @@ def call(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> Call:
     return run
 
 
-def test_present_and_absent(cluster: FakeCluster, call: Call) -> None:
+def test_a_token_is_created_and_removed_idempotently(cluster: FakeCluster, call: Call) -> None:
     endpoints = ",".join(member.url for member in cluster.members.values())
     expected = {
         "changed": True,
@@ -81,7 +81,7 @@ def test_present_and_absent(cluster: FakeCluster, call: Call) -> None:
     assert cluster.keys == {}
 
 
-def test_fresh_tokens(cluster: FakeCluster, call: Call) -> None:
+def test_each_call_without_a_token_creates_a_new_token(cluster: FakeCluster, call: Call) -> None:
     dry = call(size=3, _ansible_check_mode=True, _ansible_diff=True)
     assert (dry["changed"], dry["token"], dry["url"], dry["environment"]) == (True, "", "", {})
     assert dry["diff"] == {"before": {}, "after": {"token": "a new one", "size": 3}}
@@ -92,7 +92,7 @@ def test_fresh_tokens(cluster: FakeCluster, call: Call) -> None:
     assert len(cluster.keys) == 2
 
 
-def test_resizing(cluster: FakeCluster, call: Call) -> None:
+def test_an_unused_token_can_be_resized(cluster: FakeCluster, call: Call) -> None:
     call(token="tok", size=3)
     dry = call(token="tok", size=5, _ansible_check_mode=True, _ansible_diff=True)
     assert dry["diff"] == {"before": {"token": "tok", "size": 3}, "after": {"token": "tok", "size": 5}}
@@ -102,14 +102,14 @@ def test_resizing(cluster: FakeCluster, call: Call) -> None:
     assert cluster.keys[SIZE][0] == b"5"
 
 
-def test_the_password_is_nowhere(call: Call) -> None:
+def test_the_password_is_not_in_the_result(call: Call) -> None:
     answer = call(size=3, user="finder", password="secret-word", endpoints=["http://n1.example:2379"])
     assert answer["environment"]["ETCD_DISCOVERY_USER"] == "finder"
     assert "ETCD_DISCOVERY_PASSWORD" not in answer["environment"]
     assert "secret-word" not in json.dumps(answer)
 
 
-def test_looking(cluster: FakeCluster, call: Call) -> None:
+def test_discovery_token_info_reports_the_state_of_a_token(cluster: FakeCluster, call: Call) -> None:
     missing = call(discovery_token_info, token="tok")
     assert missing.pop("problem")
     assert missing == {
@@ -134,7 +134,7 @@ def test_looking(cluster: FakeCluster, call: Call) -> None:
     assert "n1.example" in down["msg"]
 
 
-def test_what_makes_no_sense(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_invalid_options_are_refused(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     service = Stored(SERVICE)
     monkeypatch.setattr(protocols, "UrlHttp", lambda *_arguments, **_options: service)
     for options, reported in (

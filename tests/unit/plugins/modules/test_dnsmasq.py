@@ -70,7 +70,7 @@ def test_the_hosts_file_waits_for_dnsmasq(root: Path, call: Call, monkeypatch: p
     assert not (root / "etc/hosts").exists()
 
 
-def test_absent(root: Path, call: Call) -> None:
+def test_state_absent_removes_the_records(root: Path, call: Call) -> None:
     result = call(state="absent")
     assert (result["changed"], result["services"]) == (True, [])
     assert [(one["before"], one["after"]) for one in result["diff"]] == [("txt-record=a,b\n", "")]

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
-def test_what_has_no_meaning() -> None:
+def test_invalid_options_are_refused() -> None:
     def wanted(**options: t.Any) -> None:
         build_filter(HistoryRequest(**options), 1_000_000.0)
 
@@ -44,7 +44,7 @@ def test_what_has_no_meaning() -> None:
     )
 
 
-def test_a_host_without_etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_a_host_without_etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "")
     (tmp_path / "etcd").touch()
     tried(

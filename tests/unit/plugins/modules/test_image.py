@@ -53,7 +53,7 @@ def run_module(capfd: pytest.CaptureFixture[str], **params: t.Any) -> dict[str, 
 
 
 @pytest.mark.long
-def test_brings_it_tells_it_and_leaves_it(calls: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_an_image_is_pulled_once_and_reported(calls: Path, capfd: pytest.CaptureFixture[str]) -> None:
     params = {"sources": [NAME, "mirror.example/etcd"], "version": "3.6.16", "_ansible_diff": True}
     planned = run_module(capfd, **params, _ansible_check_mode=True)
     assert (planned["changed"], planned["id"], planned["diff"]["after"]) == (True, "", "to be pulled\n")
@@ -69,7 +69,7 @@ def test_brings_it_tells_it_and_leaves_it(calls: Path, capfd: pytest.CaptureFixt
     assert again["diff"]["before"] == again["diff"]["after"]
 
 
-def test_says_why_no_source_gave_it(calls: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_failure_has_the_reason_of_each_source(calls: Path, capfd: pytest.CaptureFixture[str]) -> None:
     failed = run_module(capfd, sources=["file:///no/such.tar", "other.example/etcd"])
     assert mentions(failed["msg"], NAME, "file:///no/such.tar", "other.example/etcd")
     assert [attempt["ok"] for attempt in failed["attempts"]] == [False, False]
@@ -77,6 +77,6 @@ def test_says_why_no_source_gave_it(calls: Path, capfd: pytest.CaptureFixture[st
 
 
 @pytest.mark.usefixtures("calls")
-def test_invalid_image_options_before_anything_is_done(capfd: pytest.CaptureFixture[str]) -> None:
+def test_invalid_options_are_refused_before_anything_is_done(capfd: pytest.CaptureFixture[str]) -> None:
     failed = run_module(capfd, name="Etcd", timeout=0)
     assert mentions(failed["msg"], "name: 'Etcd'", "timeout: ")

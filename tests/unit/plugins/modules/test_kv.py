@@ -51,7 +51,7 @@ def value_of(cluster: FakeCluster, key: bytes) -> bytes | None:
     return cluster.keys[key][0] if key in cluster.keys else None
 
 
-def test_present_and_absent(cluster: FakeCluster, call: Call) -> None:
+def test_a_key_is_written_and_deleted_idempotently(cluster: FakeCluster, call: Call) -> None:
     assert call(key="k", value="v") == {"changed": True, "key": "k", "existed": False}
     assert call(key="k", value="v") == {"changed": False, "key": "k", "existed": True}
     assert value_of(cluster, b"k") == b"v"
@@ -65,7 +65,7 @@ def test_present_and_absent(cluster: FakeCluster, call: Call) -> None:
     assert call(key="empty", value="")["changed"] is False
 
 
-def test_what_others_wrote_meanwhile_is_not_deleted_unseen(
+def test_a_concurrent_write_is_read_before_the_key_is_deleted(
     cluster: FakeCluster, call: Call, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster.client("n1").put(b"k", b"v")
@@ -91,7 +91,7 @@ def test_what_others_wrote_meanwhile_is_not_deleted_unseen(
     assert cluster.keys == {}
 
 
-def test_check_mode(cluster: FakeCluster, call: Call) -> None:
+def test_check_mode_changes_no_key(cluster: FakeCluster, call: Call) -> None:
     cluster.client("n1").put(b"k", b"v")
     before = dict(cluster.keys)
     for options in (
@@ -106,7 +106,7 @@ def test_check_mode(cluster: FakeCluster, call: Call) -> None:
     assert cluster.keys == before
 
 
-def test_the_difference_hides_values(cluster: FakeCluster, call: Call) -> None:
+def test_the_diff_hides_values(cluster: FakeCluster, call: Call) -> None:
     cluster.client("n1").put(b"k", b"former-secret")
     answer = call(key="k", value="secret-value", _ansible_diff=True)
     assert "secret" not in json.dumps(answer)
@@ -116,7 +116,7 @@ def test_the_difference_hides_values(cluster: FakeCluster, call: Call) -> None:
     assert shown["diff"] == {"before": {"k": "secret-value"}, "after": {}}
 
 
-def test_bytes(cluster: FakeCluster, call: Call) -> None:
+def test_binary_values_use_base64(cluster: FakeCluster, call: Call) -> None:
     shown = call(key="k", value="AP8=", base64=True, show_values=True)
     assert value_of(cluster, b"k") == b"\x00\xff"
     assert shown["value"] == "AP8="
@@ -181,14 +181,16 @@ def test_a_value_that_is_spelled_otherwise_is_not_written_again(
         ({"value": [float("nan")]}, "JSON"),
     ],
 )
-def test_a_value_that_cannot_be_stored(cluster: FakeCluster, call: Call, options: Result, reported: str) -> None:
+def test_a_value_that_cannot_be_stored_is_refused(
+    cluster: FakeCluster, call: Call, options: Result, reported: str
+) -> None:
     answer = call(key="k", **options)
     assert answer["failed"] is True
     assert reported in answer["msg"]
     assert cluster.keys == {}
 
 
-def test_a_prefix(cluster: FakeCluster, call: Call) -> None:
+def test_all_keys_with_a_prefix_are_deleted(cluster: FakeCluster, call: Call) -> None:
     for key in (b"a/1", b"a/2", b"b"):
         cluster.client("n1").put(key, b"v")
     answer = call(key="a/", state="absent", prefix=True, _ansible_diff=True)
@@ -228,7 +230,7 @@ def test_every_key_is_deleted_only_by_an_option_of_its_own(cluster: FakeCluster,
     assert cluster.keys == {}
 
 
-def test_what_makes_no_sense(cluster: FakeCluster, call: Call) -> None:
+def test_invalid_options_are_refused(cluster: FakeCluster, call: Call) -> None:
     assert "value" in call(key="k")["msg"]
     tried(
         "module_utils/_cluster/keys/write.py",
@@ -291,7 +293,7 @@ def test_what_makes_no_sense(cluster: FakeCluster, call: Call) -> None:
     )
 
 
-def test_the_first_endpoint_that_serves(cluster: FakeCluster, call: Call) -> None:
+def test_the_first_endpoint_that_serves_is_used(cluster: FakeCluster, call: Call) -> None:
     cluster.members["n1"].up = False
     assert call(key="k", value="v")["changed"] is True
     assert {name for name, _rpc in cluster.asked} == {"n2"}
@@ -312,7 +314,7 @@ class Meddling(FakeTransport):
 REQUEST = write.KeyRequest(key="k", value="ours", show_values=True)
 
 
-def test_others_that_write_the_same_key(cluster: FakeCluster) -> None:
+def test_a_write_is_retried_a_limited_number_of_times_after_conflicts(cluster: FakeCluster) -> None:
     transport = Meddling(cluster, "http://n1.example:2379")
     assert write.change_keys([Client(transport)], REQUEST, check_mode=False)["changed"] is True
     assert value_of(cluster, b"k") == b"ours"

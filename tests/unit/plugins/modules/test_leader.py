@@ -42,7 +42,7 @@ def moves(cluster: FakeCluster) -> list[str]:
     return [name for name, rpc in cluster.asked if rpc == "Maintenance/MoveLeader"]
 
 
-def test_twice(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_transfer_is_idempotent(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
     first = call(capfd, to="n3", _ansible_diff=True)
     assert (first["changed"], first["leader"], first["previous"]["name"]) == (True, {"name": "n3", "id": "a3"}, "n1")
     assert first["diff"] == {"before": {"leader": "n1"}, "after": {"leader": "n3"}}
@@ -53,12 +53,14 @@ def test_twice(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
     assert moves(cluster) == ["n1"], "only the leader was asked, and once"
 
 
-def test_a_transfer_without_a_wait(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_transfer_works_without_a_wait(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
     answer = call(capfd, to="n3", wait_timeout=0)
     assert (answer["changed"], answer["leader"]["name"], cluster.leader) == (True, "n3", "n3")
 
 
-def test_away(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
+def test_away_from_only_moves_the_leadership_of_that_member(
+    cluster: FakeCluster, capfd: pytest.CaptureFixture[str]
+) -> None:
     assert call(capfd, away_from="n2")["changed"] is False
     assert call(capfd, away_from="n1")["changed"] is True
     assert cluster.leader == "n2"
@@ -70,13 +72,15 @@ def test_empty_names_leave_the_leader(cluster: FakeCluster, capfd: pytest.Captur
     assert cluster.leader == "n1"
 
 
-def test_check_mode(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
+def test_check_mode_names_the_new_leader_and_transfers_nothing(
+    cluster: FakeCluster, capfd: pytest.CaptureFixture[str]
+) -> None:
     answer = call(capfd, to="n3", _ansible_check_mode=True)
     assert (answer["changed"], answer["leader"]["name"]) == (True, "n3")
     assert (cluster.leader, moves(cluster)) == ("n1", [])
 
 
-def test_errors(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
+def test_unknown_members_and_learners_are_refused(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
     tried(
         "module_utils/_cluster/health.py",
         "The members are: n1 (a1), n2 (a2), n3 (a3).",
@@ -135,7 +139,7 @@ def test_waits_for_a_leader_and_a_healthy_member() -> None:
     assert clock.count >= 3
 
 
-def test_gives_up_in_time() -> None:
+def test_the_wait_ends_at_the_timeout() -> None:
     cluster = FakeCluster()
     cluster.members["n3"].up = False
     clock = Clock()
@@ -144,7 +148,7 @@ def test_gives_up_in_time() -> None:
     assert 3 <= clock.now < 4
 
 
-def test_does_not_wait_for_what_will_never_be() -> None:
+def test_a_permanent_error_is_not_waited_for() -> None:
     clock = Clock()
     with pytest.raises(InvalidInput):
         transfer_leadership(FakeCluster(), clock, to="n9")
@@ -155,7 +159,7 @@ def test_does_not_wait_for_what_will_never_be() -> None:
     assert clock.count == 0
 
 
-def test_a_leader_that_keeps_leading() -> None:
+def test_a_transfer_without_effect_is_an_error() -> None:
     class Stubborn(FakeTransport):
         def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> Result:
             return {} if rpc == "Maintenance/MoveLeader" else super().call(rpc, request, timeout=timeout)

@@ -60,7 +60,7 @@ def test_a_slow_disk_is_a_warning(
         ({"peers": {"etcd2": None}}, "etcd2"),
     ],
 )
-def test_what_cannot_be_tried_does_not_count_as_open(
+def test_a_port_that_cannot_be_tested_does_not_count_as_open(
     capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, options: dict[str, t.Any], reported: str
 ) -> None:
     monkeypatch.setattr(port_check, "find_blocked_urls", lambda _urls, _timeout: {})
@@ -69,7 +69,9 @@ def test_what_cannot_be_tried_does_not_count_as_open(
     assert reported in json.loads(capfd.readouterr().out)["msg"]
 
 
-def test_remedies(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedies_for_invalid_urls_and_closed_ports(
+    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     def call(url: str = "http://192.0.2.12:2380", closed: bool = False, **options: t.Any) -> dict[str, t.Any]:
         monkeypatch.setattr(
             port_check, "find_blocked_urls", lambda urls, _timeout: {url: "refused" for url in urls if closed}

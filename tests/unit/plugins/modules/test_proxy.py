@@ -32,7 +32,7 @@ def call(capfd: pytest.CaptureFixture[str]) -> t.Callable[..., Result]:
 Call = t.Callable[..., Result]
 
 
-def test_started(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_state_started_passes_the_options_and_returns_the_actions(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[t.Any] = []
 
     def run(world: stateless.ServiceContext, *words: t.Any, **options: t.Any) -> stateless.Outcome:
@@ -55,13 +55,13 @@ def test_started(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     }
 
 
-def test_absent(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_state_absent_reports_whether_a_proxy_is_removed(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proxy, "remove", lambda world: stateless.Outcome(["remove"] if world.dry else [], "unit", None))
     assert call(state="absent") == {"changed": False, "actions": [], "pid": 0}
     assert call(state="absent", _ansible_check_mode=True)["changed"] is True
 
 
-def test_failures(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failure_returns_the_log_and_the_remedy(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     def run(*_words: t.Any, **_options: t.Any) -> t.NoReturn:
         raise ServerFailed("It did not come up.", remedy="Look.", log=["line"])
 

@@ -50,7 +50,7 @@ def mirror(tmp_path: Path) -> Path:
     return folder.parent
 
 
-def test_makes_it_tells_it_and_leaves_it(
+def test_a_release_is_installed_once_and_reported(
     tmp_path: Path, mirror: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     reported: list[str] = []
@@ -137,7 +137,7 @@ def test_fails_with_a_sentence_for_each_source(tmp_path: Path, capfd: pytest.Cap
         ({"checksums": {"3.6.16": {"amd64": "x"}}}, "sha256"),
     ],
 )
-def test_wrong_options(
+def test_invalid_options_are_refused_before_anything_is_written(
     tmp_path: Path, capfd: pytest.CaptureFixture[str], params: dict[str, t.Any], reported: str
 ) -> None:
     result = run_module(capfd, **{"version": "3.6.16", "dest": str(tmp_path / "opt"), **params})

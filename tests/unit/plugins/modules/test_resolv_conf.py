@@ -54,7 +54,7 @@ def run(module: types.ModuleType, capfd: pytest.CaptureFixture[str], **params: t
     return result
 
 
-def test_there_and_back(path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_the_file_is_managed_and_restored(path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     before = run(resolv_conf_info, capfd)
     assert (before["kind"], before["managed"], before["upstream"]) == ("file", False, ["192.0.2.53"])
     planned = run(resolv_conf, capfd, nameservers=["127.0.0.1"], _ansible_check_mode=True, _ansible_diff=True)
@@ -86,7 +86,9 @@ def test_there_and_back(path: Path, capfd: pytest.CaptureFixture[str]) -> None:
         ({"nameservers": ["127.0.0.1"], "search": [""]}, "''"),
     ],
 )
-def test_failures(path: Path, capfd: pytest.CaptureFixture[str], params: dict[str, t.Any], reported: str) -> None:
+def test_a_failure_leaves_the_file_unchanged(
+    path: Path, capfd: pytest.CaptureFixture[str], params: dict[str, t.Any], reported: str
+) -> None:
     result = run(resolv_conf, capfd, **params)
     assert result["failed"]
     assert reported in result["msg"]
@@ -94,7 +96,7 @@ def test_failures(path: Path, capfd: pytest.CaptureFixture[str], params: dict[st
 
 
 @pytest.mark.parametrize("state", ["present", "absent"])
-def test_a_disk_that_is_full(
+def test_a_full_disk_leaves_the_file_unchanged(
     path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, state: str
 ) -> None:
     def full(*_args: t.Any) -> None:

@@ -192,7 +192,7 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
     )
 
 
-def test_members_that_were_restored_from_different_data() -> None:
+def test_members_that_were_restored_from_different_data_are_refused() -> None:
     def compare(*hashes: int) -> object:
         clients = [mock.Mock(endpoint=f"http://n{number}") for number in range(len(hashes))]
         for client, found in zip(clients, hashes):
@@ -204,7 +204,7 @@ def test_members_that_were_restored_from_different_data() -> None:
     tried("module_utils/_backup/restore/verify.py", "Restore again.", lambda: compare(7, 8), lambda: compare(7, 7))
 
 
-def test_what_a_killed_restore_leaves_is_removed(tmp_path: Path) -> None:
+def test_leftovers_of_a_killed_restore_are_removed(tmp_path: Path) -> None:
     data_dir = str(tmp_path / "etcd")
     left = Path(datadir.staging_path(data_dir), "partial")
     left.mkdir(parents=True)
@@ -271,7 +271,7 @@ def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
     )
 
 
-def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_an_unknown_repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def make(**environment: str) -> t.Any:
         request = make_request(source="restic", cluster="etcd", restic=environment)
         return sources.build_snapshot(request, Binaries("/nowhere"), str(tmp_path / "restore.db"), run_command)

@@ -46,7 +46,7 @@ def params(**options: t.Any) -> dict[str, t.Any]:
     return validated
 
 
-def test_defaults_are_careful() -> None:
+def test_the_defaults_are_the_safe_choices() -> None:
     request = server.build_request(params())
     assert (request.action, request.wait_for_quorum, request.allow_downtime, request.bootstrap) == (
         "restart",
@@ -66,7 +66,7 @@ def test_options_have_the_names_of_released_versions_too() -> None:
     assert server.build_request(result.validated_parameters) == server.build_request(params(**renamed))
 
 
-def test_where_the_data_is_follows_the_settings() -> None:
+def test_the_data_directories_follow_the_settings() -> None:
     request = server.build_request(
         params(environment={"ETCD_DATA_DIR": "/data", "ETCD_WAL_DIR": "/wal"}, data_dir="/x")
     )
@@ -164,7 +164,7 @@ def test_a_copy_of_the_data_goes_on_in_the_background(
     assert (result["pid"] != os.getpid()) is copied
 
 
-def test_result() -> None:
+def test_the_result_has_the_changes_and_the_member() -> None:
     update_result = UpdateResult(actions=["restart etcd"], changes=(Change("A", None, "1"),), member_id="a1", pid=7)
     result = server.build_result(update_result)
     assert result["changed"] is True

@@ -46,7 +46,7 @@ def options(directory: Path) -> dict[str, t.Any]:
     }
 
 
-def test_a_blank_host(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_blank_host_has_no_data_and_no_process(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     before = list(tmp_path.iterdir())
     answer = call(capfd, **options(tmp_path))
     assert answer["changed"] is False
@@ -57,7 +57,7 @@ def test_a_blank_host(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None
     assert list(tmp_path.iterdir()) == before
 
 
-def test_it_runs_in_check_mode(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_the_module_supports_check_mode(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     assert "server" in call(capfd, _ansible_check_mode=True, **options(tmp_path))
 
 

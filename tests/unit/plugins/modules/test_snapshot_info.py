@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
 
-def test_a_damaged_snapshot(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_damaged_snapshot_is_listed_and_fails_the_module(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     damaged = Path(write(tmp_path, 5.0).path)
     damaged.write_bytes(b"lost" + damaged.read_bytes()[4:])
 

@@ -48,7 +48,7 @@ def run_module(capfd: pytest.CaptureFixture[str], **params: t.Any) -> dict[str, 
     return result
 
 
-def test_tells_all(capfd: pytest.CaptureFixture[str]) -> None:
+def test_the_result_has_the_records_and_the_own_peer_url(capfd: pytest.CaptureFixture[str]) -> None:
     result = run_module(capfd, expected=[{"name": "n1", "host": "n1.example.com."}], own_url="http://192.0.2.1:2380")
     assert result["ok"]
     assert result["changed"] is False
@@ -71,14 +71,14 @@ def test_tells_all(capfd: pytest.CaptureFixture[str]) -> None:
     assert result["resolvers"] == [{"address": "192.0.2.53", "port": 53, "answered": True, "problem": ""}]
 
 
-def test_what_is_wrong_is_no_failure(capfd: pytest.CaptureFixture[str]) -> None:
+def test_incorrect_records_do_not_fail_the_module(capfd: pytest.CaptureFixture[str]) -> None:
     result = run_module(capfd, expected=[{"name": "n2", "host": "n2.example.com"}])
     assert "failed" not in result
     assert not result["ok"]
     assert result["missing"] == ["n2"]
 
 
-def test_unless_waited_for(capfd: pytest.CaptureFixture[str]) -> None:
+def test_incorrect_records_fail_the_module_after_a_wait(capfd: pytest.CaptureFixture[str]) -> None:
     result = run_module(capfd, expected=[{"name": "n2", "host": "n2.example.com"}], wait=True, wait_timeout=0)
     assert result["failed"]
     assert mentions(result["msg"], "example.com", "n2.example.com")
@@ -111,13 +111,15 @@ def test_the_client_scheme_follows_the_servers(capfd: pytest.CaptureFixture[str]
         ({"own_url": "n1"}, "https://HOST:PORT"),
     ],
 )
-def test_wrong_options(capfd: pytest.CaptureFixture[str], params: dict[str, t.Any], reported: str) -> None:
+def test_invalid_options_are_refused(
+    capfd: pytest.CaptureFixture[str], params: dict[str, t.Any], reported: str
+) -> None:
     result = run_module(capfd, **params)
     assert result["failed"]
     assert reported in result["msg"]
 
 
-def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_wait_repeats_the_queries_until_the_records_are_correct(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = FakeTime()
     monkeypatch.setattr(waiting, "time", clock)
     results: list[dict[str, t.Any]] = [{"ok": False, "domain": "d", "problems": ["a"]}, {"ok": True}]
@@ -125,7 +127,7 @@ def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> 
     assert clock.now == srv_query.POLL_INTERVAL_SECONDS
 
 
-def test_gives_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_wait_ends_at_its_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = FakeTime()
     monkeypatch.setattr(waiting, "time", clock)
     with pytest.raises(QuorumError, match=r" d .*\. a ") as caught:

@@ -45,7 +45,7 @@ def call(cluster: ClusterWithUsers, capfd: pytest.CaptureFixture[str]) -> Call:
     return run
 
 
-def test_what_a_user_needs(call: Call) -> None:
+def test_remedies_for_missing_and_conflicting_passwords(call: Call) -> None:
     tried(
         "module_utils/_module_support/argspec.py",
         "Set login_password.",
@@ -75,7 +75,7 @@ def test_what_a_user_needs(call: Call) -> None:
     )
 
 
-def test_roles_of_a_user(call: Call, cluster: ClusterWithUsers) -> None:
+def test_roles_of_a_user_must_exist_and_are_not_dropped_silently(call: Call, cluster: ClusterWithUsers) -> None:
     def with_role() -> Result:
         assert call(role, name="web", user="root", password="secret")["changed"]
         return call(user, name="web", **ROOT, password="p", roles=["app", "web"])
@@ -124,7 +124,7 @@ def test_root_stays_while_authentication_is_on(call: Call) -> None:
 APP = {"name": "app", "password": "p"}
 
 
-def test_users_with_authentication(call: Call) -> None:
+def test_remedies_for_invalid_lists_of_users(call: Call) -> None:
     root = {"user": "root", "password": "secret"}
     tried(
         "module_utils/_cluster/users/authentication.py",

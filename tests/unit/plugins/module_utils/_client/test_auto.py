@@ -136,7 +136,7 @@ def test_errors_of_grpc_are_raised() -> None:
         AutoTransport("https://h:2379", Connection()).call("Some/Call", {})
 
 
-def test_library_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_grpc_library_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_auto, "grpc_transport", Missing)
     failing["Gateway"] = refusal(400, COMMON_NAME)
     transport = AutoTransport("https://h:2379", Connection())
@@ -153,7 +153,9 @@ def test_without_validation_only_the_gateway_is_used() -> None:
     assert asked == ["Gateway"]
 
 
-def test_a_certificate_that_would_be_locked_out(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_a_certificate_that_authentication_would_lock_out_is_refused(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
     for name, subject in (("named", "/CN=app"), ("nameless", "/O=app")):
         files = ["-keyout", f"{tmp_path}/{name}.key", "-out", f"{tmp_path}/{name}.crt"]
         command = ["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", subject, *files]

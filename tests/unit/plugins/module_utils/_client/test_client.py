@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTr
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
-def test_words() -> None:
+def test_the_client_decodes_versions_status_and_members() -> None:
     cluster = FakeCluster()
     client = cluster.client("n2")
     assert client.endpoint == "http://n2.example:2379"
@@ -96,7 +96,7 @@ def test_server_of_another_cluster_is_not_changed() -> None:
     )
 
 
-def test_downgrade() -> None:
+def test_a_downgrade_can_be_enabled_and_cancelled() -> None:
     client = FakeCluster().client("n1")
     client.downgrade("VALIDATE", "3.5")
     assert client.status().downgrade == ""
@@ -138,7 +138,7 @@ def test_server_is_not_etcd(page: str) -> None:
     )
 
 
-def test_membership() -> None:
+def test_members_can_be_added_and_changed() -> None:
     cluster = FakeCluster()
     client = cluster.client("n1")
     learner = client.member_add(["http://new.example:2380"], learner=True)
@@ -154,14 +154,14 @@ def test_membership() -> None:
 
 
 @given(st.binary(max_size=4), st.lists(st.binary(min_size=1, max_size=5), max_size=8))
-def test_range_of_a_prefix(prefix: bytes, keys: list[bytes]) -> None:
+def test_the_range_of_a_prefix_has_exactly_the_keys_with_that_prefix(prefix: bytes, keys: list[bytes]) -> None:
     request = KeyRange.of_prefix(prefix).request
     start, end = base64.b64decode(request["key"]), base64.b64decode(request["range_end"])
     for key in [*keys, *(prefix + key for key in keys)]:
         assert (key >= start and (end == b"\0" or key < end)) == key.startswith(prefix)
 
 
-def test_keys() -> None:
+def test_keys_can_be_read_and_written_conditionally() -> None:
     client = FakeCluster().client("n1")
     assert client.get(b"k") is None
     assert client.put(b"k", b"v") == 2
@@ -176,7 +176,7 @@ def test_keys() -> None:
     assert client.delete(b"k", prefix=True) == 2
 
 
-def test_an_alarm_of_no_certain_member() -> None:
+def test_an_alarm_without_a_member_id_can_be_disarmed() -> None:
     """etcd raises one if it cannot tell whose data is corrupt."""
     asked: list[t.Any] = []
 
@@ -190,7 +190,7 @@ def test_an_alarm_of_no_certain_member() -> None:
     assert asked[-1] == {"action": "DEACTIVATE", "memberID": "0", "alarm": "CORRUPT"}
 
 
-def test_writes_at_once() -> None:
+def test_several_writes_form_one_transaction() -> None:
     cluster = FakeCluster()
     client = cluster.client("n1")
     revision = client.put(b"a", b"1")

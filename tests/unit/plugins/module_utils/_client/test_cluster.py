@@ -267,7 +267,7 @@ def test_observe_skips_unusable_client_urls() -> None:
         ClusterClient(urls(cluster, "n2"), connect).observe()
 
 
-def test_on_any() -> None:
+def test_request_from_any_uses_the_first_server_that_answers() -> None:
     cluster = FakeCluster()
     cluster.members["n1"].up = False
     clients = [cluster.client(name) for name in ("n1", "n2", "n3")]
@@ -281,7 +281,7 @@ def test_on_any() -> None:
         request_from_any(clients, lambda client: client.get(b"k"))
 
 
-def test_on_any_but_one_with_a_wrong_certificate() -> None:
+def test_request_from_any_skips_a_server_with_a_wrong_certificate() -> None:
     cluster = FakeCluster()
     clients = [cluster.client(name) for name in ("n1", "n2", "n3")]
 
@@ -296,7 +296,7 @@ def test_on_any_but_one_with_a_wrong_certificate() -> None:
         request_from_any(clients, request)
 
 
-def test_on_any_but_a_learner() -> None:
+def test_request_from_any_skips_a_learner() -> None:
     cluster = FakeCluster()
     cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
     learner, voter = cluster.client("n4"), cluster.client("n1")

@@ -79,17 +79,17 @@ KINDS: dict[str, type[ClientError]] = {
 }
 
 
-def test_paths_of_calls() -> None:
+def test_each_call_has_its_gateway_path() -> None:
     assert {call: gateway_path(call) for call in PATHS} == PATHS
 
 
-def test_recorded_versions() -> None:
+def test_responses_are_recorded_for_each_minor_version() -> None:
     assert set(RECORDED) == {"3.5.35", "3.6.16", "3.7.3"}
 
 
 @pytest.mark.parametrize("case", KINDS)
 @pytest.mark.parametrize("version", RECORDED)
-def test_recorded_errors(version: str, case: str) -> None:
+def test_recorded_errors_map_to_their_exception_classes(version: str, case: str) -> None:
     answer = RECORDED[version][case]
     error = response_error("http://h:2379", "Some/Call", answer["status"], answer["body"])
     assert error.__class__ is KINDS[case]
@@ -137,7 +137,9 @@ def test_unknown_call_has_a_remedy(version: str) -> None:
         (400, '{"error":"old style","code":"text"}', Rejected, "old style", ""),
     ],
 )
-def test_other_errors(status: int, body: str, kind: type[ClientError], reason: str, remedy: str) -> None:
+def test_other_errors_map_to_their_exception_classes(
+    status: int, body: str, kind: type[ClientError], reason: str, remedy: str
+) -> None:
     error = response_error("http://h:2379", "Some/Call", status, body)
     assert error.__class__ is kind
     assert reason in error.details["reason"]
@@ -242,7 +244,7 @@ def closed(served: Serve) -> t.Iterator[None]:
         _gateways.pop().close()
 
 
-def test_a_call(served: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_call_posts_json_and_decodes_the_response(served: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("http_proxy", "http://127.0.0.1:9")
     server = served((200, '{ "a":  1 }'), OK)
     gateway = transport(server, timeout=20.0)
@@ -264,14 +266,14 @@ def _grpc_timeout(request: str) -> int:
     return int(line[len("Grpc-Timeout: ") : -1])
 
 
-def test_a_page(served: Serve) -> None:
+def test_get_returns_the_status_and_the_body(served: Serve) -> None:
     server = served((503, '{"health":"false"}'))
     gateway = transport(server, user="root", password="p")
     assert gateway.get("/health") == (503, '{"health":"false"}')
     assert [request.split("\r\n")[0] for request in server.requests] == ["GET /health HTTP/1.1"]
 
 
-def test_authenticate_once(served: Serve) -> None:
+def test_the_token_of_a_login_is_reused(served: Serve) -> None:
     server = served(TOKEN, OK, OK)
     gateway = transport(server, user="root", password="secret")
     gateway.call("KV/Range", {})
@@ -292,7 +294,7 @@ def test_authenticate_once(served: Serve) -> None:
         (400, '{"code":3,"message":"etcdserver: user name is empty"}'),
     ],
 )
-def test_authenticate_again(served: Serve, stale: tuple[int, str]) -> None:
+def test_an_invalid_token_causes_a_new_login(served: Serve, stale: tuple[int, str]) -> None:
     server = served(TOKEN, OK, stale, (200, '{"token":"def.2"}'), OK)
     gateway = transport(server, user="root", password="secret")
     gateway.call("KV/Range", {})
@@ -300,7 +302,7 @@ def test_authenticate_again(served: Serve, stale: tuple[int, str]) -> None:
     assert "Authorization: def.2" in server.requests[-1]
 
 
-def test_tokens_that_end_before_they_are_used(served: Serve) -> None:
+def test_logins_are_repeated_a_limited_number_of_times(served: Serve) -> None:
     """With auth-token-ttl: 1, on a busy server. One that accepts none is not asked forever."""
     server = served(*[TOKEN, OLD] * 3, TOKEN, OK)
     assert transport(server, user="root", password="secret").call("KV/Range", {}) == {}
@@ -328,7 +330,7 @@ def test_wrong_password_is_not_retried(served: Serve) -> None:
     assert "secret" not in repr(refused.value.__dict__)
 
 
-def test_user_without_authentication_enabled(served: Serve) -> None:
+def test_no_token_is_sent_while_authentication_is_disabled(served: Serve) -> None:
     server = served((400, '{"code":9,"message":"etcdserver: authentication is not enabled"}'), OK, OK)
     gateway = transport(server, user="root", password="secret")
     gateway.call("KV/Range", {})
@@ -336,7 +338,7 @@ def test_user_without_authentication_enabled(served: Serve) -> None:
     assert ["Authorization" in request for request in server.requests] == [False, False, False]
 
 
-def test_a_closed_connection(served: Serve) -> None:
+def test_a_closed_connection_fails_only_the_current_call(served: Serve) -> None:
     server = served(None, OK)
     gateway = transport(server)
     with pytest.raises(Unreachable, match="closed the connection"):
@@ -364,7 +366,7 @@ def _answer_once(listener: socket.socket) -> None:
         connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
 
 
-def test_timeout() -> None:
+def test_a_silent_server_times_out() -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         gateway = gateway_of(f"http://127.0.0.1:{silent.getsockname()[1]}", timeout=0.2)
         with pytest.raises(Unreachable, match=r"within 0\.2 s"):
@@ -428,7 +430,7 @@ def test_a_server_that_requires_a_certificate_closes_the_connection(error: Excep
     assert ["client_cert" in remedy for remedy in remedies] == [True, False]
 
 
-def test_a_server_that_requires_a_certificate(served: Serve, tmp_path: Path) -> None:
+def test_remedies_for_a_server_that_requires_a_certificate(served: Serve, tmp_path: Path) -> None:
     openssl(tmp_path, f"{EC} -subj /CN=h -keyout own.key -out own.crt")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(tmp_path / "own.crt", tmp_path / "own.key")
@@ -465,7 +467,7 @@ def test_a_server_that_requires_a_certificate(served: Serve, tmp_path: Path) -> 
         thread.join(5)
 
 
-def test_a_server_that_only_speaks_something_else(served: Serve) -> None:
+def test_a_server_with_another_protocol_is_unreachable(served: Serve) -> None:
     """etcd closes the connection, and resets it if there is something left to read."""
 
     def refuse(listener: socket.socket) -> None:
@@ -489,7 +491,7 @@ def test_a_server_that_only_speaks_something_else(served: Serve) -> None:
         thread.join(5)
 
 
-def test_connection_refused() -> None:
+def test_a_refused_connection_is_reported_with_the_endpoint() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"
     with pytest.raises(Unreachable, match="refused") as refused:
@@ -497,13 +499,13 @@ def test_connection_refused() -> None:
     assert refused.value.endpoint == url
 
 
-def test_not_json(served: Serve) -> None:
+def test_a_response_that_is_not_json_is_an_error(served: Serve) -> None:
     with pytest.raises(NotFound, match="as etcd does"):
         transport(served((200, "hello"))).call("KV/Range", {})
 
 
 @pytest.mark.parametrize("version", RECORDED)
-def test_recorded_answers(served: Serve, version: str) -> None:
+def test_recorded_responses_are_decoded(served: Serve, version: str) -> None:
     cases: tuple[str, ...] = (
         "version",
         "health",
@@ -544,7 +546,7 @@ def test_recorded_answers(served: Serve, version: str) -> None:
     assert client.write_if([Write(b"k", b"v", 0)]) is None
 
 
-def test_ipv6(served: Serve) -> None:
+def test_an_ipv6_host_header_has_brackets(served: Serve) -> None:
     server = served(OK, family=socket.AF_INET6)
     gateway_of(f"http://[::1]:{server.port}").call("KV/Range", {})
     assert f"\r\nHost: [::1]:{server.port}\r\n" in server.requests[0]
@@ -568,7 +570,7 @@ def test_ipv6(served: Serve) -> None:
         "http://" + "x" * 64 + ".example",
     ],
 )
-def test_bad_endpoints(endpoint: str) -> None:
+def test_invalid_endpoints_are_refused_without_their_password(endpoint: str) -> None:
     with pytest.raises(InvalidInput) as caught:
         GatewayTransport(endpoint, Connection())
     assert "hunter2" not in str(caught.value)
@@ -591,7 +593,7 @@ def test_bad_endpoints(endpoint: str) -> None:
         ("[::1]:2379", {}, "http://[::1]:2379"),
     ],
 )
-def test_connect(endpoint: str, options: dict[str, t.Any], url: str) -> None:
+def test_connect_normalizes_the_endpoint(endpoint: str, options: dict[str, t.Any], url: str) -> None:
     assert connect(endpoint, Connection(**options)).endpoint == url
 
 
@@ -603,7 +605,7 @@ def openssl(directory: Path, command: str, given: bytes = b"") -> bytes:
     return run.stdout
 
 
-def test_unreadable_certificates(tmp_path: Path) -> None:
+def test_remedies_for_unreadable_certificates(tmp_path: Path) -> None:
     def client(**files: str) -> t.Any:
         return connect("h:2379", Connection(**{option: f"{tmp_path}/{name}" for option, name in files.items()}))  # type: ignore[arg-type]
 

@@ -68,7 +68,7 @@ _PREFIX = "failed to connect to all addresses; last error: UNKNOWN: ipv4:192.0.2
         (14, "Trying to connect an http1.x server", NotFound),
     ],
 )
-def test_failures(code: int, details: str, kind: type[ClientError]) -> None:
+def test_grpc_status_codes_map_to_exception_classes(code: int, details: str, kind: type[ClientError]) -> None:
     error = grpc_error("http://h:2379", "Some/Call", code, details, 2.0)
     assert error.__class__ is kind
     assert error.endpoint == "http://h:2379"
@@ -145,7 +145,7 @@ def install(bare: None, monkeypatch: pytest.MonkeyPatch) -> t.Callable[[], None]
     return installed
 
 
-def test_remedies(install: t.Callable[[], None]) -> None:
+def test_remedies_for_grpc_errors(install: t.Callable[[], None]) -> None:
     def call(url: str) -> None:
         connect(url, Connection(), transport="grpc").status()
 

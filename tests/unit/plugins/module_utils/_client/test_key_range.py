@@ -24,11 +24,11 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
         ("[/a*, /a*\0)", (b"/a*", b"")),
     ],
 )
-def test_what_people_write(text: str, expected: tuple[bytes, bytes]) -> None:
+def test_keys_prefixes_and_ranges_are_parsed(text: str, expected: tuple[bytes, bytes]) -> None:
     assert KeyRange.parse(text) == expected
 
 
-def test_a_range_without_keys() -> None:
+def test_an_empty_range_is_refused() -> None:
     tried(
         "module_utils/_client/key_range.py",
         "Put the smaller key first. For a single key, write only that key.",
@@ -48,7 +48,7 @@ KEYS = st.text("/ab*[)\x7f\xff", min_size=1).map(str.encode)
 
 
 @given(KEYS, KEYS, st.sampled_from(["key", "prefix", "range", "open"]))
-def test_what_is_shown_can_be_written(first: bytes, end: bytes, kind: str) -> None:
+def test_a_formatted_range_parses_to_the_same_range(first: bytes, end: bytes, kind: str) -> None:
     keys = {
         "key": KeyRange(first),
         "prefix": KeyRange.of_prefix(first),

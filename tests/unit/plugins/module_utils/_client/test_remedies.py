@@ -65,7 +65,7 @@ def put(*, user: str = "", password: str = "", common_name: str = "", over: str 
         refuse("etcdserver: permission denied", code=7, status=403)
 
 
-def test_logins() -> None:
+def test_remedies_for_failed_logins() -> None:
     tried(
         "module_utils/_client/gateway.py",
         "Log in with a user and its password.",
@@ -86,7 +86,7 @@ def test_logins() -> None:
     )
 
 
-def test_logins_by_certificate() -> None:
+def test_remedies_for_failed_logins_by_certificate() -> None:
     tried(
         "module_utils/_client/gateway.py",
         "This user logs in by certificate only, over gRPC: set client_cert, not user.",
@@ -106,7 +106,7 @@ def test_logins_by_certificate() -> None:
 # --- the state of a cluster ---
 
 
-def test_learners() -> None:
+def test_remedy_for_a_request_to_a_learner() -> None:
     cluster = FakeCluster(3)
     cluster.members["n3"].is_learner = True
     tried(
@@ -138,7 +138,7 @@ class Databases:
             refuse("etcdserver: mvcc: database space exceeded", code=8, status=429)
 
 
-def test_full_databases() -> None:
+def test_remedy_for_a_full_database() -> None:
     def raise_quota() -> None:
         databases = Databases(quota=200)
         databases.alarm = False
@@ -160,7 +160,7 @@ def test_full_databases() -> None:
     )
 
 
-def test_large_requests() -> None:
+def test_remedy_for_a_request_that_is_too_large() -> None:
     """The server's gRPC library refuses those that are half a MiB above the limit before etcd sees them."""
 
     def store(size: int, limit: int = 3 * MIB // 2) -> None:
@@ -187,7 +187,7 @@ def test_large_requests() -> None:
     )
 
 
-def test_a_corrupt_member() -> None:
+def test_remedy_for_a_corrupt_member() -> None:
     """The alarm outlives its member."""
     alarms = {"n3"}
 
@@ -210,7 +210,7 @@ def test_a_corrupt_member() -> None:
 # --- how a server is set up ---
 
 
-def test_a_gateway_that_cannot_reach_its_server() -> None:
+def test_remedy_for_a_gateway_that_cannot_reach_its_server() -> None:
     """It logs in there with the server's certificate, unless it has another one."""
 
     def ask(*, server: str = "server", client: str = "") -> None:
@@ -227,7 +227,7 @@ def test_a_gateway_that_cannot_reach_its_server() -> None:
     )
 
 
-def test_a_server_without_such_a_call() -> None:
+def test_remedy_for_a_server_that_lacks_the_call() -> None:
     def ask(*, port: int = 2379, version: str = "3.6", gateway: bool = True) -> None:
         if port != 2379 or version < "3.5" or not gateway:
             raise response_error(f"http://h:{port}", "Maintenance/Downgrade", 404, "404 page not found\n")
@@ -286,7 +286,7 @@ def ask(url: str, **options: t.Any) -> None:
         gateway.close()
 
 
-def test_tls(tmp_path: Path) -> None:
+def test_remedies_for_tls_errors(tmp_path: Path) -> None:
     for name in ("own", "other"):
         openssl(tmp_path, f"{EC} -subj /CN=h -addext subjectAltName=IP:127.0.0.1 -keyout {name}.key -out {name}.crt")
     own, other = (

@@ -26,5 +26,5 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
         ({"ETCD_LISTEN_CLIENT_URLS": "http://[::1:2379,http://192.0.2.1:3"}, "http://192.0.2.1:3"),
     ],
 )
-def test_local_url(environment: dict[str, str], url: str) -> None:
+def test_the_local_url_follows_from_the_listen_urls(environment: dict[str, str], url: str) -> None:
     assert local_url(environment) == url

@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
         ("", None),
     ],
 )
-def test_ip_of(text: str, expected: str | None) -> None:
+def test_ip_addresses_are_parsed(text: str, expected: str | None) -> None:
     found = parse_ip(text)
     assert (None if found is None else str(found)) == expected
 
@@ -54,7 +54,7 @@ def test_ip_of(text: str, expected: str | None) -> None:
         ("go", "go", ""),
     ],
 )
-def test_passwords_in_urls(url: str, text: str, password: str) -> None:
+def test_credentials_are_split_from_a_url(url: str, text: str, password: str) -> None:
     assert without_credentials(url) == text
     assert url_password(url) == password
 
@@ -78,7 +78,7 @@ def test_passwords_in_urls(url: str, text: str, password: str) -> None:
         ("", False),
     ],
 )
-def test_is_loopback(host: str, expected: bool) -> None:
+def test_loopback_hosts_are_recognized(host: str, expected: bool) -> None:
     assert is_loopback(host) is expected
 
 
@@ -100,11 +100,11 @@ def test_is_loopback(host: str, expected: bool) -> None:
         ("bücher.example", True, "^'bücher.example'.*xn--bcher-kva.example"),
     ],
 )
-def test_unreachable(host: str, alone: bool, problem: str) -> None:
+def test_hosts_that_others_cannot_reach_have_a_reason(host: str, alone: bool, problem: str) -> None:
     assert re.search(problem or "^$", unreachable_reason(host, alone=alone))
 
 
-def test_a_name_as_dns_has_it() -> None:
+def test_names_are_normalized_for_dns() -> None:
     def check(host: str) -> None:
         problem, separator, remedy = unreachable_reason(host).partition(". ")
         if problem:
@@ -129,7 +129,7 @@ def test_a_name_as_dns_has_it() -> None:
         ("unix:///run/etcd.sock", "unix:///run/etcd.sock"),
     ],
 )
-def test_host_of(url: str, host: str) -> None:
+def test_the_host_of_a_url_is_extracted(url: str, host: str) -> None:
     assert url_host(url) == host
 
 
@@ -147,7 +147,7 @@ def test_host_of(url: str, host: str) -> None:
         ("etcd1", "192.0.2.1", False),
     ],
 )
-def test_meet(one: str, other: str, expected: bool) -> None:
+def test_overlapping_listen_addresses_are_detected(one: str, other: str, expected: bool) -> None:
     assert addresses_overlap(one, other) is expected
     assert addresses_overlap(other, one) is expected
 
@@ -175,7 +175,7 @@ def test_meet(one: str, other: str, expected: bool) -> None:
         ("", ""),
     ],
 )
-def test_names_of_certificates(text: str, name: str) -> None:
+def test_names_are_normalized_for_certificates(text: str, name: str) -> None:
     assert certificate_name(text) == name
 
 

@@ -83,7 +83,7 @@ def test_a_number_needs_a_unit(text: str, instead: str) -> None:
     assert parse_point_in_time("2h", 7300.0) == 100.0
 
 
-def test_what_is_no_time_is_an_error() -> None:
+def test_an_invalid_time_is_an_error() -> None:
     assert parse_time("1970-01-01 01:00 UTC") == 3600.0
     with pytest.raises(ValueError, match="'yesterday'"):
         parse_time("yesterday")

@@ -64,7 +64,7 @@ def test_a_branch_is_read_as_it_was_stored() -> None:
         pytest.param(RESTORED_AT + DAY, NEW, ["original", "restored"], id="names decide nothing"),
     ],
 )
-def test_hosts_without_data_choose_or_ask(kind: str, last: float, address: str, chosen: list[str]) -> None:
+def test_empty_hosts_get_one_history_or_a_choice(kind: str, last: float, address: str, chosen: list[str]) -> None:
     assert History([original(last), restored(kind)]).choose(empty_hosts(address)) == chosen
 
 
@@ -99,7 +99,7 @@ def test_a_copy_that_has_become_production_is_offered() -> None:
         pytest.param(RESTORED_AT + 2 * DAY, ["original"], id="it has stayed in use"),
     ],
 )
-def test_a_replaced_cluster_on_the_hosts(last: float, chosen: list[str]) -> None:
+def test_hosts_of_a_replaced_cluster_may_follow_its_replacement(last: float, chosen: list[str]) -> None:
     assert History([original(last), restored(REPLACEMENT)]).choose(WantedCluster(("original",), (HOME,))) == chosen
 
 

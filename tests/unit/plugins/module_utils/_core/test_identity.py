@@ -25,12 +25,12 @@ STAGING = Identity(("c3",), ("10.0.1.1:2380", "10.0.1.2:2380"), ("etcd1", "etcd2
         pytest.param(Identity(), None, id="nothing is known of the other one"),
     ],
 )
-def test_which_clusters_are_the_same(other: Identity, same: bool | None) -> None:
+def test_is_same_compares_clusters_in_both_directions(other: Identity, same: bool | None) -> None:
     assert PRODUCTION.is_same(other) is same
     assert other.is_same(PRODUCTION) is same
 
 
-def test_what_many_clusters_share_identifies_none() -> None:
+def test_default_ids_and_addresses_identify_no_cluster() -> None:
     assert known_ids(["", "c2", "cdf818194e3a8c32", "c1", "c2"]) == ("c2", "c1")
     urls = ["https://10.0.0.1:2380", "http://10.0.0.1:2380", "http://localhost:2380", "http://[2001:DB8::1]:2380"]
     assert peer_addresses(urls) == ("10.0.0.1:2380", "[2001:db8::1]:2380")

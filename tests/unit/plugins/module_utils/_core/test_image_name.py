@@ -35,7 +35,7 @@ def test_names_are_expanded(text: str, written: str) -> None:
     "text",
     ["", "Etcd", "a//b", "etcd:", "etcd:a b", "etcd@sha256:12", "https://gcr.io/etcd:v1", "etcd; rm", "-etcd", "a\n"],
 )
-def test_invalid_names(text: str) -> None:
+def test_invalid_image_names_are_rejected(text: str) -> None:
     with pytest.raises(ValueError, match=re.escape(repr(text))):
         ImageName.parse(text)
 
@@ -61,5 +61,5 @@ def test_pullable_and_tagged_names() -> None:
         ("3.6.16.1", ""),
     ],
 )
-def test_version_of_a_tag(tag: str, version: str) -> None:
+def test_the_version_is_read_from_the_tag(tag: str, version: str) -> None:
     assert ImageName.parse(f"etcd:{tag}").version == version

@@ -56,7 +56,7 @@ def file(tmp_path: Path) -> Path:
     return path
 
 
-def test_entries_and_free_pages(file: Path) -> None:
+def test_entries_and_free_pages_are_read(file: Path) -> None:
     with contextlib.closing(Database(str(file))) as database:
         entries = list(database.entries(b"key"))
         assert [(entry.key, entry.value) for entry in entries] == [(b"a", b"1"), (b"b", b"2" * 600), (b"c", b"")]
@@ -68,7 +68,7 @@ def test_entries_and_free_pages(file: Path) -> None:
 
 
 @pytest.mark.parametrize(("compacted", "revision"), [(5, 7), (9, 9)])
-def test_what_it_has_of_the_log(tmp_path: Path, compacted: int, revision: int) -> None:
+def test_the_applied_index_and_the_revision_are_read(tmp_path: Path, compacted: int, revision: int) -> None:
     """The mark of a deleted key is removed by a compaction, though its revision was the last one."""
     numbers = {b"consistent_index": 70, b"scheduledCompactRev": compacted}
     values = leaf(*((name, number.to_bytes(8, "big")) for name, number in numbers.items()))
@@ -95,7 +95,7 @@ def test_what_it_has_of_the_log(tmp_path: Path, compacted: int, revision: int) -
         database.read_index_and_revision()
 
 
-def test_files_that_are_no_database(file: Path, tmp_path: Path) -> None:
+def test_invalid_database_files_are_errors(file: Path, tmp_path: Path) -> None:
     with pytest.raises(DataError, match="No such file"):
         Database(str(tmp_path / "missing"))
     other = tmp_path / "other"

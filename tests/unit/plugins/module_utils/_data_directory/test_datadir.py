@@ -72,7 +72,7 @@ def write(directory: Path, *segments: bytes) -> str:
 
 
 @pytest.mark.parametrize("version", sorted(_FACTS))
-def test_a_real_log(tmp_path: Path, version: str) -> None:
+def test_the_wal_of_a_real_server_is_read(tmp_path: Path, version: str) -> None:
     path = write(tmp_path, (_RECORDED / f"{version}.wal").read_bytes())
     observed = _datadir.observe(path, last_index=True)
     assert observed.initialised
@@ -102,12 +102,12 @@ def test_a_real_log(tmp_path: Path, version: str) -> None:
         "received a snapshot", "and went on", "made a snapshot", "hard state",
     ],
 )  # fmt: skip
-def test_the_last_index(tmp_path: Path, segments: list[bytes], last_index: int) -> None:
+def test_the_last_index_is_read_from_the_wal(tmp_path: Path, segments: list[bytes], last_index: int) -> None:
     observed = _datadir.observe(write(tmp_path, *segments), last_index=True)
     assert (observed.problem, observed.last_index) == ("", last_index)
 
 
-def test_format_of_ids(tmp_path: Path) -> None:
+def test_ids_are_formatted_as_etcd_prints_them(tmp_path: Path) -> None:
     observed = _datadir.observe(write(tmp_path, begin(0x00AB, 0xFEDCBA9876543210)))
     assert (observed.member_id, observed.cluster_id) == ("ab", "fedcba9876543210")
 
@@ -169,7 +169,7 @@ def test_random_data_raises_no_exception(text: bytes) -> None:
         ([f"member/wal/{_FIRST}"], "initialised"),
     ],
 )
-def test_the_state(tmp_path: Path, made: list[str], state: str) -> None:
+def test_the_state_follows_from_the_files(tmp_path: Path, made: list[str], state: str) -> None:
     for name in made:
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).mkdir() if name.endswith("/") else (tmp_path / name).write_bytes(b"")
@@ -194,17 +194,17 @@ def test_a_command_moves_the_data_aside(tmp_path: Path, wal: str) -> None:
     assert len([*tmp_path.rglob(_FIRST)]) == 1
 
 
-def test_missing_directory(tmp_path: Path) -> None:
+def test_a_missing_directory_is_absent(tmp_path: Path) -> None:
     observed = _datadir.observe(str(tmp_path / "a" / "b"))
     assert (observed.state, observed.problem) == ("absent", "")
 
 
-def test_file_instead_of_directory(tmp_path: Path) -> None:
+def test_a_file_in_place_of_the_directory_is_incomplete(tmp_path: Path) -> None:
     (tmp_path / "data").write_text("x")
     assert _datadir.observe(str(tmp_path / "data")).state == "incomplete"
 
 
-def test_separate_wal_directory(tmp_path: Path) -> None:
+def test_a_separate_wal_directory_is_read(tmp_path: Path) -> None:
     write(tmp_path / "other", begin())
     wal = str(tmp_path / "other" / "member" / "wal")
     observed = _datadir.observe(str(tmp_path / "data"), wal_path=wal)
@@ -287,7 +287,7 @@ def v2(path: str) -> tuple[int | None, str, bool]:
         "below its own", "hidden", "hidden below a key", "long",
     ],
 )  # fmt: skip
-def test_v2_requests(tmp_path: Path, segments: list[bytes], index: int, content: str) -> None:
+def test_v2_requests_in_the_wal_are_found(tmp_path: Path, segments: list[bytes], index: int, content: str) -> None:
     path = write(tmp_path, *segments)
     assert v2(path) == (index, content, False)
     assert _datadir.observe(path).v2_index is None
@@ -355,14 +355,14 @@ def test_the_newest_whole_snapshot_counts(tmp_path: Path) -> None:
         (tree(), False),
     ],
 )
-def test_v2_keys_in_a_snapshot(tmp_path: Path, root: dict[str, t.Any], *, content: bool) -> None:
+def test_v2_keys_in_a_snapshot_are_found(tmp_path: Path, root: dict[str, t.Any], *, content: bool) -> None:
     path = write(tmp_path, begin() + entry(1) + snapshot(7))
     snap(tmp_path, 7, root)
     assert v2(path) == (0, "", content)
 
 
 @pytest.mark.parametrize("text", [b"garbage", field(1, b"[]"), field(1, b"{}")])
-def test_invalid_snapshot(tmp_path: Path, text: bytes) -> None:
+def test_an_invalid_snapshot_is_a_problem(tmp_path: Path, text: bytes) -> None:
     path = write(tmp_path, begin() + snapshot(7))
     snap(tmp_path, 7, text=text)
     assert "0000000000000001-0000000000000007.snap" in _datadir.observe(path, v2_requests=True).problem
@@ -450,7 +450,7 @@ def test_renames_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert _datadir.observe(str(path)).cluster_id == "b"
 
 
-def test_restored_data_knows_what_its_cluster_was_before(tmp_path: Path) -> None:
+def test_restored_data_has_the_previous_cluster_ids(tmp_path: Path) -> None:
     """Released versions have only noted the time. What they have moved aside then shows the ID."""
     path = tmp_path / "etcd"
     for cluster, day in ((0xA, 1), (0xB, 2), (0xC, 3)):
@@ -478,7 +478,7 @@ def test_data_that_was_moved_aside_without_a_wal_is_skipped(tmp_path: Path) -> N
     assert _datadir.observe(path).former_ids == ("a",)
 
 
-def test_is_held(tmp_path: Path) -> None:
+def test_a_locked_database_is_detected(tmp_path: Path) -> None:
     assert not _datadir.is_database_locked(str(tmp_path))
     database = tmp_path / "member" / "snap" / "db"
     database.parent.mkdir(parents=True)
@@ -493,7 +493,7 @@ def test_is_held(tmp_path: Path) -> None:
 # --- at the edges ---------------------------------------------------------------------------------------------------
 
 
-def test_log_without_its_first_files(tmp_path: Path) -> None:
+def test_ids_are_read_from_a_wal_without_its_first_files(tmp_path: Path) -> None:
     """etcd removes files that snapshots have made needless: checksums go on from those of the last one."""
     metadata = b"\x08" + varint(0x1F) + b"\x10" + varint(0xF1)
     begun = record(4, checksum=0xABCD) + record(1, metadata, wal_record.crc32c(metadata, 0xABCD))
@@ -501,7 +501,7 @@ def test_log_without_its_first_files(tmp_path: Path) -> None:
     assert (observed.problem, observed.member_id, observed.cluster_id) == ("", "1f", "f1")
 
 
-def test_last_index_after_a_new_file(tmp_path: Path) -> None:
+def test_the_last_index_is_found_if_the_newest_file_has_no_entry(tmp_path: Path) -> None:
     """A file that has no entries yet says nothing of those before it."""
     observed = _datadir.observe(write(tmp_path, begin() + entry(1) + entry(9), begin()), last_index=True)
     assert (observed.problem, observed.last_index) == ("", 9)
@@ -528,7 +528,9 @@ def logged(index: int, body: bytes, kind: int = 0) -> bytes:
     ],
     ids=["as a package starts it", "a key", "a key by the API of etcd 2", "with settings of its own"],
 )
-def test_unused_etcd(tmp_path: Path, member: int, requests: tuple[bytes, ...], unused: bool) -> None:
+def test_data_that_was_never_used_is_recognized(
+    tmp_path: Path, member: int, requests: tuple[bytes, ...], unused: bool
+) -> None:
     log = [logged(number, body) for number, body in enumerate(requests, start=2)]
     path = write(tmp_path, begin(member) + logged(1, b"{}", kind=1) + b"".join(log))
     assert _datadir.observe(path).unused is unused
@@ -539,7 +541,7 @@ def test_etcd_with_added_members_is_used(tmp_path: Path) -> None:
     assert not _datadir.observe(write(tmp_path, begin(0x8E9E05C52164694D) + changes)).unused
 
 
-def test_a_directory_is_deleted_but_not_what_a_link_points_to_itself(tmp_path: Path) -> None:
+def test_deleting_through_a_link_keeps_the_linked_directory(tmp_path: Path) -> None:
     disk, data, link = tmp_path / "disk", tmp_path / "data", tmp_path / "link"
     for place in (disk, data):
         (place / "member").mkdir(parents=True)

@@ -88,7 +88,7 @@ def database(path: str, **learners: bool) -> None:
     ],
     ids=["both", "one", "none", "a learner", "another database"],
 )
-def test_promotions_that_the_database_does_not_have(tmp_path: Path, learners: dict[str, bool], index: int) -> None:
+def test_promotions_that_the_database_lacks_are_found(tmp_path: Path, learners: dict[str, bool], index: int) -> None:
     added = [change(number, ADD, 9 + number, url(number)) for number in (1, 2, 3, 4)]
     path = write(tmp_path, begin() + b"".join([*added, change(5, ADD, 0xB), change(6, ADD, 0xC)]))
     database(path, **learners)

@@ -23,7 +23,7 @@ def revision(key: bytes, number: int, *, deleted: bool = False) -> KeyRevision:
 
 
 @pytest.mark.parametrize("length", [0, 1, 9, 10, 11, 95])
-def test_more_revisions_than_are_sorted_in_memory(monkeypatch: pytest.MonkeyPatch, length: int) -> None:
+def test_revisions_that_exceed_the_memory_limit_are_sorted(monkeypatch: pytest.MonkeyPatch, length: int) -> None:
     monkeypatch.setattr(revisions, "_REVISIONS_PER_SORT", 10)
     monkeypatch.setattr(revisions, "_REVISIONS_PER_READ", 3)
     chance = random.Random(length)
@@ -31,7 +31,7 @@ def test_more_revisions_than_are_sorted_in_memory(monkeypatch: pytest.MonkeyPatc
     assert list(sort_by_key(iter(written))) == sorted(written)
 
 
-def test_the_newest_revision_of_keys_that_exist() -> None:
+def test_the_newest_revision_of_each_existing_key_is_returned() -> None:
     written = [
         revision(b"a", 1),
         revision(b"b", 2),

@@ -159,7 +159,7 @@ def read_all(directory: Path, last: int = 0, raft_index: int = 0) -> NewRecords:
     return read_new_records(str(directory), position, last, raft_index)
 
 
-def test_entries_that_a_new_leader_replaces(tmp_path: Path) -> None:
+def test_entries_that_a_new_leader_replaces_are_read_again(tmp_path: Path) -> None:
     write(tmp_path, 0, segment([entry(1), entry(2), entry(3), entry(2, term=2)], 0)[0])
     growth = read_all(tmp_path)
     assert (growth.first, growth.last, growth.term) == (1, 2, 2)
@@ -172,7 +172,7 @@ def test_missing_entries_are_noticed(tmp_path: Path, records: list[Record]) -> N
         read_all(tmp_path)
 
 
-def test_what_a_raft_snapshot_covers_may_be_missing(tmp_path: Path) -> None:
+def test_entries_that_a_raft_snapshot_covers_may_be_missing(tmp_path: Path) -> None:
     write(tmp_path, 0, segment([entry(1), raft(7), entry(8)], 0)[0])
     assert read_all(tmp_path, 7, 7).last == 8
 
@@ -194,7 +194,7 @@ def test_files_that_were_deleted_or_exchanged_are_noticed(tmp_path: Path) -> Non
         find_start_position(str(tmp_path), 0)
 
 
-def test_the_newest_raft_snapshot(tmp_path: Path) -> None:
+def test_the_newest_raft_snapshot_is_found_and_verified(tmp_path: Path) -> None:
     assert newest_raft_snapshot(str(tmp_path)) == ("", 0)
     names = [f"{term:016x}-{index:016x}.snap" for term, index in ((1, 30), (2, 100), (2, 9))]
     for name in (*names, "db", f"{3:016x}-{900:016x}.snap.broken", f"{900:016x}.snap.db"):

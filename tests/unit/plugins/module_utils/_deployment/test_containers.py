@@ -58,7 +58,7 @@ def _present(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("name", ["docker", "podman"])
-def test_managed_container(name: str) -> None:
+def test_a_managed_container_is_observed(name: str) -> None:
     engine = Engine(name, Answers(inspect=CONTAINERS[name]))
     pid = int(CONTAINERS[name].split("\t")[0])
     assert engine.container("etcd") == Container(pid=pid, image=OLD)
@@ -70,7 +70,7 @@ def test_unmanaged_containers_are_ignored(answer: str | tuple[int, str, str]) ->
 
 
 @pytest.mark.parametrize("name", ["docker", "podman"])
-def test_images_by_all_their_names(name: str) -> None:
+def test_images_are_listed_by_all_their_names(name: str) -> None:
     images = {image.id: image.names for image in Engine(name, Answers(image_ls=ROWS[name])).images()}
     assert set(images) == {OLD, NEW}
     assert images[NEW] == (
@@ -83,7 +83,7 @@ def test_images_by_all_their_names(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["docker", "podman"])
-def test_image_id(name: str) -> None:
+def test_an_image_id_is_found_by_tag_and_digest(name: str) -> None:
     engine = Engine(name, Answers(image_inspect=INSPECTED[name]))
     assert engine.image_id("quay.io/coreos/etcd:v3.6.16") == NEW
     assert engine.image_id(f"quay.io/coreos/etcd:v3.6.16@{DIGEST}") == NEW
@@ -108,7 +108,7 @@ def test_engine_is_not_installed(monkeypatch: pytest.MonkeyPatch) -> None:
     assert engine.call("ps") == (127, "", "docker is not installed")
 
 
-def test_version_of_an_image() -> None:
+def test_the_version_of_an_image_is_read_without_a_network() -> None:
     run = Answers(run="etcd Version: 3.6.16\nGit SHA: v3.6.16\n")
     assert Engine("podman", run).read_etcd_version(NEW) == ("3.6.16", "")
     assert run.calls[0][0] == "run"
@@ -206,12 +206,12 @@ def test_stop_container_that_outlived_its_client() -> None:
         (None, None),
     ],
 )
-def test_the_engine_of_a_unit(unit: str | None, engine: str | None) -> None:
+def test_the_engine_is_recognized_in_a_unit(unit: str | None, engine: str | None) -> None:
     found = engine_in_command(unit, Answers())
     assert (found.name if found else None) == engine
 
 
-def test_the_programs_of_releases() -> None:
+def test_directories_and_images_resolve_to_their_binaries() -> None:
     engine = Engine("docker", Answers(image_inspect=INSPECTED["docker"], run="etcd Version: 3.6.16\n"))
     programs = ReleaseBinaries(engine, Answers())
     assert programs.executable("/opt/etcd/3.6.16") == "/opt/etcd/3.6.16/etcd"

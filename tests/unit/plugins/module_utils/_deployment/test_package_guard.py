@@ -43,7 +43,7 @@ def test_the_guard_comes_and_goes_with_the_instance(files: Files, tmp_path: Path
     assert not (tmp_path / "etcd/package-guard").exists()
 
 
-def test_a_check_writes_nothing(files: Files, tmp_path: Path) -> None:
+def test_check_mode_writes_nothing(files: Files, tmp_path: Path) -> None:
     guard = PackageGuard("etcd", str(tmp_path / "etcd"), root=str(tmp_path))
     assert Files(str(tmp_path / "etcd"), dry=True, guard=guard).write_guard()
     assert not files.observed().guarded
@@ -58,7 +58,9 @@ def test_a_check_writes_nothing(files: Files, tmp_path: Path) -> None:
         pytest.param([], "/opt/etcd/3.6.16", False, id="another one"),
     ],
 )
-def test_guard_against_packages_of_rpm(tmp_path: Path, managers: list[str], release: str, guarded: bool) -> None:
+def test_the_guard_against_rpm_packages_is_written_where_rpm_is_installed(
+    tmp_path: Path, managers: list[str], release: str, guarded: bool
+) -> None:
     for directory in ("usr/lib/systemd/system", *(f"etc/{name}" for name in managers)):
         (tmp_path / directory).mkdir(parents=True)
     files = Files(str(tmp_path / "etcd"), guard=PackageGuard("etcd", str(tmp_path / "etcd"), root=str(tmp_path)))
@@ -138,7 +140,9 @@ def test_needrestart_is_no_guard_against_scripts(tmp_path: Path) -> None:
         ("etcd", "/srv/etcd", "procfile", False),
     ],
 )
-def test_instances_with_the_names_of_the_package(service: str, data_dir: str, deployment: str, guarded: bool) -> None:
+def test_instances_that_share_names_with_the_package_are_recognized(
+    service: str, data_dir: str, deployment: str, guarded: bool
+) -> None:
     options = dict.fromkeys(("release_dir", "procfile_dir", "procfile_runner", "owner"), "")
     places = {"service": service, "data_dir": data_dir, "deployment": deployment, "config_dir": "/etc/etcd"}
     guard = build_files(instance_from_params({**options, **places}), no_command).guard

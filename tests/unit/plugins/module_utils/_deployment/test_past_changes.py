@@ -21,7 +21,7 @@ def test_the_last_changes_are_kept(tmp_path: Path) -> None:
     assert changes[-1] == PastChange(NOW + 24, "restart (number 24)")
 
 
-def test_who_made_a_change(tmp_path: Path) -> None:
+def test_a_change_is_recorded_with_its_origin(tmp_path: Path) -> None:
     note_change(str(tmp_path), "restart", NOW, "a1")
     note_change(str(tmp_path), "start [run x]", NOW)
     assert past_changes(str(tmp_path)) == (PastChange(NOW, "restart", "a1"), PastChange(NOW, "start [run x]"))

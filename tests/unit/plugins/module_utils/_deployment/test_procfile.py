@@ -70,7 +70,7 @@ def test_write_one_procfile_entry(
 
 
 @pytest.mark.parametrize("unit", ["m2: a", "a", "m1: a\nm2: b", "m10: a", ""])
-def test_invalid_procfile_entry(tmp_path: Path, unit: str) -> None:
+def test_an_invalid_entry_is_refused(tmp_path: Path, unit: str) -> None:
     with pytest.raises(InvalidInput, match="`m1: COMMAND`"):
         entry(tmp_path).write_unit(unit)
     assert os.listdir(tmp_path) == []
@@ -83,7 +83,7 @@ def test_invalid_procfile_entry(tmp_path: Path, unit: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["", "a.b", "a b", "a:", "a\n"])
-def test_invalid_procfile_entry_name(tmp_path: Path, name: str) -> None:
+def test_an_invalid_entry_name_is_refused(tmp_path: Path, name: str) -> None:
     with pytest.raises(InvalidInput, match=re.escape(repr(name))):
         entry(tmp_path, name)
     tried(
@@ -196,7 +196,9 @@ def test_log_is_not_writable(tmp_path: Path) -> None:
     tried("module_utils/_deployment/procfile.py", "Check that this user may write there.", service.start, mend)
 
 
-def test_a_runner_that_does_not_start(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_runner_that_does_not_start_leaves_its_reason_in_the_log(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Its log has the reason."""
     monkeypatch.setattr(procfile, "_GRACE_SECONDS", 0.5)
     programs = tmp_path / "bin"
@@ -220,7 +222,7 @@ def _line(stamp: str, message: str) -> str:
     return f'12:00:00 m1.1   | {{"level":"info","ts":"{stamp}","msg":"{message}"}}'
 
 
-def test_the_log_since(tmp_path: Path) -> None:
+def test_the_log_is_read_from_a_given_time(tmp_path: Path) -> None:
     (tmp_path / "log").mkdir()
     log = tmp_path / "log" / "m1.log"
     log.write_text(
@@ -317,7 +319,7 @@ def machine(tmp_path: Path) -> Machine:
         "among others",
     ],
 )  # fmt: skip
-def test_what_runs(
+def test_the_state_follows_from_the_running_processes(
     machine: Machine, build: t.Callable[[Machine], object], noted: str, state: str, main_pid: int
 ) -> None:
     build(machine)
@@ -344,7 +346,7 @@ def test_a_runner_of_all_entries_is_not_stopped(machine: Machine) -> None:
     )
 
 
-def test_processes_that_do_not_exit(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedies_for_processes_that_do_not_exit(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     machine.etcd(12, 1)
     service = ProcfileService(str(machine.directory), "m1", no_command, root=str(machine.root))
     state = "of another user"

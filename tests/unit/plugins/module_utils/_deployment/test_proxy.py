@@ -46,7 +46,7 @@ def host() -> Host:
     return Host()
 
 
-def test_from_nothing(host: Host) -> None:
+def test_a_new_proxy_is_defined_enabled_and_started(host: Host) -> None:
     dry = run(host.world(dry=True), UNIT, LISTEN, timeout=5)
     assert (dry.actions, dry.before, dry.pid) == (["define", "enable", "restart"], None, 0)
     assert host.did == []
@@ -93,7 +93,9 @@ def disable(host: Host) -> None:
         (disable, ["enable"]),
     ],
 )
-def test_what_is_not_as_wished(host: Host, change: t.Callable[[Host], None], actions: list[str]) -> None:
+def test_only_what_differs_from_the_desired_state_is_corrected(
+    host: Host, change: t.Callable[[Host], None], actions: list[str]
+) -> None:
     run(host.world(), UNIT, LISTEN, timeout=5)
     change(host)
     assert run(host.world(dry=True), UNIT, LISTEN, timeout=5).actions == actions
@@ -102,7 +104,7 @@ def test_what_is_not_as_wished(host: Host, change: t.Callable[[Host], None], act
     assert run(host.world(), UNIT, LISTEN, timeout=5).actions == []
 
 
-def test_certificates_count(host: Host) -> None:
+def test_changed_certificates_restart_the_proxy(host: Host) -> None:
     unit = UNIT + "LoadCredential=key-file:/pki/100%%.key\n"
     assert run(host.world(dry=True), unit, LISTEN, timeout=5).actions == ["define", "enable", "restart"]
     with pytest.raises(InvalidInput, match=r"etcd-proxy cannot load /pki/100%\.key: No such file"):
@@ -126,7 +128,7 @@ def test_certificates_count(host: Host) -> None:
 
 @pytest.mark.parametrize("why", ["breaks", "deaf"])
 @pytest.mark.parametrize("unit", [UNIT, SIMPLE])
-def test_one_that_does_not_come_up(host: Host, why: str, unit: str) -> None:
+def test_a_proxy_that_does_not_start_is_rolled_back(host: Host, why: str, unit: str) -> None:
     getattr(host, why).add("--bad")
     bad = unit.replace("start\n", "start --bad\n")
     with pytest.raises(ServerFailed, match=r"192\.0\.2\.1:2379 .*5 s: bind: .*stopped"):
@@ -154,7 +156,7 @@ def test_one_that_does_not_come_up(host: Host, why: str, unit: str) -> None:
     assert run(host.world(), unit, LISTEN, timeout=5).actions == []
 
 
-def test_what_was_put_back_does_not_come_up_either(host: Host) -> None:
+def test_a_failed_rollback_is_reported(host: Host) -> None:
     run(host.world(), UNIT, LISTEN, timeout=5)
     host.deaf.add("etcd")
     with pytest.raises(ServerFailed, match=r"restored, .*etcd-proxy"):
@@ -162,7 +164,7 @@ def test_what_was_put_back_does_not_come_up_either(host: Host) -> None:
     assert host.now < 12
 
 
-def test_without_a_word_of_being_ready_it_must_stay(host: Host) -> None:
+def test_a_proxy_that_does_not_report_readiness_must_keep_running(host: Host) -> None:
     run(host.world(), SIMPLE, LISTEN, timeout=5)
     assert host.now == pytest.approx(1.0, abs=0.2)
     host.looping = False
@@ -177,7 +179,7 @@ def test_crashes_in_a_row_are_not_waited_for(host: Host) -> None:
     assert host.now < 2
 
 
-def test_absent(host: Host) -> None:
+def test_a_proxy_is_removed_once(host: Host) -> None:
     assert remove(host.world()).actions == []
     run(host.world(), UNIT, LISTEN, timeout=5)
     host.did.clear()
@@ -220,7 +222,7 @@ def test_a_proxy_of_another_tool_stays(host: Host, unit: str | None) -> None:
 @pytest.mark.parametrize(
     "text", ["", "[Unit]\n", "[Service]\n[Service]\n", f"[Service]\nEnvironment={DIGEST}=1\n", "# [Service]\n"]
 )
-def test_what_is_no_unit(host: Host, text: str) -> None:
+def test_an_invalid_unit_is_refused(host: Host, text: str) -> None:
     with pytest.raises(InvalidInput, match=r"\[Service\]"):
         run(host.world(), text, LISTEN, timeout=5)
     tried(
@@ -231,7 +233,7 @@ def test_what_is_no_unit(host: Host, text: str) -> None:
     )
 
 
-def test_the_digest_is_of_all_of_it() -> None:
+def test_the_digest_covers_the_whole_unit() -> None:
     digests = {add_digest(UNIT)[1], add_digest(SIMPLE)[1], add_digest(UNIT + "#\n")[1], add_digest(UNIT, b"x")[1]}
     assert len(digests) == 4
 
@@ -268,13 +270,13 @@ def test_connections_are_tried() -> None:
         ('"--advertise-client-url=http://localhost:2379"', "192.0.2.1", "localhost .*proxy_advertise_url"),
     ],
 )
-def test_addresses_by_which_a_proxy_is_of_no_use(host: Host, flags: str, listen: str, says: str) -> None:
+def test_unusable_addresses_are_refused(host: Host, flags: str, listen: str, says: str) -> None:
     with pytest.raises(InvalidInput, match=says):
         run(host.world(), UNIT.replace(" start", f" start {flags}"), (listen, 2379), timeout=5)
     assert host.did == []
 
 
-def test_addresses_that_are_corrected() -> None:
+def test_remedies_for_unusable_addresses() -> None:
     def start(flags: str, port: int = 2379) -> Outcome:
         host = Host()
         host.listen = ("127.0.0.1", port)
@@ -311,7 +313,7 @@ def test_addresses_that_are_corrected() -> None:
         '--endpoints=192.0.2.7:2379 "--metrics-addr=a b"',
     ],
 )
-def test_addresses_by_which_a_proxy_is_of_use(host: Host, flags: str) -> None:
+def test_usable_addresses_are_accepted(host: Host, flags: str) -> None:
     assert run(host.world(), UNIT.replace(" start", f" start {flags}"), LISTEN, timeout=5).pid
 
 

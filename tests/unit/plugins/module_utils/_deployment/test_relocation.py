@@ -112,7 +112,7 @@ def machine(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.
 
 
 @pytest.mark.parametrize(("data", "wal", "directories"), TARGETS)
-def test_the_data_is_in_both_places_until_the_former_one_is_let_go(
+def test_the_data_is_in_both_places_until_the_move_is_finished(
     machine: Machine, data: str, wal: str, directories: int
 ) -> None:
     after = machine.places(data, wal)
@@ -137,7 +137,7 @@ def test_the_data_is_in_both_places_until_the_former_one_is_let_go(
 
 @pytest.mark.long
 @pytest.mark.parametrize(("data", "wal", "_directories"), TARGETS)
-def test_killed_anywhere(
+def test_a_move_that_is_killed_at_any_step_can_be_repeated(
     machine: Machine, monkeypatch: pytest.MonkeyPatch, data: str, wal: str, _directories: int
 ) -> None:
     """The present places always have everything, although the server goes on writing there. The next run continues."""
@@ -196,7 +196,7 @@ def test_killed_anywhere(
         ("old", "ssd/wal", "ssd/wal/.aside-20250101T000000Z/x.wal", ""),
     ],
 )
-def test_obstacles(machine: Machine, data: str, wal: str, made: str, problem: str) -> None:
+def test_obstacles_prevent_a_move(machine: Machine, data: str, wal: str, made: str, problem: str) -> None:
     if made:
         machine.write(machine.root / made, b"")
     after = machine.places(data, wal)
@@ -221,7 +221,7 @@ def test_obstacles(machine: Machine, data: str, wal: str, made: str, problem: st
         )
 
 
-def test_a_configured_mount_that_is_missing(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_mount_prevents_a_move(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: (f"{machine.root}/ssd", f"{machine.root}/x"))
     (problem,) = machine.problems(machine.places("old", "ssd/wal"))
     assert mentions(problem, "mounted", f"{machine.root}/ssd")
@@ -229,14 +229,14 @@ def test_a_configured_mount_that_is_missing(machine: Machine, monkeypatch: pytes
     assert machine.problems(machine.places("old", "ssd/wal")) == [data_locations.MOUNTS_UNREADABLE], "it may be missing"
 
 
-def test_too_little_space(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_too_little_space_prevents_a_copy(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     """Only a copy needs some."""
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: shutil._ntuple_diskusage(1 << 30, 1 << 30, 64 << 20))
     (problem,) = machine.problems(machine.places("old", "ssd/wal"))
     assert problem == (f"{machine.root} has 64.0 MiB free, and 128.0 MiB are needed" if machine.apart else "")
 
 
-def test_a_copy_that_differs(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_copy_that_differs_from_the_original_is_rejected(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     """A disk that returns something else."""
     machine.apart = True
     monkeypatch.setattr(os, "posix_fadvise", lambda descriptor, *_rest: os.pwrite(descriptor, b"X", 0))
@@ -256,7 +256,7 @@ def test_a_copy_that_differs(machine: Machine, monkeypatch: pytest.MonkeyPatch) 
     )
 
 
-def test_data_in_use(machine: Machine) -> None:
+def test_data_in_use_is_not_moved(machine: Machine) -> None:
     with open(machine.root / "old/member/snap/db", "rb") as database:
         fcntl.flock(database, fcntl.LOCK_EX)
 
@@ -298,7 +298,7 @@ def test_data_is_found_where_it_was_moved(
 
 
 @pytest.mark.parametrize("missing", [("/old",), None])
-def test_what_is_not_mounted_may_have_newer_data(
+def test_an_unmounted_disk_may_have_newer_data(
     machine: Machine, monkeypatch: pytest.MonkeyPatch, missing: tuple[str, ...] | None
 ) -> None:
     monkeypatch.setattr(data_locations, "missing_mounts", lambda _paths: missing)
@@ -331,7 +331,7 @@ def test_a_copy_of_what_a_running_server_has_open_is_older(machine: Machine) -> 
 
 
 @pytest.mark.parametrize(("ends", "text"), [((5, 5), "remove"), ((5, 9), "newer")])
-def test_a_copy_beside_the_data(
+def test_existing_data_at_the_target_prevents_a_move(
     machine: Machine, monkeypatch: pytest.MonkeyPatch, ends: tuple[int, int], text: str
 ) -> None:
     after = machine.places("new")
@@ -344,7 +344,7 @@ def test_a_copy_beside_the_data(
     assert {text in problem for problem in machine.problems(after)} == {False}
 
 
-def test_how_far_a_copy_is(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_progress_of_a_copy_is_reported(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     """Also with a file that is not whole yet, and no more than once the former directories are let go."""
     previous, after = f"{machine.root}/previous", machine.places("new")
     seen: list[str] = []

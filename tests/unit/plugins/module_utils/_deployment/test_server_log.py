@@ -54,7 +54,7 @@ def test_secrets_are_left_out() -> None:
          "failed to copy: write x.wal: no space left on device"),
     ],
 )  # fmt: skip
-def test_summary(lines: list[str], text: str) -> None:
+def test_a_failure_is_summarized_from_the_log(lines: list[str], text: str) -> None:
     assert summarize_failure(lines) == text
 
 

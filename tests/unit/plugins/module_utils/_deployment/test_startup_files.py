@@ -34,7 +34,7 @@ def on_host(tmp_path: Path) -> t.Callable[[str], str]:
 @pytest.mark.parametrize(
     ("name", "noticed"), [(name, name != "own.pem") for name in FILES]
 )  # a certificate is read for each connection
-def test_a_file_that_changed_since_the_start(
+def test_a_file_that_changed_since_the_start_is_found(
     tmp_path: Path, on_host: t.Callable[[str], str], name: str, noticed: bool
 ) -> None:
     started = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
@@ -55,7 +55,7 @@ def test_a_secret_key_is_known_by_its_time_alone(tmp_path: Path, on_host: t.Call
     assert startup_files.digests(ENVIRONMENT, on_host) == before
 
 
-def test_what_is_not_known_is_no_change(tmp_path: Path, on_host: t.Callable[[str], str]) -> None:
+def test_a_file_without_a_known_digest_is_not_a_change(tmp_path: Path, on_host: t.Callable[[str], str]) -> None:
     """A file that is gone, or one that this host does not see; and a server that was started without digests."""
     started = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
     assert startup_files.find_changed_files(ENVIRONMENT, on_host) == ()

@@ -112,7 +112,7 @@ def test_start_time_does_not_follow_the_clock(root: Path, monkeypatch: pytest.Mo
         assert not unit_drift(desired, written, service.observed(), process, interrupted=written == desired)
 
 
-def test_drop_ins_with_overrides(root: Path) -> None:
+def test_drop_ins_with_overrides_are_observed(root: Path) -> None:
     files = root / "etc/systemd/system/etcd.service.d"
     files.mkdir()
     limits, other, variables = files / "limits.conf", files / "other.conf", root / "variables"
@@ -134,7 +134,7 @@ def test_drop_ins_with_overrides(root: Path) -> None:
         ("/usr/bin/docker run kv etcd --data-dir=/data", "/srv/kv"),
     ],
 )
-def test_what_a_unit_that_is_down_would_start(root: Path, command: str, data_dir: str) -> None:
+def test_the_settings_of_a_stopped_unit_are_read(root: Path, command: str, data_dir: str) -> None:
     """The package's data directory is another one, which may even have data."""
     (root / "default").write_text('ETCD_DATA_DIR="/srv/kv"\nPLACE=/srv/a\n')
     (root / "kv.yml").write_text("data-dir: /srv/file\n")
@@ -146,7 +146,7 @@ def test_what_a_unit_that_is_down_would_start(root: Path, command: str, data_dir
     assert unit(root, run).environment()["ETCD_DATA_DIR"] == data_dir
 
 
-def test_environment_of_a_unit(root: Path) -> None:
+def test_the_environment_of_a_packaged_unit_is_read(root: Path) -> None:
     assert unit(root, Systemctl("Debian's")).environment() == {
         "ETCD_NAME": "node1",
         "ETCD_DATA_DIR": "/var/lib/etcd/default",
@@ -203,7 +203,7 @@ def test_start_resets_failures_and_does_not_wait(root: Path, verb: str) -> None:
     assert run.verbs == ["reset-failed etcd.service", f"{verb} --no-block etcd.service"]
 
 
-def test_start_fails(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failed_start_is_reported(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     run = Systemctl()
     run.answers["start"] = (5, "", "Failed to start etcd.service: Unit etcd.service not found.\n")
     with pytest.raises(ServiceError, match=re.escape(run.answers["start"][2].strip())):
@@ -223,7 +223,7 @@ def test_start_fails(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("shown", "fails"), [("running", True), ("looping", True), ("given up", False), ("not there", False)]
 )
-def test_stopping(root: Path, shown: str, fails: bool) -> None:
+def test_stop_calls_systemctl_and_reports_a_failure(root: Path, shown: str, fails: bool) -> None:
     run = Systemctl(shown)
     unit(root, run).stop()
     assert run.verbs == ["stop etcd.service"]
@@ -278,7 +278,7 @@ def test_systemd_is_not_running(tmp_path: Path) -> None:
     )
 
 
-def test_the_log(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_log_is_read_from_the_journal(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("shutil.which", lambda name: name)
     run = Systemctl()
     run.answers["_SYSTEMD_UNIT=etcd.service"] = (0, "last \n\nfirst\n", "")
@@ -287,7 +287,9 @@ def test_the_log(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert {"--since=@1763964000.250000", "--lines=5", "--reverse"} <= set(call)
 
 
-def test_log_of_a_program_that_cannot_be_executed(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_log_has_systemds_message_if_the_binary_cannot_be_executed(
+    root: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("shutil.which", lambda name: name)
     run = Systemctl()
     run.answers["--unit=etcd.service"] = (0, "Failed at step EXEC\n", "")
@@ -336,7 +338,7 @@ def _engine(monkeypatch: pytest.MonkeyPatch) -> None:
         ("running", "running", f"1248\t{_IMAGE}\tother\n", "active", 0),
     ],
 )
-def test_main_process_of_a_container(
+def test_the_main_process_of_a_container_is_the_server(
     root: Path, shown: str, sub_state: str, inspected: str, state: str, pid: int
 ) -> None:
     (root / "etc/systemd/system/etcd.service").write_text(_CONTAINED)
@@ -345,7 +347,7 @@ def test_main_process_of_a_container(
 
 
 @pytest.mark.usefixtures("_engine")
-def test_executable_of_a_container(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_binary_of_a_container_is_named_by_its_image(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     found = ObservedProcess(pid=1248, executable="/usr/local/bin/etcd", environment={}, started=1.0, replaced=True)
     monkeypatch.setattr(_process, "observe", lambda _pid: found)
     (root / "etc/systemd/system/etcd.service").write_text(_CONTAINED)
@@ -391,7 +393,7 @@ def test_stop_removes_the_container(root: Path) -> None:
         ({}, 0),
     ],
 )
-def test_the_server_that_a_unit_has_started_by_others(
+def test_a_server_behind_a_wrapper_is_the_main_process(
     root: Path, monkeypatch: pytest.MonkeyPatch, programs: dict[int, str], main_pid: int
 ) -> None:
     """An adoption replaces the whole unit: other programs than shells run more than etcd.

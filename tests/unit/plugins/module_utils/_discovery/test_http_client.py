@@ -33,7 +33,7 @@ class Opener:
         return answer
 
 
-def test_requests() -> None:
+def test_a_request_has_the_form_data_and_the_connection_options() -> None:
     opener = Opener(b"body")
     http = UrlHttp(opener, Connection(ca_path="ca", timeout=3))
     assert http("PUT", "http://h/t", {"value": "a b"}) == (200, "body")
@@ -50,7 +50,7 @@ def test_a_password_follows_no_redirect() -> None:
     assert (sent["force_basic_auth"], sent["follow_redirects"]) == (True, "none")
 
 
-def test_an_answer_that_is_an_error() -> None:
+def test_an_http_error_is_returned_with_its_body() -> None:
     error = urllib.error.HTTPError("http://h/t", 412, "no", t.cast("t.Any", {}), io.BytesIO(b'{"errorCode":101}'))
     assert UrlHttp(Opener(error), Connection())("GET", "http://h/t") == (412, '{"errorCode":101}')
 
@@ -66,7 +66,7 @@ def test_an_answer_that_is_an_error() -> None:
         (urllib.error.URLError("[SSL: CERTIFICATE_VERIFY_FAILED] verify failed"), Unauthenticated, "not trusted"),
     ],
 )
-def test_no_answer(error: Exception, kind: type[ClientError], reported: str) -> None:
+def test_connection_errors_map_to_exception_classes(error: Exception, kind: type[ClientError], reported: str) -> None:
     with pytest.raises(kind, match=reported) as failed:
         UrlHttp(Opener(error), Connection(timeout=2))("GET", "http://h/t")
     assert failed.value.endpoint == "http://h/t"
@@ -87,7 +87,7 @@ def test_a_request_is_bounded_as_a_whole() -> None:
         end.set()
 
 
-def test_a_registry_that_is_not_trusted() -> None:
+def test_remedy_for_an_untrusted_discovery_service() -> None:
     def opener(url: str, **options: t.Any) -> t.Any:
         if (url, options["ca_path"]) != ("https://h/t", "own.crt"):
             raise urllib.error.URLError("[SSL: CERTIFICATE_VERIFY_FAILED] verify failed")

@@ -37,7 +37,9 @@ def options(protocol: str, endpoints: list[str]) -> dict[str, t.Any]:
         ("public", ["https://discovery.example/"], Connection(), ("https://discovery.example",)),
     ],
 )
-def test_registries(protocol: str, endpoints: list[str], connection: Connection, known: tuple[str, ...]) -> None:
+def test_the_protocol_and_endpoints_select_the_discovery_service(
+    protocol: str, endpoints: list[str], connection: Connection, known: tuple[str, ...]
+) -> None:
     with open_discovery_service(options(protocol, endpoints), connection) as registry:
         assert (registry.protocol, registry.endpoints) == (protocol, known)
 
@@ -54,7 +56,7 @@ def test_registries(protocol: str, endpoints: list[str], connection: Connection,
         ("public", ["http://a", "http://b"]),
     ],
 )
-def test_endpoints_that_cannot_be(protocol: str, endpoints: list[str]) -> None:
+def test_invalid_endpoints_are_refused(protocol: str, endpoints: list[str]) -> None:
     with pytest.raises(InvalidInput) as invalid, open_discovery_service(options(protocol, endpoints), Connection()):
         pass
     assert invalid.value.remedy
@@ -92,6 +94,8 @@ V3 = {"ETCD_DISCOVERY_TOKEN": TOKEN}
         ("public", ["http://a"], Connection(), {"ETCD_DISCOVERY": "http://url", "ETCD_DISCOVERY_FALLBACK": "exit"}),
     ],
 )
-def test_environments(protocol: str, endpoints: list[str], connection: Connection, expected: dict[str, str]) -> None:
+def test_each_protocol_has_its_bootstrap_environment(
+    protocol: str, endpoints: list[str], connection: Connection, expected: dict[str, str]
+) -> None:
     observed = ObservedToken(TOKEN, "http://a", "http://url", exists=True, size=3)
     assert bootstrap_environment(observed, protocol, endpoints, connection) == {**FIRST, **expected}

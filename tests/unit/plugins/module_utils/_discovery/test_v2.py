@@ -54,7 +54,7 @@ def member(number: int, name: str) -> Registration:
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.5.35"])
-def test_v2_as_recorded(version: str) -> None:
+def test_a_recorded_session_with_the_v2_api_is_understood(version: str) -> None:
     http = Replay(version)
     talk = talk_v2(http)
     assert http.left == []
@@ -81,7 +81,7 @@ def test_v2_as_recorded(version: str) -> None:
     assert mentions(key, "Rejected: ", "/v2/keys/_etcd/registry/tok")
 
 
-def test_public_as_recorded() -> None:
+def test_a_recorded_session_with_the_public_service_is_understood() -> None:
     http = Replay("service")
     talk = talk_public(http)
     assert http.left == []
@@ -122,7 +122,7 @@ DIRECTORY = json.dumps({"action": "get", "node": {"key": "/x", "dir": True}})
         (503, "", Unavailable),
     ],
 )
-def test_answers_that_are_no_token(status: int, body: str, kind: type[ClientError]) -> None:
+def test_invalid_responses_are_errors(status: int, body: str, kind: type[ClientError]) -> None:
     with pytest.raises(kind) as failed:
         observe(v2_answering((status, body)), TOKEN)
     assert TOKEN in failed.value.message
@@ -132,7 +132,7 @@ def test_answers_that_are_no_token(status: int, body: str, kind: type[ClientErro
         ensure_unused_token(v2_answering((200, DIRECTORY), (status, body)), TOKEN, 3)
 
 
-def test_long_and_odd_directories() -> None:
+def test_unexpected_entries_of_a_token_are_a_problem() -> None:
     nodes = [3, {"key": "/x/a1", "value": "n1=http://a:1", "createdIndex": "?"}, {"key": "/x/dir", "dir": True}]
     body = json.dumps({"node": {"dir": True, "nodes": nodes}})
     found = observe(v2_answering((200, body), (200, '{"node": {"value": "2"}}')), TOKEN)
@@ -178,7 +178,7 @@ def test_v2_asks_one_endpoint_after_the_other() -> None:
     ["ftp://h/t", "http:///t", "http://h", "http://h/", "http://h/t?x=1", "http://h/t#x", "http://u:p@h/t",
      "http://h:x/t", "http://h:99999/t", "http://[::1/t", "http://h/a b"],
 )  # fmt: skip
-def test_urls_that_cannot_be(url: str) -> None:
+def test_invalid_urls_are_refused(url: str) -> None:
     for registry in (v2_answering(), PublicDiscoveryService([SERVICE], v2_answering()._http)):
         with pytest.raises(InvalidInput, match="http://HOST:PORT/PATH/TOKEN"):
             observe(registry, url)
@@ -187,14 +187,14 @@ def test_urls_that_cannot_be(url: str) -> None:
 @pytest.mark.parametrize(
     ("status", "body"), [(200, ""), (200, "<html> </html>"), (400, "Unable to generate token"), (200, "http://a b")]
 )
-def test_services_that_give_no_token(status: int, body: str) -> None:
+def test_a_service_that_returns_no_token_is_unavailable(status: int, body: str) -> None:
     service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: (status, body))
     with pytest.raises(Unavailable, match=rf"{SERVICE}/new\?size=3 .*{status}") as failed:
         ensure_unused_token(service, "", 3)
     assert failed.value.remedy
 
 
-def test_a_service_that_gives_a_used_token() -> None:
+def test_a_new_token_that_is_already_used_is_refused() -> None:
     answers = [
         (200, f"{SERVICE}/t"),
         (200, json.dumps({"node": {"dir": True, "nodes": [{"key": "/a1", "value": "n1=http://a:1"}]}})),
@@ -205,7 +205,7 @@ def test_a_service_that_gives_a_used_token() -> None:
         ensure_unused_token(service, "", 3)
 
 
-def test_a_services_token_for_fewer_members() -> None:
+def test_a_token_of_the_public_service_cannot_be_resized() -> None:
     answers = [
         (200, json.dumps({"node": {"dir": True, "nodes": []}})),
         (200, '{"node": {"value": "2"}}'),

@@ -49,7 +49,7 @@ def put(cluster: FakeCluster, key: str, value: str) -> None:
     cluster.client("n1").put(f"{ROOT}{key}".encode(), value.encode())
 
 
-def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
+def test_a_missing_token_is_created(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     missing = observe(v3, TOKEN)
     assert (missing.exists, bool(missing.problem), missing.url) == (False, True, "")
     made = ensure_unused_token(v3, TOKEN, 3)
@@ -98,7 +98,7 @@ def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
         ("1", ["garbage"], "^m0 ", False),
     ],
 )
-def test_what_is_wrong_with_a_token(
+def test_problems_of_a_token_are_observed(
     cluster: FakeCluster, v3: V3DiscoveryService, size: str | None, members: list[str], problem: str, full: bool
 ) -> None:
     if size is not None:
@@ -140,13 +140,13 @@ def test_fresh_tokens_differ(v3: V3DiscoveryService) -> None:
 
 
 @pytest.mark.parametrize("token", ["", ".", "..", "a/b", "-a", "_config", "a b", "a\n", "x" * 129, "ä", "http://a/b"])
-def test_tokens_that_cannot_be(v3: V3DiscoveryService, token: str) -> None:
+def test_invalid_tokens_are_refused(v3: V3DiscoveryService, token: str) -> None:
     with pytest.raises(InvalidInput, match=re.escape(repr(token)[:100])):
         observe(v3, token)
 
 
 @pytest.mark.parametrize("size", [0, -1, 10_000])
-def test_sizes_that_cannot_be(v3: V3DiscoveryService, size: int) -> None:
+def test_invalid_sizes_are_refused(v3: V3DiscoveryService, size: int) -> None:
     with pytest.raises(InvalidInput, match="cannot have"):
         ensure_unused_token(v3, TOKEN, size)
 
@@ -166,7 +166,7 @@ class Meddling(FakeTransport):
         return super().call(rpc, request, timeout=timeout)
 
 
-def test_others_at_the_same_token(cluster: FakeCluster) -> None:
+def test_concurrent_changes_of_a_token_are_noticed(cluster: FakeCluster) -> None:
     """What they do is seen before anything is written over it."""
     resize = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 1)
     made = ensure_unused_token(V3DiscoveryService([Client(resize)]), TOKEN, 3)
@@ -210,7 +210,7 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3DiscoveryService) 
     )
 
 
-def test_what_a_user_needs(cluster: FakeCluster) -> None:
+def test_remedy_for_a_user_without_permissions(cluster: FakeCluster) -> None:
     class Limited(FakeTransport):
         """A user who may read and write only these keys."""
 
@@ -231,7 +231,7 @@ def test_what_a_user_needs(cluster: FakeCluster) -> None:
     )
 
 
-def test_a_new_token_whose_answer_was_lost(
+def test_a_lost_response_creates_no_second_token(
     v3: V3DiscoveryService, cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The second endpoint finds it there already."""

@@ -38,7 +38,7 @@ sys.stdin.read()
 CLIENT = "import socket, sys; held = [socket.create_connection(('127.0.0.1', sys.argv[1])) for _ in 'ab']; input()"
 
 
-def test_real_connections_without_the_server_itself_and_this_process() -> None:
+def test_real_clients_are_listed_without_the_server_and_the_observer() -> None:
     with contextlib.ExitStack() as stack:
 
         def start(*arguments: str) -> subprocess.Popen[str]:

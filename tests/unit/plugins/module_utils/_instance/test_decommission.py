@@ -69,7 +69,7 @@ def files_fixture(tmp_path: Path) -> Files:
     return files
 
 
-def test_stop_twice() -> None:
+def test_stopping_is_idempotent() -> None:
     service = FakeService()
     assert stop(service, check_mode=False) == ["stop etcd"]
     assert stop(service, check_mode=False) == []

@@ -65,6 +65,6 @@ def write(root: Path, files: dict[str, str]) -> None:
         ),
     ],
 )
-def test_whatever_is_closest_to_its_limit(tmp_path: Path, files: dict[str, str], usage: MemoryUsage) -> None:
+def test_the_memory_limit_with_the_least_room_counts(tmp_path: Path, files: dict[str, str], usage: MemoryUsage) -> None:
     write(tmp_path, files)
     assert memory_usage(7, str(tmp_path)) == usage

@@ -83,7 +83,7 @@ def hidden_process() -> ObservedProcess:
     return dataclasses.replace(process(), executable="")
 
 
-def test_a_blank_host(instance: Instance) -> None:
+def test_a_blank_host_has_no_service_and_no_data(instance: Instance) -> None:
     observed = observe(instance, run=no_command, connect=no_server)
     assert (observed.service.exists, observed.service.state) == (False, "inactive")
     assert (observed.data.state, observed.data.path) == ("absent", instance.data_dir)
@@ -181,7 +181,7 @@ def test_server_is_down(instance: Instance, tmp_path: Path) -> None:
         pytest.param("3.6.14", (126, "", "Exec format error"), "", id="desired, and does not run"),
     ],
 )
-def test_the_version_of_a_release(
+def test_the_version_of_a_release_is_read_from_its_binary(
     instance: Instance, name: str, answer: tuple[int, str, str] | None, version: str
 ) -> None:
     def run(args: list[str], **kwargs: t.Any) -> tuple[int, str, str]:
@@ -299,7 +299,7 @@ def test_healthy_server_is_never_observed_without_data(instance: Instance, monke
         ("procfile", "[Service]\nEnvironment=QUORUM_CONFIG_DIGEST=1f\n", False, False),
     ],
 )
-def test_proxy_instead_of_a_server(
+def test_managed_and_unmanaged_proxies_are_observed(
     instance: Instance, monkeypatch: pytest.MonkeyPatch, deployment: str, unit: str | None, own: bool, unmanaged: bool
 ) -> None:
     """A service of this user's own has none, and another tool's is not the collection's."""
@@ -330,7 +330,7 @@ def test_proxy_instead_of_a_server(
         "etcd's default", "etcd's default name", "no settings", "hidden process",
     ],
 )  # fmt: skip
-def test_location_of_data(
+def test_the_data_is_found_where_the_settings_say(
     monkeypatch: pytest.MonkeyPatch,
     instance: Instance,
     runs: ObservedProcess | None,
@@ -345,7 +345,7 @@ def test_location_of_data(
     assert (data.path, data.wal_path) == (path, wal)
 
 
-def test_the_data_of_an_adoption_that_was_interrupted(instance: Instance, tmp_path: Path) -> None:
+def test_the_data_of_an_interrupted_adoption_is_found(instance: Instance, tmp_path: Path) -> None:
     """Its host is none without data: the former container was stopped, and the data has not moved yet."""
     files, volume = Files(instance.config_dir), tmp_path / "volumes/kv/_data"
     (volume / "member/wal").mkdir(parents=True)
@@ -386,7 +386,7 @@ def test_a_server_that_keeps_exiting_is_examined_while_it_has_a_process(
     assert (observed.data.free is not None) is is_failing
 
 
-def test_what_has_to_move(instance: Instance, tmp_path: Path) -> None:
+def test_changed_directories_are_observed_as_moves(instance: Instance, tmp_path: Path) -> None:
     """Only data does."""
     assert observe(instance, run=no_command, connect=no_server, wal_dir=f"{tmp_path}/wal").data.moves == ()
     log = Path(instance.data_dir, "member", "wal")
@@ -397,7 +397,9 @@ def test_what_has_to_move(instance: Instance, tmp_path: Path) -> None:
     assert (move.path, move.target, move.copied, move.problem) == (str(log), f"{tmp_path}/wal", False, "")
 
 
-def test_data_that_a_person_has_moved(instance: Instance, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_data_that_was_moved_manually_is_found(
+    instance: Instance, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """It is where the inventory says, and etcd.env still has the former directory."""
     for name in ("member/wal/0.wal", "member/snap/db"):
         path = Path(instance.data_dir, name)
@@ -417,7 +419,7 @@ def test_data_that_a_person_has_moved(instance: Instance, tmp_path: Path, monkey
     assert "should be mounted" in move.problem
 
 
-def test_location_of_data_in_the_unit_of_a_package(tmp_path: Path, instance: Instance) -> None:
+def test_the_data_is_found_through_the_unit_of_a_package(tmp_path: Path, instance: Instance) -> None:
     (tmp_path / "run/systemd/system").mkdir(parents=True)
 
     def run(args: list[str], **kwargs: t.Any) -> tuple[int, str, str]:
@@ -485,7 +487,7 @@ def test_unreadable_file_counts_as_empty(instance: Instance, monkeypatch: pytest
         (hidden_process(), None),
     ],
 )
-def test_local_endpoint(runs: ObservedProcess, endpoint: str | None) -> None:
+def test_the_server_is_observed_at_its_local_endpoint(runs: ObservedProcess, endpoint: str | None) -> None:
     def connect(_endpoint: str) -> Client:
         raise InvalidInput("It needs a certificate.")
 
@@ -564,7 +566,7 @@ def test_connect_with_certificates_of_the_server(
 
 
 @pytest.mark.parametrize("has_own", [True, False])
-def test_connect_with_the_desired_authority(
+def test_connect_with_the_desired_ca(
     instance: Instance, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, has_own: bool
 ) -> None:
     """Its own stays until its turn: what runs was started with that."""
@@ -608,7 +610,7 @@ def test_connect_with_desired_certificates_if_present_ones_are_unusable(
         build_connect_function(instance, Connection(), no_command)("https://127.0.0.1:2379")
 
 
-def test_service_of(instance: Instance) -> None:
+def test_each_deployment_has_its_service_class(instance: Instance) -> None:
     assert isinstance(build_service(instance, no_command), ProcfileService)
     assert isinstance(build_service(dataclasses.replace(instance, deployment="systemd"), no_command), AdoptableService)
     with pytest.raises(InvalidInput, match="Set procfile_dir"):
@@ -662,7 +664,7 @@ def written(config_dir: str, name: str, image: str) -> None:
         (f"{ETCD}:v3.6.14", NEW, {}, f"{OLD}/etcd"),
     ],
 )
-def test_image_name_of_a_container(
+def test_the_release_of_a_container_is_its_image_name(
     contained: Instance,
     monkeypatch: pytest.MonkeyPatch,
     name: str,

@@ -91,7 +91,9 @@ def measured(server: Server, host: ObservedHost = HOST) -> ObservedPerformance |
     ("changes", "age", "expected", "reads_log"),
     [(1, 9000, 0, False), (0, 9000, 0, False), (6, 3000, 5, False), (4, 9000, 3, False), (9, 9000, 2, True)],
 )
-def test_leader_changes_in_the_last_hour(changes: int, age: float, expected: int, *, reads_log: bool) -> None:
+def test_leader_changes_of_the_last_hour_are_counted(
+    changes: int, age: float, expected: int, *, reads_log: bool
+) -> None:
     page = PAGE.format(changes=changes, started=NOW - age)
     server = Server(page, page)
     performance = measured(server)

@@ -34,7 +34,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine import proces
         ([RunningServer("kv.service", "/srv/kv")], "kv", "/srv/kv"),
     ],
 )
-def test_the_instance_of_the_only_server(servers: list[RunningServer], service: str, data_dir: str) -> None:
+def test_the_instance_follows_from_the_only_running_server(
+    servers: list[RunningServer], service: str, data_dir: str
+) -> None:
     described = match_running_server(Instance("etcd", "systemd", "/etc/etcd", "/var/lib/etcd", "/opt/etcd"), servers)
     assert (described.service, described.config_dir, described.data_dir) == (service, f"/etc/{service}", data_dir)
 
@@ -83,7 +85,7 @@ def test_servers_that_are_part_of_something_else_are_no_members_of_the_host(
 
 
 @pytest.mark.parametrize(("settings", "validates"), [({"ETCD_AUTO_TLS": "1"}, False), ({}, True)])
-def test_certificates_that_servers_make_themselves(settings: dict[str, str], validates: bool) -> None:
+def test_auto_tls_certificates_are_not_validated(settings: dict[str, str], validates: bool) -> None:
     """No authority has signed them, so that a healthy server would count as one with the wrong certificate."""
     known = Instance("etcd", "systemd", "/etc/etcd", "/var/lib/etcd", "/opt/etcd")
     connection = instance._with_credentials(Connection(), known, [DesiredServer(settings, "")])

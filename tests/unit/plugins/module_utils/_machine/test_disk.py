@@ -46,7 +46,7 @@ class Disk:
         ((0.0004,) * 499 + (0.02,) * 2, 1054, 0.0004),  # few of many writes
     ],
 )
-def test_as_many_writes_as_needed(
+def test_the_number_of_writes_depends_on_the_speed_of_the_disk(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seconds: tuple[float, ...], count: int, percentile: float
 ) -> None:
     Disk(monkeypatch, *seconds)
@@ -56,7 +56,7 @@ def test_as_many_writes_as_needed(
     assert times.percentile == pytest.approx(percentile)
 
 
-def test_a_directory_that_does_not_exist_yet(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_directory_is_measured_at_its_parent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     Disk(monkeypatch, 0.5)
     times = time_writes(str(tmp_path / "etcd" / "data"))
     assert times is not None
@@ -80,7 +80,7 @@ def test_the_file_has_no_name_while_it_is_written(tmp_path: Path, monkeypatch: p
 
 
 @pytest.mark.parametrize("error", [errno.ENOSPC, errno.EROFS, errno.EACCES])
-def test_no_result_if_it_cannot_write(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, error: int) -> None:
+def test_an_unwritable_directory_gives_no_result(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, error: int) -> None:
     def fail(*_arguments: t.Any) -> None:
         raise OSError(error, os.strerror(error))
 

@@ -20,7 +20,7 @@ def write(number: int = 0) -> None:
             raise OSError(number, os.strerror(number))
 
 
-def test_what_the_system_refuses(tmp_path: Path) -> None:
+def test_remedies_for_errors_of_the_file_system(tmp_path: Path) -> None:
     tried(
         "module_utils/_machine/files.py",
         "Run as a user who may do this (become: true). If that is root, check whether the file or directory is "

@@ -47,7 +47,7 @@ def write(root: Path, **files: str) -> None:
         (RULE.format("allow udp 2379,2380", "0.0.0.0/0", "in"), PORTS),
     ],
 )
-def test_ufw(tmp_path: Path, rules: str, closed: tuple[int, ...]) -> None:
+def test_closed_ports_are_read_from_ufw(tmp_path: Path, rules: str, closed: tuple[int, ...]) -> None:
     write(tmp_path, conf="# ufw.conf\nENABLED=yes\nLOGLEVEL=low\n", rules=rules)
     found = observe(PORTS, root=str(tmp_path))
     assert found is not None
@@ -74,7 +74,7 @@ def test_ufw(tmp_path: Path, rules: str, closed: tuple[int, ...]) -> None:
         ("", PORTS),
     ],
 )
-def test_firewalld(tmp_path: Path, zone: str, closed: tuple[int, ...]) -> None:
+def test_closed_ports_are_read_from_firewalld(tmp_path: Path, zone: str, closed: tuple[int, ...]) -> None:
     everything = '<zone target="ACCEPT"></zone>'
     write(tmp_path, active="", default="DefaultZone=dmz\n", own=zone, shipped=zone, public=everything)
     found = observe(PORTS, root=str(tmp_path))
@@ -108,7 +108,7 @@ IPV6 = "20010db8000000000000000000000001 03 40 00 80     eth1\n"
         ("etc/sysconfig/network-scripts/ifcfg-eth0", 'DEVICE="eth0"\nZONE=dmz\n', None),
     ],
 )
-def test_addresses_in_another_zone_of_firewalld(
+def test_addresses_in_another_firewalld_zone_are_checked_there(
     tmp_path: Path, path: str, text: str, addresses: tuple[str, ...] | None
 ) -> None:
     everything = '<zone target="ACCEPT"></zone>'

@@ -34,7 +34,7 @@ def machine(tmp_path: Path) -> Machine:
     return Machine(tmp_path)
 
 
-def test_a_machine_without_mounts_for_the_data(machine: Machine) -> None:
+def test_nothing_is_missing_without_a_configured_mount(machine: Machine) -> None:
     assert machine.missing() == ()
     machine.write("etc/fstab", f"# <file system> <mount point>\n{ROOT}/dev/vdc1 none swap sw 0 0\nUUID=1 /home xfs\n")
     machine.write("run/systemd/generator/-.mount")
@@ -43,7 +43,7 @@ def test_a_machine_without_mounts_for_the_data(machine: Machine) -> None:
 
 
 @pytest.mark.parametrize("point", ["/srv", "/srv/etcd", "/srv/etcd/", "/srv/etcd/member/wal", "/srv/etcd/member"])
-def test_a_mount_of_fstab(machine: Machine, point: str) -> None:
+def test_an_unmounted_fstab_entry_is_missing(machine: Machine, point: str) -> None:
     machine.write("etc/fstab", f"{ROOT}UUID=1\t{point}  ext4  noauto,nofail 0 2\n")
     assert machine.missing() == (point.rstrip("/"),)
     machine.write("proc/self/mounts", f"{ROOT}/dev/vdb1 {point} ext4 rw 0 0\n")
@@ -51,14 +51,14 @@ def test_a_mount_of_fstab(machine: Machine, point: str) -> None:
 
 
 @pytest.mark.parametrize("directory", ["etc/systemd/system", "run/systemd/generator", "usr/lib/systemd/system"])
-def test_a_mount_unit(machine: Machine, directory: str) -> None:
+def test_an_inactive_mount_unit_is_missing(machine: Machine, directory: str) -> None:
     machine.write(f"{directory}/srv-etcd.mount")
     assert machine.missing() == ("/srv/etcd",)
     machine.write("proc/self/mounts", ROOT + DISK)
     assert machine.missing() == ()
 
 
-def test_names_with_other_characters(machine: Machine) -> None:
+def test_escaped_mount_points_are_decoded(machine: Machine) -> None:
     path = "/srv/my etcd-é"
     machine.write("etc/systemd/system/srv-my\\x20etcd\\x2d\\xc3\\xa9.mount")
     assert machine.missing(path) == (path,)
@@ -66,7 +66,7 @@ def test_names_with_other_characters(machine: Machine) -> None:
     assert machine.missing(path) == ()
 
 
-def test_an_automount_that_has_failed(machine: Machine) -> None:
+def test_a_failed_automount_is_missing(machine: Machine) -> None:
     machine.write("etc/fstab", DISK)
     machine.write("proc/self/mounts", f"{ROOT}systemd-1 /srv/etcd autofs rw,fd=42 0 0\n")
     assert machine.missing() == ("/srv/etcd",)
@@ -74,14 +74,14 @@ def test_an_automount_that_has_failed(machine: Machine) -> None:
     assert machine.missing() == ()
 
 
-def test_data_behind_a_symbolic_link(machine: Machine, tmp_path: Path) -> None:
+def test_a_link_to_the_data_is_resolved(machine: Machine, tmp_path: Path) -> None:
     disk, link = tmp_path / "disk", tmp_path / "etcd"
     link.symlink_to(disk / "etcd")
     machine.write("etc/fstab", f"/dev/vdb1 {disk} ext4\n")
     assert machine.missing(str(link)) == (str(disk),)
 
 
-def test_a_mount_point_behind_a_symbolic_link(machine: Machine, tmp_path: Path) -> None:
+def test_a_link_to_a_mount_point_is_resolved(machine: Machine, tmp_path: Path) -> None:
     (tmp_path / "disk").mkdir()
     link = tmp_path / "etcd"
     link.symlink_to(tmp_path / "disk")
@@ -90,6 +90,6 @@ def test_a_mount_point_behind_a_symbolic_link(machine: Machine, tmp_path: Path) 
     assert machine.missing(str(link)) == ()
 
 
-def test_a_configuration_that_cannot_be_read(machine: Machine) -> None:
+def test_an_unreadable_configuration_makes_the_mounts_unknown(machine: Machine) -> None:
     (machine.root / "etc/fstab").mkdir(parents=True)
     assert machine.missing() is None

@@ -52,13 +52,13 @@ def link_as_user(link: Path, target: Path) -> None:
     os.lchown(link, USER, USER)
 
 
-def test_a_directory_that_root_has_linked_to_another_disk(tmp_path: Path, secret: Path) -> None:
+def test_a_link_of_root_is_followed(tmp_path: Path, secret: Path) -> None:
     (tmp_path / "absolute").symlink_to(secret.parent)
     (tmp_path / "relative").symlink_to("private/../absolute")
     assert read_file(str(tmp_path / "relative" / "secret")) == b"untouched"
 
 
-def test_paths_that_lead_nowhere(tmp_path: Path) -> None:
+def test_link_loops_and_missing_paths_are_errors(tmp_path: Path) -> None:
     (tmp_path / "loop").symlink_to("loop")
     with pytest.raises(OSError, match="Too many levels"):
         read_file(str(tmp_path / "loop"))
@@ -109,7 +109,7 @@ def test_metrics_are_not_written_through_a_link(tmp_path: Path, secret: Path) ->
 
 
 @as_root
-def test_a_metrics_directory_that_is_a_link_of_the_exporter(
+def test_metrics_do_not_follow_a_directory_link_of_the_exporter(
     tmp_path: Path, secret: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path / "metrics")}

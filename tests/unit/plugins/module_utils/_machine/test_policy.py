@@ -69,7 +69,7 @@ def test_a_machine_without_a_policy_shows_nothing(root: Path) -> None:
         ("data", "data/wal", ()),
     ],
 )
-def test_what_else_is_beside_the_log(root: Path, data: str, log: str, others: tuple[str, ...]) -> None:
+def test_other_files_beside_the_log_are_listed(root: Path, data: str, log: str, others: tuple[str, ...]) -> None:
     """An engine gives the whole directory a label for the container, also if SELinux only reports."""
     for name in ("etcd", "etcd.aside-20260101T000000Z", "etcd-wal", "etcd-wal.tmp", "lost+found", "postgresql"):
         (root / "data" / name).mkdir()

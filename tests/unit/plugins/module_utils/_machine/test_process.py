@@ -63,7 +63,7 @@ def proc(tmp_path: Path) -> Proc:
     return Proc(tmp_path)
 
 
-def test_a_running_etcd(proc: Proc) -> None:
+def test_a_running_server_is_observed_with_its_settings(proc: Proc) -> None:
     proc.add(
         7,
         ticks=250 * os.sysconf("SC_CLK_TCK"),
@@ -110,7 +110,7 @@ def test_a_running_etcd(proc: Proc) -> None:
         ("http://[10.0.0.1", {"HTTP_PROXY": "http://p:1"}, "http://p:1"),
     ],
 )
-def test_proxy_for_other_members(proc: Proc, url: str, environment: dict[str, str], proxy: str) -> None:
+def test_a_proxy_process_is_recognized(proc: Proc, url: str, environment: dict[str, str], proxy: str) -> None:
     proc.add(7, environment={"ETCD_INITIAL_ADVERTISE_PEER_URLS": url, **environment})
     observed = _process.observe(7, root=proc.root)
     assert observed is not None
@@ -128,7 +128,7 @@ def test_configuration_file_replaces_flags_and_variables(proc: Proc, tmp_path: P
     assert observed.environment == {"ETCD_NAME": "n1", "ETCD_DATA_DIR": "/data", "ETCD_CONFIG_FILE": "etcd.yml"}
 
 
-def test_unreadable_configuration_file(proc: Proc, tmp_path: Path) -> None:
+def test_an_unreadable_configuration_file_gives_no_settings(proc: Proc, tmp_path: Path) -> None:
     proc.add(7, cwd=str(tmp_path), arguments=["etcd", "--config-file=none.yml", "--name", "flag"], environment={})
     observed = _process.observe(7, root=proc.root)
     assert observed is not None
@@ -171,7 +171,7 @@ def test_the_program_may_have_its_version_in_its_name(proc: Proc, name: str, exp
     assert _process.is_etcd(7, root=proc.root) == expected
 
 
-def test_process_before_execve(proc: Proc) -> None:
+def test_a_process_before_execve_is_not_observed(proc: Proc) -> None:
     """The kernel names the new program before the process has its arguments and its environment."""
     proc.add(7, start_code=0, arguments=[], environment={})
     assert _process.observe(7, root=proc.root) is None
@@ -184,7 +184,7 @@ def test_kernel_hides_the_code_address(proc: Proc) -> None:
     assert observed.environment == {"ETCD_NAME": "n1"}
 
 
-def test_an_empty_environment(proc: Proc) -> None:
+def test_flags_are_read_if_the_environment_is_empty(proc: Proc) -> None:
     proc.add(7, arguments=["etcd", "--name", "n1"], environment={})
     observed = _process.observe(7, root=proc.root)
     assert observed is not None
@@ -219,19 +219,19 @@ def test_process_has_exited(proc: Proc) -> None:
     assert _process.descendants(7, root=proc.root) == []
 
 
-def test_a_process_of_another_user(proc: Proc) -> None:
+def test_a_process_of_another_user_has_no_visible_binary_or_settings(proc: Proc) -> None:
     proc.add(7, exe=None, arguments=["/etc/etcd/release/etcd"])
     observed = _process.observe(7, root=proc.root)
     assert observed is not None
     assert (observed.executable, observed.environment) == ("", {})
 
 
-def test_process_name_with_parentheses(proc: Proc) -> None:
+def test_a_process_name_may_contain_parentheses(proc: Proc) -> None:
     proc.add(7, name="a) S 9 (b", parent=3)
     assert _process.stat(7, root=proc.root) == _process.Stat(parent=3, state="S", ticks=0, loaded=True)
 
 
-def test_descendants(proc: Proc) -> None:
+def test_all_descendants_of_a_process_are_listed(proc: Proc) -> None:
     for pid, parent in ((10, 1), (11, 10), (12, 11), (13, 10), (14, 2), (9, 12)):
         proc.add(pid, parent=parent)
     assert _process.descendants(10, root=proc.root) == [11, 13, 12, 9]
@@ -256,7 +256,7 @@ def test_secrets_are_hidden_in_arguments(proc: Proc, arguments: list[str]) -> No
     assert str(observed.environment["ETCD_DISCOVERY_PASSWORD"]) == "***"
 
 
-def test_this_very_process() -> None:
+def test_the_real_proc_file_system_is_parsed() -> None:
     found = _process.stat(os.getpid())
     assert found is not None
     assert found.parent == os.getppid()
@@ -270,7 +270,7 @@ _HEAD = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retr
 _REST = "00000000:00000000 00:00000000 00000000   104        0"
 
 
-def test_listeners(proc: Proc) -> None:
+def test_listeners_are_listed_with_their_processes(proc: Proc) -> None:
     net = Path(proc.root, "net")
     net.mkdir()
     (net / "tcp").write_text(
@@ -299,7 +299,7 @@ def test_listeners(proc: Proc) -> None:
     )
 
 
-def test_a_port_of_a_server_that_has_ended_is_none_in_use(proc: Proc, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_port_of_an_exited_server_is_not_in_use(proc: Proc, monkeypatch: pytest.MonkeyPatch) -> None:
     """One has let its files go before they were read, the other one has ended before its name was."""
     net = Path(proc.root, "net")
     net.mkdir()
@@ -313,7 +313,7 @@ def test_a_port_of_a_server_that_has_ended_is_none_in_use(proc: Proc, monkeypatc
     assert _process.listeners(root=proc.root) == (Listener("127.0.0.1", 22),)
 
 
-def test_the_servers_of_a_machine(proc: Proc) -> None:
+def test_all_servers_are_found_with_their_units(proc: Proc) -> None:
     proc.add(6, name="sshd", exe="/usr/sbin/sshd")
     for pid, arguments, unit in (
         (7, ["etcd", "--name=n1"], "0::/system.slice/etcd-main.service"),
@@ -328,7 +328,7 @@ def test_the_servers_of_a_machine(proc: Proc) -> None:
     assert _process.find_etcd_servers(root=proc.root) == {7: "etcd-main.service", 9: "", 10: ""}
 
 
-def test_the_configuration_file_of_a_container(proc: Proc, tmp_path: Path) -> None:
+def test_the_configuration_file_is_read_inside_a_container(proc: Proc, tmp_path: Path) -> None:
     """The host may have another file of this name."""
     path = tmp_path / "etcd.yml"
     path.write_text("name: host\n")
@@ -342,7 +342,7 @@ def test_the_configuration_file_of_a_container(proc: Proc, tmp_path: Path) -> No
     assert observed.environment["ETCD_NAME"] == "container"
 
 
-def test_connection_refused(proc: Proc) -> None:
+def test_no_listeners_are_found_without_socket_tables(proc: Proc) -> None:
     assert _process.listeners(root=proc.root) == ()
 
 
@@ -375,7 +375,7 @@ def test_a_program_that_was_put_back_is_not_deleted(tmp_path: Path) -> None:
         running.kill()
 
 
-def test_whether_a_package_has_put_a_program_there(tmp_path: Path) -> None:
+def test_the_package_that_owns_a_binary_is_found(tmp_path: Path) -> None:
     """Many guides copy a release to /usr/bin, which apt does not upgrade."""
     files = tmp_path / "var/lib/dpkg/info"
     files.mkdir(parents=True)
@@ -385,7 +385,7 @@ def test_whether_a_package_has_put_a_program_there(tmp_path: Path) -> None:
     assert _process.owning_package("/usr/bin/etcd", root=str(tmp_path)) == "etcd-server"
 
 
-def test_what_a_service_runs_beside_the_server(proc: Proc) -> None:
+def test_other_commands_in_the_unit_are_listed(proc: Proc) -> None:
     """A script may start more than etcd, and that would end with the unit."""
     unit = "0::/system.slice/kv.service"
     for pid, parent, program, cgroup in (

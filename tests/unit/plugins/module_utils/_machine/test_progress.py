@@ -27,14 +27,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress impo
         (lambda _now: None, 10),
     ],
 )
-def test_work_may_take_as_long_as_it_moves(done: t.Callable[[float], float | None], ends: int) -> None:
+def test_work_only_times_out_without_progress(done: t.Callable[[float], float | None], ends: int) -> None:
     watched = Progress(0.0, limit=10.0, idle=0.1)
     stalled = [now for now in range(200) if watched.check_stalled(now, done(now))]
     assert stalled[:1] == ([ends] if ends else [])
 
 
 @pytest.mark.long
-def test_a_program_that_is_slow_but_moves_runs_to_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_slow_program_runs_to_its_end_while_it_makes_progress(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(progress, "_POLL_SECONDS", 0.1)
     copy = f"for part in 1 2 3 4 5 6 7 8 9; do head -c 9000 /dev/zero; sleep 0.2; done >{tmp_path}/copy; echo done"
     assert progress.run_until_stalled(["sh", "-c", copy], patience=1.0).stdout == "done\n"
@@ -43,7 +45,7 @@ def test_a_program_that_is_slow_but_moves_runs_to_its_end(tmp_path: Path, monkey
 
 
 @pytest.mark.long
-def test_a_server_that_waits_for_a_processor_is_not_idle() -> None:
+def test_a_server_that_waits_for_a_cpu_is_not_idle() -> None:
     """At a low priority, it may get a hundredth of one."""
     busy = "while :; do :; done"
     processor = str(min(os.sched_getaffinity(0)))

@@ -79,7 +79,7 @@ def needs_reboot_for_kernel(os_family: str, running: str, machine: Path) -> bool
 
 
 @pytest.mark.parametrize(("running", "other"), NEWER)
-def test_a_newer_kernel_of_the_same_kind(
+def test_a_newer_kernel_of_the_same_flavor_needs_a_reboot(
     machine: Path, monkeypatch: pytest.MonkeyPatch, running: str, other: str
 ) -> None:
     boot(machine, monkeypatch, running)
@@ -89,7 +89,9 @@ def test_a_newer_kernel_of_the_same_kind(
     assert reboot_reasons("Debian", other, str(machine)) == ()
 
 
-def test_a_kernel_that_the_machine_did_not_boot(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_kernel_that_was_installed_before_the_boot_needs_no_reboot(
+    machine: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """GRUB is set to an older one, since the newer one has a bug. It would reboot at every run."""
     boot(machine, monkeypatch, "6.1.0-18-amd64", "6.1.0-20-amd64")
     assert reboot_reasons("Debian", "6.1.0-18-amd64", str(machine)) == ()
@@ -113,7 +115,7 @@ def test_another_kind_of_kernel_is_not_newer(
     assert reboot_reasons("Debian", running, str(machine)) == ()
 
 
-def test_a_kernel_that_has_only_its_modules_directory(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_kernel_is_found_by_its_modules_directory(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     boot(machine, monkeypatch)
     for release in ("6.4.1-1-default", "6.4.2-1-default"):
         (machine / "lib/modules" / release).mkdir(parents=True)
@@ -122,7 +124,9 @@ def test_a_kernel_that_has_only_its_modules_directory(machine: Path, monkeypatch
     assert needs_reboot_for_kernel("Suse", "6.4.1-1-default", machine)
 
 
-def test_a_kernel_that_was_replaced_under_its_name(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_kernel_that_was_replaced_under_its_name_needs_a_reboot(
+    machine: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     install(machine, "6.1.0-18-amd64")
     _boot(monkeypatch, time.time() - HOUR)
     assert needs_reboot_for_kernel("Debian", "6.1.0-18-amd64", machine)
@@ -148,7 +152,7 @@ def test_a_container_has_no_kernel(machine: Path) -> None:
         ),
     ],
 )
-def test_debian_asks_for_it(
+def test_debians_reboot_required_file_is_read(
     machine: Path,
     monkeypatch: pytest.MonkeyPatch,
     packages: str,
@@ -162,7 +166,7 @@ def test_debian_asks_for_it(
     assert reboot_reasons("Debian", "6.1.0-18-amd64", str(machine)) == reasons
 
 
-def test_red_hats_core_packages(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_updated_core_packages_of_red_hat_need_a_reboot(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("usr/lib64/libc.so.6", "usr/lib/systemd/systemd"):
         (machine / name).parent.mkdir(parents=True, exist_ok=True)
         (machine / name).touch()
@@ -174,7 +178,7 @@ def test_red_hats_core_packages(machine: Path, monkeypatch: pytest.MonkeyPatch) 
     ]
 
 
-def test_a_server_is_away_for_an_hour_at_most(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_server_stays_drained_for_an_hour_at_most(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     root = str(tmp_path)
     assert drained_until("etcd", root) == 0
     set_drained("etcd", True, root)

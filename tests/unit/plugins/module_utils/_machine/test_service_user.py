@@ -195,7 +195,9 @@ def test_create_user_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> N
     tried("module_utils/_machine/service_user.py", "Create it manually, then run again.", create, create_manually)
 
 
-def test_data_of_another_user_in_a_directory_of_the_right_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_data_of_another_user_is_corrected_in_a_correct_directory(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A unit may have run as root, in a directory that belongs to another user."""
     owners = {str(tmp_path): (7, 7), f"{tmp_path}/member": (0, 0), f"{tmp_path}/member/snap": (7, 7)}
     (tmp_path / "member/snap").mkdir(parents=True)

@@ -50,7 +50,7 @@ def root(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_addresses_that_others_can_use(root: Path) -> None:
+def test_only_addresses_that_others_can_use_are_observed(root: Path) -> None:
     (root / "proc/net/fib_trie").write_text(_TRIE + _TRIE.replace("Main", "Local"))
     (root / "proc/net/if_inet6").write_text(_INET6)
     observed = _system.observe(root=str(root))
@@ -58,7 +58,7 @@ def test_addresses_that_others_can_use(root: Path) -> None:
     assert observed.temporary == ("2001:db8::feed:feed:feed:feed",)
 
 
-def test_own_names(root: Path) -> None:
+def test_the_hosts_own_names_are_observed(root: Path) -> None:
     assert _system.observe(root=str(root)).own_names == ()
     (root / "etc/hosts").write_text(
         "127.0.0.1\tlocalhost\n127.0.1.1 H1.example.com. h1 # as Debian has it\n\n# 127.0.0.2 h2\n"
@@ -77,7 +77,7 @@ def test_own_names(root: Path) -> None:
         (["", ""], (), ""),
     ],
 )
-def test_the_default_address(
+def test_the_default_address_is_chosen_among_the_hosts_addresses(
     monkeypatch: pytest.MonkeyPatch, sources: list[str], addresses: tuple[str, ...], default: str
 ) -> None:
     answers = iter(sources)
@@ -96,7 +96,7 @@ def test_the_stable_address_is_preferred_to_a_temporary_one(monkeypatch: pytest.
 
 
 @pytest.mark.parametrize("answer", ["127.0.0.1", "0.0.0.0", "fe80::1%eth0", "::1", OSError(101, "unreachable")])
-def test_unusable_source_address(monkeypatch: pytest.MonkeyPatch, answer: str | OSError) -> None:
+def test_an_unusable_source_address_is_ignored(monkeypatch: pytest.MonkeyPatch, answer: str | OSError) -> None:
     probe = mock.MagicMock()
     connected = probe.return_value.__enter__.return_value
     if isinstance(answer, OSError):
@@ -125,7 +125,9 @@ def test_unusable_source_address(monkeypatch: pytest.MonkeyPatch, answer: str | 
         ("", "", "", ""),
     ],
 )
-def test_the_distribution(root: Path, text: str, family: str, distribution: str, version: str) -> None:
+def test_the_distribution_is_read_from_os_release(
+    root: Path, text: str, family: str, distribution: str, version: str
+) -> None:
     (root / "etc/os-release").write_text(text)
     observed = _system.observe(root=str(root))
     assert (observed.os_family, observed.distribution, observed.distribution_version) == (family, distribution, version)
@@ -135,13 +137,15 @@ def test_the_distribution(root: Path, text: str, family: str, distribution: str,
     ("machine", "architecture"),
     [("x86_64", "amd64"), ("aarch64", "arm64"), ("ppc64le", "ppc64le"), ("s390x", "s390x"), ("riscv64", "riscv64")],
 )
-def test_the_architecture(root: Path, monkeypatch: pytest.MonkeyPatch, machine: str, architecture: str) -> None:
+def test_the_hostname_and_the_architecture_are_observed(
+    root: Path, monkeypatch: pytest.MonkeyPatch, machine: str, architecture: str
+) -> None:
     monkeypatch.setattr(os, "uname", lambda: os.uname_result(("Linux", "h1", "6.1", "#1", machine)))
     observed = _system.observe(root=str(root))
     assert (observed.hostname, observed.architecture) == ("h1", architecture)
 
 
-def test_the_service_manager(root: Path) -> None:
+def test_systemd_is_detected(root: Path) -> None:
     assert _system.observe(root=str(root)).service_manager == ""
     (root / "run/systemd/system").mkdir(parents=True)
     assert _system.observe(root=str(root)).service_manager == "systemd"

@@ -96,7 +96,7 @@ def validated(monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., t.Any]:
     return validate
 
 
-def test_connection_by_default(validated: t.Callable[..., t.Any]) -> None:
+def test_the_default_connection_is_to_localhost(validated: t.Callable[..., t.Any]) -> None:
     params = validated({}).validated_parameters
     assert params["endpoints"] == ["http://127.0.0.1:2379"]
     assert params["transport"] == "auto"
@@ -121,7 +121,7 @@ def test_certificates_are_found_where_the_role_has_moved_them(
     assert resolve_moved_pki_path(str(former)) == str(former)
 
 
-def test_connection_from_environment(validated: t.Callable[..., t.Any]) -> None:
+def test_the_connection_can_come_from_etcdctl_variables(validated: t.Callable[..., t.Any]) -> None:
     environment = {
         "ETCDCTL_ENDPOINTS": "http://a:2379,b:2379",
         "ETCDCTL_CACERT": "/ca.crt",
@@ -147,7 +147,7 @@ def test_connection_from_environment(validated: t.Callable[..., t.Any]) -> None:
         ({"ETCDCTL_USER": ""}, None, None),
     ],
 )
-def test_user_variable_with_password(
+def test_a_password_in_etcdctl_user_is_split_off_and_masked(
     validated: t.Callable[..., t.Any], environment: dict[str, str], user: str | None, password: str | None
 ) -> None:
     result = validated(environment)
@@ -170,6 +170,6 @@ def test_user_variable_with_password(
     ],
     ids=str,
 )
-def test_invalid_connection(validated: t.Callable[..., t.Any], options: dict[str, t.Any]) -> None:
+def test_invalid_connection_options_are_refused(validated: t.Callable[..., t.Any], options: dict[str, t.Any]) -> None:
     with pytest.raises(InvalidInput):
         connection_from_params(validated({}, **options).validated_parameters)

@@ -32,7 +32,7 @@ def waits_for(file: Path) -> t.Callable[[], dict[str, t.Any]]:
     return work
 
 
-def test_the_outcome_waits_for_who_asks_again(tmp_path: Path) -> None:
+def test_the_result_is_kept_for_the_next_poll(tmp_path: Path) -> None:
     done = tmp_path / "done"
     first = run_in_background(waits_for(done), lambda: "half", AT_ONCE)
     assert (first["waiting"], first["progress"]) == (True, "half")
@@ -64,7 +64,7 @@ def test_errors_are_those_of_the_work() -> None:
     assert "Traceback" in unexpected.value.details["exception"]
 
 
-def test_work_that_was_killed_is_begun_again_by_the_next_run(tmp_path: Path) -> None:
+def test_killed_work_is_started_again_by_the_next_run(tmp_path: Path) -> None:
     done = tmp_path / "done"
 
     def work() -> dict[str, t.Any]:
@@ -87,7 +87,7 @@ def test_work_that_was_killed_is_begun_again_by_the_next_run(tmp_path: Path) -> 
     )
 
 
-def test_work_outlasts_more_questions_than_the_backlog_of_its_socket_holds(tmp_path: Path) -> None:
+def test_work_survives_more_polls_than_the_backlog_of_its_socket_holds(tmp_path: Path) -> None:
     done = tmp_path / "done"
     job = run_in_background(waits_for(done), lambda: "", AT_ONCE)["job"]
     try:

@@ -108,7 +108,7 @@ def test_results_are_exact_whatever_the_password_is(capsys: pytest.CaptureFixtur
     assert run(capsys, fails=True, **login)["msg"] == "The key /apps/apple exists."
 
 
-def test_a_password_that_several_options_have(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_password_in_several_options_is_masked_in_each(capsys: pytest.CaptureFixture[str]) -> None:
     users = [{"name": "app", "password": "sesame"}, {"name": "other", "secret": "sesame"}]
     admin = {"name": "admin", "password": "apple"}
     options: dict[str, t.Any] = {"user": "root", "password": "sesame", "users": users, "admin": admin}

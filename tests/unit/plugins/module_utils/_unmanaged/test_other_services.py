@@ -38,7 +38,7 @@ _POD = "0::/kubepods.slice/kubepods-burstable.slice/cri-containerd-5f.scope\n"
         ("--name=kv", "systemd", "etcd.service", "0::/system.slice/etcd.service\n", ""),
     ],
 )
-def test_what_a_server_is_part_of(
+def test_the_product_that_owns_a_server_is_recognized(
     monkeypatch: pytest.MonkeyPatch, words: str, parent: str, unit: str, cgroup: str, name: str
 ) -> None:
     monkeypatch.setattr(_process, "arguments", lambda _pid: ("etcd", words))
@@ -77,7 +77,7 @@ def test_units_of_nixos_are_made_from_its_configuration(tmp_path: Path, monkeypa
     assert "NixOS" in keeper.problem
 
 
-def test_the_program_that_contains_a_member(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_process_that_embeds_etcd_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     log = "/var/lib/rancher/k3s/server/db/etcd/member/wal/0000000000000000-0000000000000000.wal"
     files = {7: ["/dev/null"], 8: [log], 9: [log]}
     monkeypatch.setattr(_process, "all_pids", lambda: list(files))

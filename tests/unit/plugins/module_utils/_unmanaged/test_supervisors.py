@@ -67,7 +67,7 @@ CONTAINER = r"""300 200 0:50 / / rw,relatime - overlay overlay rw
         ("/var/lib/etcd2", []),
     ],
 )
-def test_where_the_host_has_files_of_a_container(path: str, paths: list[str]) -> None:
+def test_paths_in_a_container_map_to_paths_on_the_host(path: str, paths: list[str]) -> None:
     assert list(host_path_candidates(path, parse_mountinfo(CONTAINER), parse_mountinfo(HOST))) == paths
 
 
@@ -109,7 +109,7 @@ def taken_over(keeper: Supervisor | None) -> None:
         raise Refused(keeper.problem, remedy=keeper.remedy)
 
 
-def test_a_manifest_whose_place_is_taken(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_a_manifest_whose_place_is_taken(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(manifest.parents[1])
     monkeypatch.setattr(_process, "arguments", {7: ("kubelet", "--pod-manifest-path=manifests"), 8: ARGUMENTS}.get)
     Path("other").mkdir()
@@ -127,7 +127,7 @@ def test_a_manifest_whose_place_is_taken(manifest: Path, monkeypatch: pytest.Mon
     )
 
 
-def test_a_kubelet_that_is_down(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_a_kubelet_that_is_down(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(static_pods, "_DEFAULT_MANIFEST_DIRECTORY", str(manifest.parent))
     monkeypatch.setattr(_process, "all_pids", lambda: [8])
 
@@ -209,7 +209,7 @@ def server(monkeypatch: pytest.MonkeyPatch) -> None:
         (Engines(changes=False, restarts="no"), ""),
     ],
 )
-def test_containers_that_can_and_cannot_be_stopped_for_good(engines: Engines, problem: str) -> None:
+def test_a_container_that_cannot_be_stopped_permanently_is_a_problem(engines: Engines, problem: str) -> None:
     keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
     assert keeper.name == "etcd1"
@@ -218,7 +218,7 @@ def test_containers_that_can_and_cannot_be_stopped_for_good(engines: Engines, pr
 
 
 @pytest.mark.usefixtures("server")
-def test_a_container_of_another_unit() -> None:
+def test_remedy_for_a_container_of_another_unit() -> None:
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
         "Set etcd_service to quadlet.",
@@ -228,7 +228,7 @@ def test_a_container_of_another_unit() -> None:
 
 
 @pytest.mark.usefixtures("server")
-def test_a_container_that_podman_starts_at_each_boot() -> None:
+def test_remedy_for_a_container_that_podman_starts_at_each_boot() -> None:
     engines = Engines(changes=False, engine="podman")
 
     def disable() -> None:
@@ -245,7 +245,7 @@ def test_a_container_that_podman_starts_at_each_boot() -> None:
 
 
 @pytest.mark.usefixtures("server")
-def test_a_container_that_another_one_would_follow() -> None:
+def test_a_container_of_docker_swarm_is_refused() -> None:
     """Its server would use the data at the same time as the member's."""
 
     def run_by(**labels: str) -> None:
@@ -264,7 +264,7 @@ def test_a_container_that_another_one_would_follow() -> None:
 
 
 @pytest.mark.usefixtures("server")
-def test_data_that_ends_with_its_container(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_data_that_is_deleted_with_its_container(monkeypatch: pytest.MonkeyPatch) -> None:
     engines = Engines(restarts="no")
     engines.containers[0]["HostConfig"]["AutoRemove"] = True
 
@@ -281,7 +281,7 @@ def test_data_that_ends_with_its_container(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 @pytest.mark.usefixtures("server")
-def test_a_container_in_the_network_of_another_one(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_a_container_in_another_containers_network(monkeypatch: pytest.MonkeyPatch) -> None:
     """The other one, such as that of a pod, goes on listening on the published ports."""
     process = ObservedProcess(71, "/usr/local/bin/etcd", {"ETCD_LISTEN_CLIENT_URLS": "http://0.0.0.0:2379"}, 0.0)
     monkeypatch.setattr(_process, "has_own_network", lambda _pid: True)
@@ -302,7 +302,7 @@ def test_a_container_in_the_network_of_another_one(monkeypatch: pytest.MonkeyPat
 
 
 @pytest.mark.usefixtures("server")
-def test_what_a_server_would_lose_with_its_container(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedies_for_a_server_that_depends_on_its_container(monkeypatch: pytest.MonkeyPatch) -> None:
     process = ObservedProcess(71, "/usr/local/bin/etcd", {"ETCD_LISTEN_CLIENT_URLS": "http://0.0.0.0:2379"}, 0.0)
     volume = "/var/lib/docker/volumes/kv/_data"
     monkeypatch.setattr(_process, "observe", lambda _pid: process)
@@ -358,7 +358,7 @@ def test_what_a_server_would_lose_with_its_container(monkeypatch: pytest.MonkeyP
         (["--name=other"], ["sh"]),
     ],
 )
-def test_the_unit_whose_container_may_have_no_name(
+def test_the_unit_of_an_unnamed_container_is_found(
     monkeypatch: pytest.MonkeyPatch, options: list[str], given: list[str]
 ) -> None:
     engines = Engines(restarts="no")
@@ -380,7 +380,7 @@ def test_the_unit_whose_container_may_have_no_name(
 
 
 @pytest.mark.usefixtures("server")
-def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_container_of_an_unknown_engine_is_a_problem(monkeypatch: pytest.MonkeyPatch) -> None:
     engines = Engines()
     engines.containers = []
     monkeypatch.setattr(_process, "systemd_unit", lambda _pid: "kv.service")
@@ -471,7 +471,7 @@ def adoptable_service(run: t.Any, files: Files) -> AdoptableService:
     return AdoptableService(SystemdService("etcd", run), run, "/var/lib/etcd", files)
 
 
-def test_a_server_that_does_not_stop_goes_on_as_before(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_manifest_is_restored_if_the_server_does_not_stop(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: True)
     monkeypatch.setattr(supervisors, "STOP_TIMEOUT_SECONDS", 0.0)
     control = supervisors.SupervisorControl(SystemdService("etcd", no_command), no_command)
@@ -520,7 +520,7 @@ def test_a_server_in_a_container_is_that_of_its_future_unit(
         assert observed.surroundings == {"MemoryMax": ("1024",)}
 
 
-def test_a_keeper_that_is_to_start_its_server_again(
+def test_a_supervisor_that_will_restart_its_server_counts_as_activating(
     manifest: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The kubelet takes a while. Until then the service is no failed one, and to stop it means to stop the kubelet."""
@@ -551,7 +551,7 @@ def data(tmp_path: Path) -> Path:
 
 
 @pytest.mark.usefixtures("server")
-def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_stopped_container_is_found_as_the_supervisor(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """It is between two attempts. Others have the same directory, too."""
     monkeypatch.setattr(supervisor_search, "find_pod_by_data_dir", lambda _path: None)
     engines = Engines()
@@ -576,7 +576,7 @@ def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: py
     assert supervisor_search.find_idle_supervisor(str(data), service, engines) is None
 
 
-def test_the_pod_that_may_start_a_server_again(data: Path, manifest: Path) -> None:
+def test_a_static_pod_without_a_process_is_found_as_the_supervisor(data: Path, manifest: Path) -> None:
     manifest.write_text(f"{MANIFEST}  volumes:\n  - hostPath:\n      path: {data}\n")
     service = SystemdService("etcd", no_command, root=str(data.parent))
     assert supervisor_search.find_idle_supervisor(str(data), service, no_command) == Supervisor(
@@ -585,7 +585,7 @@ def test_the_pod_that_may_start_a_server_again(data: Path, manifest: Path) -> No
 
 
 @pytest.mark.parametrize("runs_it", [False, True])
-def test_a_manifest_that_was_written_again(
+def test_a_manifest_that_was_written_again_is_noticed(
     manifest: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, runs_it: bool
 ) -> None:
     """kubeadm does that. Its pod fails beside the server of the collection, unless it was faster at boot."""
@@ -616,7 +616,9 @@ def test_a_stopped_container_keeps_its_restart_policy(tmp_path: Path, monkeypatc
 
 
 @pytest.mark.usefixtures("server")
-def test_a_container_that_its_former_tool_has_started_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_container_that_its_tool_has_started_again_is_noticed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """As kubespray does when it runs again."""
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True, state="active"))
     monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 71)
@@ -628,7 +630,7 @@ def test_a_container_that_its_former_tool_has_started_again(tmp_path: Path, monk
     assert adoptable_service(Engines(), files).observed().main_pid == 71
 
 
-def test_containers_that_reach_a_server_by_its_name(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_containers_in_the_networks_of_a_server_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     """They lose it once it is no container any more."""
     asked: list[str] = []
 
@@ -648,7 +650,7 @@ def test_containers_that_reach_a_server_by_its_name(monkeypatch: pytest.MonkeyPa
     assert asked == ["--filter=network=shop_default"]
 
 
-def test_a_container_that_has_its_data_back(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_container_is_the_server_again_after_a_rollback(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """After a rollback, or when the former container is in charge again, the variables name other directories."""
     files = Files(str(tmp_path / "etcd"))
     files.save_previous(unit="the former one", unmanaged=True, keeper=Supervisor("podman", "kv"))

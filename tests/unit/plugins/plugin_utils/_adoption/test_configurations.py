@@ -131,7 +131,7 @@ def server_of(case: Case) -> ObservedServer:
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_what_is_written_is_valid_and_changes_only_what_is_named(name: str) -> None:
+def test_the_inventory_is_valid_and_causes_only_the_listed_changes(name: str) -> None:
     case = CASES[name]
     server = server_of(case)
     text = written([server])

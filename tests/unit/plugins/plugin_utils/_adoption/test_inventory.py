@@ -143,7 +143,7 @@ def test_hosts_that_differ_have_variables_of_their_own() -> None:
     assert hosts == {"etcd1": {"etcd_settings": {"log-level": "debug"}}, "etcd2": None, "etcd3": None}
 
 
-def test_what_files_beside_the_inventory_set_for_all_hosts_is_set_for_each() -> None:
+def test_variables_that_group_vars_would_override_are_set_for_each_host() -> None:
     """They have priority over what a group in the inventory sets."""
     overridden = {"etcd_data_dir": "/old", "etcd_client_port": "2379", "etcd_version": "3.5.1", "other": 1}
     servers = [dataclasses.replace(server, overridden=overridden) for server in cluster(PLAIN, *HOSTS)]
@@ -152,7 +152,7 @@ def test_what_files_beside_the_inventory_set_for_all_hosts_is_set_for_each() -> 
 
 
 @pytest.mark.parametrize(("group", "variables"), [("root", None), ("etcd", None), ("kv", {"etcd_group": "kv"})])
-def test_the_group_of_the_data(group: str, variables: dict[str, str] | None) -> None:
+def test_the_group_of_the_data_is_kept(group: str, variables: dict[str, str] | None) -> None:
     servers = [
         change(server, directories=(dataclasses.replace(server.observed.directories[0], group=group),))
         for server in cluster(PLAIN, *HOSTS)
@@ -216,7 +216,7 @@ def test_a_proxy_is_no_second_host_of_a_member() -> None:
     assert list(content([*servers, dataclasses.replace(proxy, host="web1")])["hosts"]) == [*HOSTS]
 
 
-def test_the_etcd_of_something_else_is_left_to_it() -> None:
+def test_the_etcd_of_another_product_is_not_adopted() -> None:
     servers = cluster(PLAIN, *HOSTS)
     (other,) = cluster(PLAIN, "control1", number=2)
     other = change(other, "service", keeper=Supervisor("owner", "k3s", problem="its etcd is part of k3s"))
@@ -227,7 +227,7 @@ def test_the_etcd_of_something_else_is_left_to_it() -> None:
 
 
 @pytest.mark.parametrize("address", ["192.0.2.11", "kv"])
-def test_several_members_on_a_host(address: str) -> None:
+def test_several_members_on_a_host_are_refused(address: str) -> None:
     """None of them is down, or on a host that is missing."""
 
     def settings(name: str, _address: str) -> dict[str, t.Any]:
@@ -266,36 +266,36 @@ def test_hosts_without_etcd_are_refused() -> None:
         ({"process": None, "local": None}, "server-without-unit"),
     ],
 )
-def test_servers_that_cannot_be_described(changes: dict[str, t.Any], code: str) -> None:
+def test_servers_that_cannot_be_described_are_refused(changes: dict[str, t.Any], code: str) -> None:
     first, *others = cluster(PLAIN, *HOSTS)
     assert refusals_by_code(refused([change(first, **changes), *others])) == {code: ["etcd1"]}
 
 
-def test_a_server_that_needs_a_user() -> None:
+def test_a_server_with_authentication_needs_the_password() -> None:
     first, *others = cluster(PLAIN, *HOSTS)
     error = refused([change(first, "local", members=None, denied=True), *others])
     assert "etcd_auth_password" in error.remedy
 
 
-def test_an_unsupported_version() -> None:
+def test_an_unsupported_version_is_refused() -> None:
     error = refused(cluster(Tool(plain, version="3.3.27"), "etcd1"))
     assert refusals_by_code(error) == {"version-unsupported": ["etcd1"]}
 
 
-def test_a_member_that_is_down() -> None:
+def test_a_member_that_is_down_is_refused() -> None:
     first, *others = cluster(PLAIN, *HOSTS)
     down = dataclasses.replace(change(first, process=None, local=None), services=())
     assert refusals_by_code(refused([down, *others])) == {"unmanaged-member-down": ["etcd1"]}
 
 
-def test_a_member_without_a_host() -> None:
+def test_a_member_without_a_host_is_refused() -> None:
     error = refused(cluster(PLAIN, *HOSTS)[:2], {"etcd3": "is unreachable"})
     assert refusals_by_code(error) == {"member-without-host": ["etcd3"]}
     assert "http://192.0.2.13:2380" in str(error)
     assert "etcd3 is unreachable" in str(error)
 
 
-def test_a_learner() -> None:
+def test_a_learner_is_refused() -> None:
     """It returns no member list, whose reads need a vote. Its host may be absent."""
     servers = cluster(PLAIN, *HOSTS)
     members = tuple(dataclasses.replace(server.member, is_learner=server.host == "etcd3") for server in servers)
@@ -311,7 +311,7 @@ def test_a_learner() -> None:
 
 
 @pytest.mark.parametrize("services", [("etcd-events.service", "etcd-main.service"), ("etcd-main.service", "")])
-def test_several_servers_on_a_host(services: tuple[str, ...]) -> None:
+def test_several_servers_on_a_host_need_etcd_service(services: tuple[str, ...]) -> None:
     first, *others = cluster(PLAIN, *HOSTS)
     observed: ObservedHost = dataclasses.replace(first.observed, process=None, local=None)
     both = dataclasses.replace(first, observed=observed, services=services)
@@ -339,7 +339,7 @@ def test_a_container_that_cannot_be_left_is_no_unhealthy_server(state: str) -> N
     assert refusal.remedy == "Mount a directory."
 
 
-def test_a_server_that_only_listens_on_unix_sockets() -> None:
+def test_a_server_that_only_listens_on_unix_sockets_is_refused() -> None:
     (server,) = cluster(PLAIN, "etcd1")
     process = server.observed.process
     assert process is not None
@@ -350,7 +350,7 @@ def test_a_server_that_only_listens_on_unix_sockets() -> None:
     assert "listen-client-urls" in refusal.remedy
 
 
-def test_servers_that_another_unit_could_not_run_as_they_are() -> None:
+def test_servers_that_another_unit_could_not_run_are_refused() -> None:
     """``site`` would refuse their inventory, or the server could not start."""
     (server,) = cluster(PLAIN, "etcd1")
     process, path = server.observed.process, server.observed.data.path
@@ -381,21 +381,21 @@ def test_variables_in_drop_ins_are_settings() -> None:
     assert list(content([change(server, "service", drop_ins=drop_ins)])["hosts"]) == ["etcd1"]
 
 
-def test_several_servers_in_containers() -> None:
+def test_several_servers_in_containers_are_refused() -> None:
     """None of them has a unit to name."""
     (server,) = cluster(PLAIN, "etcd1")
     (refusal,) = refused([dataclasses.replace(without_server(server), services=("", "", ""))]).refusals
     assert (refusal.code, "runs 3 servers" in refusal.reason) == ("adoption-differs", True)
 
 
-def test_a_unit_that_failed_before_it_had_data() -> None:
+def test_a_failed_unit_without_data_is_refused() -> None:
     server = change(without_server(*cluster(PLAIN, "etcd1")), "service", state="failed")
     (refusal,) = refused([server]).refusals
     assert (refusal.code, "etcd.service does not run" in refusal.reason) == ("unmanaged-member-down", True)
 
 
 @pytest.mark.parametrize(("held", "reason"), [(True, "PrivateTmp"), (False, "deleted")])
-def test_data_that_ends_with_its_server(held: bool, reason: str) -> None:
+def test_data_that_is_deleted_with_its_server_is_refused(held: bool, reason: str) -> None:
     """With PrivateTmp, /tmp is another directory for the server."""
     (server,) = cluster(PLAIN, "etcd1")
     (refusal,) = refused([change(server, "data", state="absent", held=held)]).refusals
@@ -415,7 +415,7 @@ def test_single_members_with_the_same_ids_are_separate_clusters() -> None:
     assert [[server.host for server in hosts] for hosts in clusters_of(servers)] == [["a1"], ["b1"]]
 
 
-def test_strings_that_ansible_has_tagged() -> None:
+def test_tagged_strings_are_written_as_plain_text() -> None:
     """Since ansible-core 2.19, the user of ``-u root`` is such a string."""
 
     class Tagged(str):

@@ -46,7 +46,7 @@ def with_unit(**directives: str) -> None:
     adopt(process=dataclasses.replace(process, surroundings=surroundings))
 
 
-def test_where_a_server_listens() -> None:
+def test_remedy_for_a_server_without_a_usable_listener() -> None:
     socket = "unix:///run/kv/kv.sock"
     tried(
         "plugin_utils/_adoption/clusters.py",
@@ -56,7 +56,7 @@ def test_where_a_server_listens() -> None:
     )
 
 
-def test_a_name_that_no_inventory_can_have() -> None:
+def test_remedy_for_an_invalid_member_name() -> None:
     """In an environment file, a comment after a value is a part of it."""
     tried(
         "plugin_utils/_adoption/clusters.py",
@@ -66,7 +66,7 @@ def test_a_name_that_no_inventory_can_have() -> None:
     )
 
 
-def test_a_command_in_a_drop_in() -> None:
+def test_remedy_for_a_command_in_a_drop_in() -> None:
     drop_ins: dict[str, tuple[str, ...]] = {"/etc/systemd/system/etcd.service.d/override.conf": ("ExecStart",)}
     tried(
         "plugin_utils/_adoption/clusters.py",
@@ -76,7 +76,7 @@ def test_a_command_in_a_drop_in() -> None:
     )
 
 
-def test_data_that_ends_with_its_server() -> None:
+def test_remedy_for_data_that_is_deleted_with_its_server() -> None:
     def restore() -> None:
         """The server is stopped, and has left nothing."""
         scene = unmanaged(Scene(1)).down(1)
@@ -91,7 +91,7 @@ def test_data_that_ends_with_its_server() -> None:
     )
 
 
-def test_servers_without_units() -> None:
+def test_remedy_for_servers_without_units() -> None:
     without = dataclasses.replace(change(SERVER, process=None, local=None), services=("", ""))
     tried(
         "plugin_utils/_adoption/clusters.py",
@@ -101,7 +101,7 @@ def test_servers_without_units() -> None:
     )
 
 
-def test_whom_a_server_admits() -> None:
+def test_remedy_for_a_server_that_restricts_client_names() -> None:
     tried(
         "plugin_utils/_adoption/clusters.py",
         "Remove allowed-cn from client-transport-security, and restart the server. "
@@ -111,7 +111,7 @@ def test_whom_a_server_admits() -> None:
     )
 
 
-def test_a_server_without_its_gateway() -> None:
+def test_remedy_for_a_server_without_its_gateway() -> None:
     local = dataclasses.replace(
         t.cast("t.Any", SERVER.observed.local), healthy=False, problem="u1 did not find it: 404 page not found."
     )
@@ -123,7 +123,7 @@ def test_a_server_without_its_gateway() -> None:
     )
 
 
-def test_who_has_the_data() -> None:
+def test_remedies_for_data_of_an_unknown_or_dynamic_user() -> None:
     def owned_by(user: str) -> None:
         adopt(directories=(ObservedPath(SERVER.observed.data.path, user, user, "0700"),), user=False)
 
@@ -141,7 +141,7 @@ def test_who_has_the_data() -> None:
     )
 
 
-def test_members_with_one_name() -> None:
+def test_remedy_for_members_with_the_same_name() -> None:
     hosts = ("etcd1", "etcd2", "etcd3")
     tried(
         "plugin_utils/_adoption/clusters.py",
@@ -170,7 +170,7 @@ def test_a_gateway_that_cannot_serve_needs_no_repair_or_password(problem: str) -
     assert "etcd_auth_password" not in error.remedy
 
 
-def test_members_that_accept_only_local_clients() -> None:
+def test_remedy_for_members_that_accept_only_local_clients() -> None:
     def adopt_with(client_urls: str) -> None:
         def settings(name: str, address: str) -> dict[str, t.Any]:
             urls = client_urls.format(address=address)

@@ -313,7 +313,7 @@ def test_the_inventory_is_short(tool: str) -> None:
 
 
 @pytest.mark.parametrize("tool", CLUSTERS)
-def test_it_stays_the_same_once_the_cluster_is_adopted(tool: str) -> None:
+def test_the_inventory_stays_the_same_once_the_cluster_is_adopted(tool: str) -> None:
     """Whoever has lost the inventory gets it back."""
     servers = CLUSTERS[tool]
     text = written(servers)

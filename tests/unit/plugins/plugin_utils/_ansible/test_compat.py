@@ -104,7 +104,7 @@ def answers(tmp_path_factory: pytest.TempPathFactory) -> dict[str, t.Any]:
 
 
 @pytest.mark.parametrize("name", EXPECTED)
-def test_function(answers: dict[str, t.Any], name: str) -> None:
+def test_each_function_returns_the_same_on_all_ansible_versions(answers: dict[str, t.Any], name: str) -> None:
     assert answers[name] == EXPECTED[name]
 
 

@@ -104,7 +104,9 @@ def test_the_checksum_does_not_depend_on_the_compression() -> None:
     [(VERSION, "", False), (VERSION, "other", True), (VERSION - 1, "", True), (VERSION + 1, "other", False)],
     ids=["same", "other-checksum", "older", "newer"],
 )
-def test_which_tool_is_replaced(tmp_path: Path, version: int, change: str, is_replaced: bool) -> None:
+def test_an_installed_tool_is_replaced_depending_on_its_version(
+    tmp_path: Path, version: int, change: str, is_replaced: bool
+) -> None:
     host_tool(tmp_path, version, change).install("etcd")
     desired = host_tool(tmp_path)
     before = os.stat(desired.path).st_ino

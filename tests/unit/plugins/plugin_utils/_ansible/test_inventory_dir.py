@@ -102,7 +102,7 @@ def test_earlier_directories_are_moved_out_of_an_inventory(tmp_path: Path, given
     assert Path(existing_path(str(inventory.directory / snapshot))).exists()
 
 
-def test_beside_a_single_file_they_stay(tmp_path: Path) -> None:
+def test_directories_beside_a_single_inventory_file_stay(tmp_path: Path) -> None:
     inventory = Inventory(tmp_path, former="pki")
     trusts = inventory.trusts()
     assert inventory.keep_out(inventory.directory / "hosts") == ([], [])
@@ -111,7 +111,7 @@ def test_beside_a_single_file_they_stay(tmp_path: Path) -> None:
     assert not (inventory.directory / ".etcd").exists()
 
 
-def test_runs_at_once_and_killed_ones_leave_one_directory(tmp_path: Path) -> None:
+def test_concurrent_and_killed_runs_leave_one_directory(tmp_path: Path) -> None:
     inventory = Inventory(tmp_path, former="pki")
     trusts = inventory.trusts()
     context = multiprocessing.get_context("fork")
@@ -126,7 +126,7 @@ def test_runs_at_once_and_killed_ones_leave_one_directory(tmp_path: Path) -> Non
     assert hosts(inventory.directory) == {"etcd1"}
 
 
-def test_what_cannot_be_moved_is_used_where_it_is(tmp_path: Path) -> None:
+def test_a_directory_that_cannot_be_moved_is_used_in_place(tmp_path: Path) -> None:
     inventory = Inventory(tmp_path, former="pki")
     (inventory.directory / "pki").rename(tmp_path / "shared")
     (inventory.directory / "pki").symlink_to(tmp_path / "shared")

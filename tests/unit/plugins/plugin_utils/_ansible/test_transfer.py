@@ -106,7 +106,7 @@ def test_the_first_good_archive_is_copied(mirror: Path, sources: list[str], file
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_an_archive_that_the_controller_does_not_have(mirror: Path, check_mode: bool) -> None:
+def test_an_archive_that_the_controller_lacks_is_an_error(mirror: Path, check_mode: bool) -> None:
     result = Action(mirror / "host", [f"controller://{mirror}/none"], check_mode=check_mode).run()
     assert result["failed"]
     assert mentions(result["msg"], "v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz", f"controller://{mirror}/none")
@@ -156,7 +156,7 @@ def test_check_mode_does_without_a_file_that_an_earlier_step_would_have_fetched(
     assert action._execute_with_files("restore", {}, {}, upload={"snapshot": str(tmp_path / "none")})["changed"]
 
 
-def test_what_killed_runs_have_left_is_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_leftovers_of_killed_runs_are_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """On the host, in the directory for backups, and in Ansible's temporary directory on the controller."""
 
     class Snapshot(Action, TransferringAction):

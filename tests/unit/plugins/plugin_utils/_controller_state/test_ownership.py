@@ -92,7 +92,7 @@ def formed(cluster: NamedCluster, *ids: str, **changes: t.Any) -> NamedCluster:
 
 @pytest.mark.parametrize("order", list(itertools.permutations((PRODUCTION, STAGING))))
 @pytest.mark.parametrize("is_killed", [False, True], ids=["", "killed before the first start"])
-def test_two_clusters_of_one_name_have_their_own(
+def test_two_clusters_of_one_name_get_separate_directories(
     controller: Controller, order: tuple[NamedCluster, NamedCluster], is_killed: bool
 ) -> None:
     first, second = order
@@ -109,7 +109,7 @@ def test_two_clusters_of_one_name_have_their_own(
         assert controller.text(name) == text
 
 
-def test_one_cluster_has_one_wherever_it_runs_from(controller: Controller, tmp_path: Path) -> None:
+def test_a_cluster_keeps_its_directory_in_other_inventories_and_clones(controller: Controller, tmp_path: Path) -> None:
     cluster = formed(PRODUCTION, "c1")
     controller.run(cluster)
     controller.run(formed(STAGING, "c2"))
@@ -148,7 +148,9 @@ def test_one_cluster_has_one_wherever_it_runs_from(controller: Controller, tmp_p
         ),
     ],
 )
-def test_what_a_directory_is_found_by(controller: Controller, changes: dict[str, t.Any], name: str) -> None:
+def test_a_directory_is_found_by_id_address_or_inventory_file(
+    controller: Controller, changes: dict[str, t.Any], name: str
+) -> None:
     controller.run(formed(PRODUCTION, "c1"))
     controller.use("10.0.0.1", "10.0.0.2")
     cluster = dataclasses.replace(PRODUCTION, **changes)
@@ -156,7 +158,7 @@ def test_what_a_directory_is_found_by(controller: Controller, changes: dict[str,
     assert Path(path).name == name
 
 
-def test_it_is_not_guessed(controller: Controller) -> None:
+def test_an_uncertain_owner_is_refused_with_both_choices(controller: Controller) -> None:
     controller.run(formed(PRODUCTION, "c1"))
     own = f"{controller.top}/.etcd/pki/etcd"
     with pytest.raises(InvalidInput) as caught:
@@ -186,7 +188,7 @@ SNAPSHOT = Identity(("c1",), PRODUCTION.addresses, PRODUCTION.members)
         pytest.param("moved", "", "etcd", id="a project that has moved, and new machines"),
     ],
 )
-def test_machines_that_nobody_knows(
+def test_new_machines_get_the_directory_only_with_enough_evidence(
     controller: Controller, tmp_path: Path, place: str, first_start: str, restore: str
 ) -> None:
     controller.run(formed(PRODUCTION, "c1"))
@@ -216,14 +218,14 @@ def test_machines_that_nobody_knows(
         pytest.param(formed(STAGING, "c2"), None, "etcd-2", id="a cluster that does not accept it"),
     ],
 )
-def test_a_directory_that_1_0_has_left(
+def test_a_directory_of_version_1_0_is_matched_by_its_endpoints(
     controller: Controller, cluster: NamedCluster, restored: Identity | None, found: str
 ) -> None:
     controller.use("10.0.0.1", "10.0.0.2")
     assert controller.find(cluster, restored=restored) == found
 
 
-def test_a_template_with_authorities_is_nobodys(controller: Controller) -> None:
+def test_cas_without_any_record_have_an_uncertain_owner(controller: Controller) -> None:
     """Each team has a clone, which lacks ``etcdctl.env``."""
     directory = controller.top / ".etcd/pki/etcd"
     directory.mkdir(parents=True)
@@ -232,7 +234,7 @@ def test_a_template_with_authorities_is_nobodys(controller: Controller) -> None:
     assert controller.find(STAGING) == ""
 
 
-def test_new_machines_of_a_cluster_that_began_in_a_copy(controller: Controller) -> None:
+def test_new_machines_in_a_copied_project_keep_their_own_directory(controller: Controller) -> None:
     """The copy of the other cluster's directory is still there."""
     controller.run(formed(PRODUCTION, "c1"))
     controller.use("10.0.0.1", place=controller.top / "production")
@@ -244,7 +246,7 @@ def test_new_machines_of_a_cluster_that_began_in_a_copy(controller: Controller) 
     assert controller.find(dataclasses.replace(copied, addresses=("10.9.0.1:2380",))) == "etcd-2"
 
 
-def test_the_second_cluster_that_had_the_directory_is_restored(controller: Controller) -> None:
+def test_a_restore_of_the_second_cluster_of_a_shared_directory_shares_its_ca(controller: Controller) -> None:
     """Its applications have certificates of an authority that is now recorded for the first one."""
     controller.run(formed(PRODUCTION, "c1"))
     controller.use("10.0.0.1", "10.0.0.2")
@@ -257,7 +259,7 @@ def test_the_second_cluster_that_had_the_directory_is_restored(controller: Contr
     assert controller.find(blank, restored=SNAPSHOT) == "", "whose inventory is still there"
 
 
-def test_of_two_runs_at_once_one_gets_the_name(controller: Controller) -> None:
+def test_only_one_of_two_concurrent_runs_claims_the_directory(controller: Controller) -> None:
     paths = [
         find_cluster_directory(f"{controller.top}/.etcd/pki/etcd", cluster)[0] for cluster in (PRODUCTION, STAGING)
     ]
@@ -273,7 +275,7 @@ def test_of_two_runs_at_once_one_gets_the_name(controller: Controller) -> None:
     assert controller.find(STAGING) == "etcd-2"
 
 
-def test_a_damaged_file(controller: Controller) -> None:
+def test_a_damaged_record_can_be_corrected_or_removed(controller: Controller) -> None:
     """As after a merge. Without it, the members tell whose the authorities are."""
     cluster = formed(PRODUCTION, "c1")
     controller.run(cluster)
@@ -310,7 +312,7 @@ def test_a_directory_of_a_released_version_goes_to_those_who_use_it(controller: 
     )
 
 
-def test_a_chosen_directory_is_for_all(tmp_path: Path) -> None:
+def test_a_chosen_directory_is_shared_and_never_claimed(tmp_path: Path) -> None:
     path = str(tmp_path / "pki")
     for cluster in (PRODUCTION, STAGING):
         assert find_cluster_directory(path, cluster) == (path, "")
@@ -342,7 +344,7 @@ def test_a_cluster_that_has_lost_all_data_has_only_its_own_ids(controller: Contr
         ("etcd-2", ["apps.yml"], ["10.5.0.1"], "etcd-2"),
     ],
 )
-def test_which_cluster_a_play_means(
+def test_the_hosts_of_a_play_select_the_directory(
     controller: Controller, named: str, inventories: list[str], hosts: list[str], found: str
 ) -> None:
     """The third cluster is on the machines of the first one."""
@@ -369,7 +371,7 @@ def test_which_cluster_a_play_means(
         )
 
 
-def test_a_cluster_that_was_made_anew_has_no_part_in_the_former_one(controller: Controller) -> None:
+def test_a_recreated_cluster_does_not_inherit_the_recorded_ids(controller: Controller) -> None:
     """It has the same directory, but not the backups."""
     controller.run(formed(PRODUCTION, "c1"))
     anew = formed(PRODUCTION, "c2")
@@ -378,7 +380,7 @@ def test_a_cluster_that_was_made_anew_has_no_part_in_the_former_one(controller: 
     assert json.loads(controller.text())["ids"] == ["c2"]
 
 
-def test_what_a_run_with_a_limit_does_not_see_stays(controller: Controller) -> None:
+def test_a_run_with_absent_hosts_leaves_the_record_unchanged(controller: Controller) -> None:
     controller.run(formed(PRODUCTION, "c1"))
     text = controller.text()
     claim(f"{controller.top}/.etcd/pki/etcd", formed(PRODUCTION, "c1", addresses=("10.0.0.1:2380",)), complete=False)

@@ -69,17 +69,17 @@ def test_clusters_do_not_begin_at_the_same_time(every: str) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "0m", "1", "h", "1.5h", "1h30m", "-1h", "1s"])
-def test_invalid_lengths_of_time(text: str) -> None:
+def test_invalid_durations_are_rejected(text: str) -> None:
     with pytest.raises(ValueError, match="is not a duration"):
         parse_duration(text)
 
 
 @pytest.mark.parametrize(("seconds", "text"), [(5, "5 s"), (130, "2 min"), (9000, "2 h"), (300000, "3 days")])
-def test_lengths_of_time_for_people(seconds: float, text: str) -> None:
+def test_durations_are_formatted_with_a_unit(seconds: float, text: str) -> None:
     assert duration_text(seconds) == text
 
 
-def test_the_files_of_the_timer() -> None:
+def test_the_timer_has_its_units_configuration_and_environment() -> None:
     files = render_schedule_files({**OPTIONS, "environment": {"RESTIC_PASSWORD": "a b", "ETCDCTL_USER": None}})
     assert set(files) == {"config", "environment", "service", "timer"}
     assert json.loads(files["config"])["keep"] == 7 * 86400
@@ -176,7 +176,7 @@ def test_variables_that_name_no_repository_are_refused(variables: dict[str, t.An
     assert found == ["etcd_backup_restic"] * refused
 
 
-def test_remedies() -> None:
+def test_remedies_for_invalid_backup_variables() -> None:
     def errors(**variables: t.Any) -> t.Any:
         return list(check_backup(member_spec(**{f"etcd_backup_{name}": value for name, value in variables.items()})))
 

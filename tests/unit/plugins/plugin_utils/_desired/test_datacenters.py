@@ -56,7 +56,9 @@ def observed(learners: t.Container[int] = (), *, quorum: bool = True, blank: boo
     ("learners", "expected"),
     [((3, 4), ("fra",)), ((1, 2), ("ams",)), ((4,), ("fra", "ams")), ((), ("fra", "ams"))],
 )
-def test_the_members_tell_who_serves(learners: tuple[int, ...], expected: tuple[str, ...], *, quorum: bool) -> None:
+def test_the_member_list_decides_which_data_center_votes(
+    learners: tuple[int, ...], expected: tuple[str, ...], *, quorum: bool
+) -> None:
     assert voting_datacenters(sides(), observed(learners, quorum=quorum)) == expected
 
 
@@ -65,7 +67,7 @@ def test_the_data_center_of_the_first_host_serves_at_first() -> None:
     assert not any(spec.stands_by for spec in with_standby_roles(sides("here", "here"), observed(blank=True)))
 
 
-def test_only_hosts_that_stand_by_were_seen() -> None:
+def test_standby_members_stay_standby_if_no_voter_is_observed() -> None:
     """The serving data center cannot be reached, which does not mean that it is gone."""
     hosts = {name: host for name, host in observed((1, 2)).items() if name in ("etcd1", "etcd2")}
     for name, host in hosts.items():  # learners do not list members
@@ -77,7 +79,7 @@ def test_only_hosts_that_stand_by_were_seen() -> None:
     assert not any(spec.stands_by for spec in with_standby_roles(seen, hosts, changes=True)), "they are restored"
 
 
-def test_members_that_stand_by_serve_their_own_machine_and_stop_nobody() -> None:
+def test_standby_members_get_their_own_settings() -> None:
     settings = {"quota-backend-bytes": 1, "listen-client-urls": "http://0.0.0.0:2379"}
     specs = with_standby_roles(sides(settings=settings), observed((3, 4)))
     assert [member.stands_by for member in specs] == [False, False, True, True]
@@ -93,7 +95,9 @@ def test_members_that_stand_by_serve_their_own_machine_and_stop_nobody() -> None
 
 
 @pytest.mark.parametrize(("limit", "expected"), [({"ETCD_MAX_LEARNERS": "64"}, "64"), ({}, None)])
-def test_a_cluster_that_was_in_two_goes_on_to_allow_their_learners(limit: dict[str, str], expected: str | None) -> None:
+def test_max_learners_stays_after_the_second_data_center_is_removed(
+    limit: dict[str, str], expected: str | None
+) -> None:
     """Its members read in their logs that these joined, and so does a new one, which the last host is here."""
     hosts = observed()
     first = hosts["etcd1"].process
@@ -117,7 +121,7 @@ def test_a_cluster_that_was_in_two_goes_on_to_allow_their_learners(limit: dict[s
         (sides(**{**BY_DNS, "address": "x.example.com"}), "dns"),
     ],
 )
-def test_errors(specs: list[MemberSpec], expected: str) -> None:
+def test_invalid_data_center_variables_are_errors(specs: list[MemberSpec], expected: str) -> None:
     errors = [error for error in errors_of(*specs) if "etcd_datacenter" in error]
     assert len(errors) == bool(expected)
     assert expected in "".join(errors)

@@ -31,7 +31,7 @@ def server(name: str, *addresses: str, peer_port: int = 2380, client_port: int =
     return {"name": name, "addresses": list(addresses), "peer_port": peer_port, "client_port": client_port}
 
 
-def test_domains_of_an_inventory() -> None:
+def test_records_are_grouped_by_domain() -> None:
     hosts = [
         ("Etcd1", {**DNS, "ansible_host": "192.0.2.1"}),
         ("static", {"ansible_host": "192.0.2.9"}),
@@ -163,7 +163,7 @@ def test_all_errors_are_reported_at_once() -> None:
     ]
 
 
-def test_a_port_that_is_none() -> None:
+def test_an_invalid_port_is_refused() -> None:
     def errors(port: object) -> dict[str, t.Any]:
         try:
             build_domain_records([("etcd1", {**DNS, "etcd_peer_port": port})])

@@ -53,7 +53,7 @@ def test_members_outside_the_run_count() -> None:
     assert set(shown.members) == {member.name for member in scene.listed}
 
 
-def test_what_another_cluster_has_left_on_a_host_does_not_count() -> None:
+def test_leftover_data_of_another_cluster_does_not_count() -> None:
     scene = Scene()
     present = cluster_identity(specs_of(scene), scene.observed).ids
     first = scene.desired[0].host

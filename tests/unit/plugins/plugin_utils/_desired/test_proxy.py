@@ -25,7 +25,7 @@ PAIR = {"proxy_client_cert": "/a.crt", "proxy_client_key": "/a.key"}
         {"proxy_endpoints": [], "proxy_state": "absent"},
     ],
 )
-def test_valid_variables(given: dict[str, t.Any]) -> None:
+def test_valid_variables_are_accepted(given: dict[str, t.Any]) -> None:
     assert proxy_errors(variables("proxy", **{"proxy_endpoints": ["etcd1:2379"], **given})) == []
 
 

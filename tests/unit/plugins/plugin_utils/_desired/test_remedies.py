@@ -1209,7 +1209,7 @@ def test_a_remedy_leaves_no_error(name: str, words: str, tmp_path: Path, monkeyp
 
 
 @pytest.mark.parametrize("name", SETTINGS)
-def test_what_to_do_about_a_setting(name: str) -> None:
+def test_the_remedy_for_a_setting_leaves_no_error(name: str) -> None:
     case = SETTINGS[name]
     (error,) = map(str, case.errors(**case.given))
     for words, way in case.ways.items():

@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import 
         ("- a\n- {b: c}\n", ["a", {"b": "c"}]),
     ],
 )
-def test_lists(value: t.Any, expected: list[t.Any]) -> None:
+def test_values_are_converted_to_lists(value: t.Any, expected: list[t.Any]) -> None:
     assert to_list(value) == expected
 
 
@@ -45,33 +45,33 @@ def test_lists(value: t.Any, expected: list[t.Any]) -> None:
         ("a: 1\nb: [c]\n", {"a": 1, "b": ["c"]}),
     ],
 )
-def test_dictionaries(value: t.Any, expected: dict[str, t.Any]) -> None:
+def test_values_are_converted_to_dictionaries(value: t.Any, expected: dict[str, t.Any]) -> None:
     assert to_dict(value) == expected
 
 
 @pytest.mark.parametrize("value", [1, True, {"a": 1}, "[a", "[a]: b"])
-def test_invalid_lists(value: t.Any) -> None:
+def test_invalid_lists_are_rejected(value: t.Any) -> None:
     with pytest.raises(ValueError, match="not "):
         to_list(value)
 
 
 @pytest.mark.parametrize("value", [1, [], "yes", "[a]", "{a"])
-def test_invalid_dictionaries(value: t.Any) -> None:
+def test_invalid_dictionaries_are_rejected(value: t.Any) -> None:
     with pytest.raises(ValueError, match="not "):
         to_dict(value)
 
 
 @pytest.mark.parametrize("value", [None, "", False, 0, "0", "false", "False", "no", "No", "off", "OFF ", "none"])
-def test_what_turns_a_variable_off(value: t.Any) -> None:
+def test_false_and_empty_values_become_empty_text(value: t.Any) -> None:
     assert to_text(value) == ""
 
 
 @pytest.mark.parametrize(("value", "expected"), [("1h", "1h"), ("offline", "offline"), (7, "7"), (True, "True")])
-def test_text(value: t.Any, expected: str) -> None:
+def test_values_are_converted_to_text(value: t.Any, expected: str) -> None:
     assert to_text(value) == expected
 
 
 @pytest.mark.parametrize("value", [["a"], {}])
-def test_invalid_text(value: t.Any) -> None:
+def test_invalid_text_is_rejected(value: t.Any) -> None:
     with pytest.raises(ValueError, match="not "):
         to_text(value)

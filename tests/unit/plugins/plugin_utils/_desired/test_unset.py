@@ -121,7 +121,7 @@ def test_an_unmanaged_release_decides_the_version(changes: dict[str, t.Any], exp
     assert default_member_version(packaged, host, [host]) == expected
 
 
-def test_a_package_that_cannot_be_had_leaves_the_version_to_others() -> None:
+def test_an_unavailable_package_does_not_decide_the_version() -> None:
     """So that it is refused, not the version."""
     (host,) = cluster(BLANK)
     assert default_member_version(spec(1, install="package", release="/usr/bin"), host, [host]) == NEWEST

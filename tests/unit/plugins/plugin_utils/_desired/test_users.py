@@ -60,12 +60,12 @@ def test_invalid_release_sources_are_reported_without_their_passwords(value: t.A
     assert "etcd1: etcd_release_sources" in [error.subject for error in errors]
 
 
-def test_that_a_password_is_missing_is_no_secret() -> None:
+def test_an_empty_password_is_not_masked() -> None:
     assert without_secrets("users", {"app": {"password": ""}, "b": None}) == {"app": {"password": ""}, "b": None}
     assert without_secrets("auth_password", "") == ""
 
 
-def test_users_as_the_module_takes_them() -> None:
+def test_users_are_converted_to_module_options() -> None:
     users = list_users({7: {"password": "p", "read": "/a, /b"}, "old": {"state": "absent"}})
     assert users == [{"name": "7", "password": "p", "read": ["/a", "/b"]}, {"name": "old", "state": "absent"}]
 
@@ -77,7 +77,7 @@ def faults(**changes: t.Any) -> list[str]:
 ROOT = {"auth_user": "root", "auth_password": "***"}
 
 
-def test_sound_variables() -> None:
+def test_valid_variables_are_accepted() -> None:
     users = {"app": APP, "backup": {"certificate": True, "read": ["*"]}, "old": {"state": "absent"}}
     assert faults(auth=True, users=users, **ROOT) == []
     assert faults(users=users) == []
@@ -103,7 +103,7 @@ def test_sound_variables() -> None:
         ({"users": {"app": {**APP, "read": ["[/c, /a)"]}}}, "etcd_users: app: read", "smaller key first"),
     ],
 )
-def test_what_is_wrong_is_told_once_with_its_remedy(changes: dict[str, t.Any], variable: str, remedy: str) -> None:
+def test_each_error_is_reported_once_with_its_remedy(changes: dict[str, t.Any], variable: str, remedy: str) -> None:
     (found,) = faults(**changes)
     assert found.startswith(variable)
     assert remedy in found
@@ -116,7 +116,7 @@ def test_a_cluster_has_the_same_users_on_all_hosts() -> None:
     assert "same" in found
 
 
-def test_remedies() -> None:
+def test_remedies_for_invalid_user_variables() -> None:
     def errors(**variables: t.Any) -> t.Any:
         return check_cluster([member_spec(**{f"etcd_{name}": value for name, value in variables.items()})])
 
@@ -209,6 +209,8 @@ def test_remedies() -> None:
         ("u" * 65, {"certificate": True, "state": "absent"}, False),
     ],
 )
-def test_a_name_that_is_too_long_for_a_certificate(name: str, options: dict[str, t.Any], warned: bool) -> None:
+def test_a_name_that_is_too_long_for_a_certificate_is_a_warning(
+    name: str, options: dict[str, t.Any], warned: bool
+) -> None:
     notes = warnings([spec(users={name: options})], 1)
     assert any(mentions(note, name, "etcd_users", "64 bytes") for note in notes) == warned

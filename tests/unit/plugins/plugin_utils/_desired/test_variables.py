@@ -33,7 +33,7 @@ def test_variables_make_a_spec() -> None:
     "extra",
     [{"unknown": 1}, {"token": None}, {"settings": {}}, {"verify_ports": "", "client_port": "", "shutdown_wait": ""}],
 )
-def test_optional_variables(extra: dict[str, t.Any]) -> None:
+def test_unset_optional_variables_have_defaults(extra: dict[str, t.Any]) -> None:
     assert parse_member_spec("etcd1", "m1", {**VARIABLES, **extra}) == (spec(1), ())
 
 
@@ -49,7 +49,7 @@ def test_optional_variables(extra: dict[str, t.Any]) -> None:
         ("dns_timeout", "30.0", 30),
     ],
 )
-def test_words_for_booleans_and_whole_quotients(name: str, value: object, expected: object) -> None:
+def test_boolean_words_and_whole_floats_are_converted(name: str, value: object, expected: object) -> None:
     """What Ansible takes for a boolean, and Jinja makes of ``600 / 2``."""
     assert parse_member_spec("etcd1", "m1", {**VARIABLES, name: value}) == (spec(1, **{name: expected}), ())
 
@@ -126,7 +126,7 @@ def test_names_are_normalised_for_dns() -> None:
         ),
     ],
 )
-def test_addresses_behind_a_name(
+def test_a_host_name_gets_its_dns_and_listen_addresses(
     changes: dict[str, t.Any], own: tuple[str, ...], expected: tuple[str, ...], listen: str
 ) -> None:
     one = spec(**BY_DNS, **changes)
@@ -144,7 +144,7 @@ def test_addresses_behind_a_name(
         ({"address": "127.0.0.1"}, "http://127.0.0.1:2380", ["http://127.0.0.1:2379"]),
     ],
 )
-def test_listen_urls(changes: dict[str, t.Any], listen: str, clients: list[str]) -> None:
+def test_listen_urls_follow_from_the_addresses(changes: dict[str, t.Any], listen: str, clients: list[str]) -> None:
     own = role_settings(spec(**changes))
     assert own["listen-peer-urls"] == [listen]
     assert own["listen-client-urls"] == clients
@@ -219,7 +219,7 @@ def test_the_peer_url_has_the_scheme_of_its_listener(settings: dict[str, t.Any],
     assert peer_url(spec(1, settings=settings)) == url
 
 
-def test_variables_without_a_default() -> None:
+def test_remedies_for_variables_without_a_default() -> None:
     def errors(**changes: str) -> t.Any:
         return parse_member_spec("etcd1", "m1", {**VARIABLES, **changes})[1]
 

@@ -185,7 +185,7 @@ def test_each_release_is_installed_from_its_own_sources(variable: str, deploymen
         ("3.5.35", {"etcd_version": ""}, []),
     ],
 )
-def test_versions_on_the_way(version: str, given: dict[str, t.Any], steps: list[str]) -> None:
+def test_an_upgrade_passes_through_each_minor_version(version: str, given: dict[str, t.Any], steps: list[str]) -> None:
     cluster = known_to_the_plan(observations(3, version), **{"etcd_version": "3.7.3", **given})
     *on_the_way, _desired = [{spec.version for spec in specs} for specs in (cluster.specs, *cluster.later)]
     assert on_the_way == [{step} for step in steps]
@@ -210,7 +210,7 @@ def test_no_step_takes_a_member_back() -> None:
     assert version_at_step("3.6.16", "3.7.3", "") == "3.6.16"
 
 
-def test_a_version_that_nothing_says_is_asked_for() -> None:
+def test_an_unknown_version_must_be_set() -> None:
     shown = observations(1)
     files = dataclasses.replace(shown["etcd1"].files, release="/usr/bin")
     shown["etcd1"] = dataclasses.replace(shown["etcd1"], process=None, local=None, files=files, releases=())

@@ -29,7 +29,7 @@ def find_source(setting: str, cluster: str, observed: t.Any, directory: str, **k
     return find(setting, cluster, observed, directory, Identity(**known))
 
 
-def test_a_file_is_described_by_the_one_beside_it(tmp_path: Path) -> None:
+def test_a_snapshot_file_is_described_by_its_metadata_file(tmp_path: Path) -> None:
     path = tmp_path / "events.db"
     path.write_bytes(with_checksum(database()))
     observed: t.Any = Scene().observed
@@ -144,7 +144,7 @@ def test_a_moment_that_is_not_kept_is_refused_with_those_that_are() -> None:
         ]
 
 
-def test_the_latest_has_what_the_log_has() -> None:
+def test_latest_restores_to_the_end_of_the_wal_archive() -> None:
     """A host may have read more of its log than it has written."""
     source = find_source("latest", "etcd", observed_with(etcd1=((1000.0, 9000.0),), etcd2=((2000.0, 9990.0),)), "")
     assert (source.kind, source.host, source.time, source.moment) == ("moment", "etcd2", 10_000.0, 0.0)
@@ -162,7 +162,7 @@ def test_the_latest_has_what_the_log_has() -> None:
         (9950.0, 0.0, "1m", "moment"),
     ],
 )
-def test_the_latest_has_what_was_written_after_a_snapshot(until: float, taken: float, every: str, kind: str) -> None:
+def test_latest_includes_writes_after_the_last_snapshot(until: float, taken: float, every: str, kind: str) -> None:
     """Though the log since then is not archived yet, unless nothing archives it any more."""
     hosts = observed_with(etcd1=((1000.0, until),))
     hosts["etcd1"] = dataclasses.replace(hosts["etcd1"], backup=dataclasses.replace(hosts["etcd1"].backup, time=taken))
@@ -205,7 +205,7 @@ def test_revisions_decide_between_a_snapshot_and_an_archive(taken: float, revisi
     assert find_source("latest", "etcd", hosts, "").kind == kind
 
 
-def test_a_moment_in_the_repository() -> None:
+def test_a_point_in_time_can_be_restored_from_the_repository() -> None:
     hosts = observed_with(etcd1=((1000.0, 2000.0),))
     source = find_source("restic@1970-01-01 01:10 UTC", "etcd", hosts, "")
     assert (source.kind, source.moment) == ("restic", 4200.0)
@@ -215,7 +215,7 @@ def test_a_moment_in_the_repository() -> None:
             find_source(f"restic@{text}", "etcd", hosts, "")
 
 
-def test_a_time_that_does_not_exist() -> None:
+def test_an_invalid_date_is_refused() -> None:
     with pytest.raises(InvalidInput, match="etcd_restore: 1970-02-30 01:00 is not a time"):
         find_source("1970-02-30 01:00", "etcd", observed_with(etcd1=((1000.0, 2000.0),)), "")
 
@@ -276,7 +276,7 @@ def test_a_new_cluster_in_the_place_of_a_lost_one_is_not_restored_by_itself(tmp_
     assert find_source("latest@e3e3e3", "etcd", hosts, str(tmp_path), **known).time == 9900.0
 
 
-def test_a_cluster_that_was_made_anew_on_purpose_is_restored_as_ever(tmp_path: Path) -> None:
+def test_a_recreated_cluster_is_restored_from_its_own_backups(tmp_path: Path) -> None:
     """The other one is only named."""
     hosts = observed_with(etcd1=())
     hosts = {"etcd1": dataclasses.replace(hosts["etcd1"], clock=90_000.0)}
@@ -330,7 +330,7 @@ def test_the_last_restore_is_known_by_its_ids_and_not_by_its_time() -> None:
     assert find_source("latest", "etcd", hosts, "", ids=("bbbbbb",), members=("etcd1",)).host == "etcd2"
 
 
-def test_what_a_killed_restore_has_only_prepared_is_not_what_survived() -> None:
+def test_surviving_data_is_preferred_to_data_that_a_killed_restore_prepared() -> None:
     """Not even if it is newer: it may be from an old backup."""
     prepared = {"path": "/var/lib/etcd.aside-restored", "cluster_id": "bbbbbb", "last_index": 3, "restored": 1000}
     left = {"cluster_id": "aaaaaa", "last_index": 70}

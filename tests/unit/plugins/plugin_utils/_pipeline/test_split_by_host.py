@@ -101,7 +101,7 @@ def test_only_members_that_serve_take_backups(stands_by: bool) -> None:
     assert bool(planned.schedule) != stands_by
 
 
-def test_a_change_of_sides_that_was_interrupted_is_finished() -> None:
+def test_an_interrupted_switchover_is_finished() -> None:
     """The votes have changed, but the former voters do not stand by yet."""
     world = World(1, random.Random(1))
     member = spec(1, datacenter="ams")

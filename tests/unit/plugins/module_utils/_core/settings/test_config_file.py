@@ -107,7 +107,7 @@ def test_values_may_take_several_lines_or_be_in_braces(text: str) -> None:
     assert parse(text) == parse_flags([f"--{name}={value}" for name, value in expected.items()])
 
 
-def test_aliases_are_what_their_anchors_have() -> None:
+def test_yaml_aliases_are_resolved() -> None:
     text = """
 name: &own n1
 initial-cluster-token: *own
@@ -123,7 +123,7 @@ log-level: info
     assert parse(text)["ETCD_PEER_KEY_FILE"] == "/a.key"
 
 
-def test_names_that_a_file_has_for_flags() -> None:
+def test_keys_of_the_file_map_to_the_names_of_flags() -> None:
     """Etcd ignores flags for TLS outside of their sections, and knows others by another name."""
     text = """
     # all of it is indented
@@ -174,7 +174,7 @@ def test_parse_invalid_file(text: str) -> None:
 @pytest.mark.parametrize(
     "section", ["{<<: *tls, key-file: /b.key}", "\n  <<: *tls\n  key-file: /b.key", "{<<: [{key-file: /b.key}, *tls]}"]
 )
-def test_merge_keys(section: str) -> None:
+def test_yaml_merge_keys_are_resolved(section: str) -> None:
     text = (
         f"client-transport-security: &tls\n  cert-file: /a.crt\n  key-file: /a.key\npeer-transport-security: {section}"
     )
@@ -199,7 +199,7 @@ def test_merge_keys(section: str) -> None:
         ("!!python/name:os.system n1", "n1"),
     ],
 )
-def test_scalars(written: str, expected: str) -> None:
+def test_yaml_scalars_become_strings(written: str, expected: str) -> None:
     assert parse(f"name: {written}\n") == {"ETCD_NAME": expected}
 
 

@@ -54,7 +54,7 @@ def test_a_server_listens_where_its_ports_were_published(
     assert settings["ETCD_NAME"] == ANY
 
 
-def test_what_was_not_published_is_on_loopback() -> None:
+def test_unpublished_ports_count_as_loopback() -> None:
     """Also for peers and metrics, which had the container's network for themselves."""
     settings = {
         "ETCD_LISTEN_CLIENT_URLS": ANY,
@@ -70,7 +70,7 @@ def test_what_was_not_published_is_on_loopback() -> None:
     assert translate_to_host({}, {})["ETCD_LISTEN_CLIENT_URLS"] == "http://127.0.0.1:2379"
 
 
-def test_whether_anybody_outside_reaches_a_container() -> None:
+def test_clients_reach_a_container_only_through_published_ports() -> None:
     ports = published_ports(container(p2379=["127.0.0.1:2379"]))
     assert is_reachable_by_clients({"ETCD_LISTEN_CLIENT_URLS": ANY}, ports)
     assert not is_reachable_by_clients({"ETCD_LISTEN_CLIENT_URLS": ANY}, {})
@@ -89,13 +89,13 @@ def test_whether_anybody_outside_reaches_a_container() -> None:
         ("/var/lib/etcd", ""),
     ],
 )
-def test_the_volume_of_an_engine(path: str, volume: str) -> None:
+def test_the_volume_that_contains_a_path_is_found(path: str, volume: str) -> None:
     assert containing_volume(path) == volume
 
 
 @pytest.mark.parametrize(
     ("name", "removed", "ends"), [("kv", True, False), ("a" * 64, True, True), ("a" * 64, False, False)]
 )
-def test_a_volume_that_ends_with_its_container(name: str, removed: bool, ends: bool) -> None:
+def test_a_volume_that_is_deleted_with_its_container_is_detected(name: str, removed: bool, ends: bool) -> None:
     path = f"/var/lib/docker/volumes/{name}/_data"
     assert is_deleted_with_container(path, {"HostConfig": {"AutoRemove": removed}}) is ends

@@ -63,13 +63,13 @@ def test_options_become_variables(instance: Instance, option: tuple[str, ...]) -
     assert ("--env=ETCDCTL_USER" in given[0]) == ("etcdctl" in given[0])
 
 
-def test_it_is_repaired_after_a_binary_was_copied_over_its_link(instance: Instance) -> None:
+def test_the_wrapper_is_repaired_after_a_binary_was_copied_over_its_link(instance: Instance) -> None:
     instance.link.write_bytes(b"\x7fELF\xe0\xff")
     assert instance.files.write_etcdctl(SETTINGS)
     assert instance.run("version")[0].endswith("version")
 
 
-def test_it_is_removed_with_the_instance(instance: Instance) -> None:
+def test_the_wrapper_is_removed_with_the_instance(instance: Instance) -> None:
     assert instance.files.clear()
     assert not os.path.lexists(instance.link)
 

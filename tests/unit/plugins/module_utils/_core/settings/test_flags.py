@@ -24,11 +24,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags i
         (["stray", "--", "-"], {}),
     ],
 )
-def test_flags(words: list[str], expected: dict[str, str]) -> None:
+def test_flags_are_parsed_into_variables(words: list[str], expected: dict[str, str]) -> None:
     assert parse_flags(words) == expected
 
 
-def test_paths_relative_to_where_the_server_was_started() -> None:
+def test_relative_paths_are_resolved_against_the_working_directory() -> None:
     relative = parse_flags(
         ["--cert-file=./tls/kv.crt", "--peer-key-file=/tls/kv.key", "--wal-dir=log", "--log-outputs=stderr, kv.log"]
     )

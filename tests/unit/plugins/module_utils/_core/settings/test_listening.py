@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 BRIDGE = "exec docker run \\\n  --publish=192.0.2.1:2379:2379 \\\n  --publish=[::1]:2380:2380 \\\n"
 
 
-def test_listen_addresses() -> None:
+def test_listen_addresses_come_from_the_listen_urls() -> None:
     environment = {
         "ETCD_LISTEN_CLIENT_URLS": "http://192.0.2.1:2379, http://[::1]:2379",
         "ETCD_LISTEN_METRICS_URLS": "http://localhost:9100",
@@ -41,7 +41,7 @@ def test_listen_addresses() -> None:
         ("localhost", ()),
     ],
 )
-def test_unassigned_addresses(host: str, expected: tuple[str, ...]) -> None:
+def test_addresses_that_the_host_lacks_are_found(host: str, expected: tuple[str, ...]) -> None:
     assert unassigned_addresses([(host, 2379), (host, 2380)], ["192.0.2.1", "2001:db8::1"]) == expected
     assert unassigned_addresses([(host, 2379)], []) == (), "nothing is known of the host"
 
@@ -58,7 +58,7 @@ def test_unassigned_addresses(host: str, expected: tuple[str, ...]) -> None:
         (Listener("192.0.2.1", 2379, 8, "etcd", "etcd-proxy.service"), []),
     ],
 )
-def test_port_conflicts(other: Listener, expected: list[str]) -> None:
+def test_ports_that_another_program_uses_are_conflicts(other: Listener, expected: list[str]) -> None:
     conflicts = port_conflicts([("192.0.2.1", 2379)], [other], service="etcd")
     assert [mentions(conflict, *expected) for conflict in conflicts] == ([True] if expected else [])
 

@@ -63,7 +63,7 @@ Alias=etcd2.service
 """
 
 
-def test_what_a_unit_does_besides_running_etcd() -> None:
+def test_custom_directives_of_a_unit_are_listed() -> None:
     assert custom_unit_directives(BUSY) == {
         "After": ["vault-agent.service"],
         "Before": ["flannel.service"],
@@ -78,7 +78,7 @@ def test_what_a_unit_does_besides_running_etcd() -> None:
     }
 
 
-def test_what_only_starts_etcd_is_nothing_special() -> None:
+def test_directives_that_only_start_etcd_are_not_custom() -> None:
     command = "/sbin/runuser -u kv -- \\\n  /opt/kv/etcd-v3.5.9 \\\n   # where\n --data-dir=/srv/kv\n--name=kv \\\\\n"
     assert custom_unit_directives(f"ExecStart={command}") == {}
     assert (
@@ -90,7 +90,7 @@ def test_what_only_starts_etcd_is_nothing_special() -> None:
     assert custom_unit_directives("DynamicUser=yes\nExecStart=/opt/kv/etcd3") == {"DynamicUser": ["yes"]}
 
 
-def test_what_every_unit_has_is_nothing_special() -> None:
+def test_directives_of_a_packaged_unit_are_not_lost() -> None:
     assert lost_directives(custom_unit_directives(PACKAGED), parse_directives("LimitNOFILE=65536")) == {}
 
 
@@ -103,7 +103,7 @@ def test_what_every_unit_has_is_nothing_special() -> None:
         ("LimitNOFILE=1024:500000\nExecStopPost=/bin/b\nExecStopPost=/bin/a", {}),
     ],
 )
-def test_what_another_unit_lacks(after: str, lost: dict[str, tuple[str, ...]]) -> None:
+def test_directives_that_the_new_unit_lacks_are_lost(after: str, lost: dict[str, tuple[str, ...]]) -> None:
     """Lines that a drop-in sets are there afterwards, too."""
     assert (
         lost_directives({"LimitNOFILE": ["400000"], "ExecStopPost": ["/bin/a", "/bin/b"]}, parse_directives(after))
@@ -117,7 +117,7 @@ def test_the_limits_of_a_container_are_those_of_a_unit() -> None:
     assert container_directives({}) == {}
 
 
-def test_what_only_a_process_shows() -> None:
+def test_the_environment_and_output_of_a_process_become_directives() -> None:
     """A shell may have set variables and written the log."""
     environment = {"GOGC": "50", "GOMAXPROCS": "4", "PATH": "/bin", "ETCD_NAME": "kv", "HOME": "/"}
     assert process_directives(environment, ("/dev/null", "/var/log/kv.log"), 4) == {

@@ -40,7 +40,9 @@ def test_digest_ignores_comments() -> None:
         pytest.param(None, 0.0, 101, False, False, id="removed"),
     ],
 )
-def test_edited_unit(written: str | None, defined: float, started: float, interrupted: bool, differs: bool) -> None:
+def test_an_edited_unit_counts_as_a_change(
+    written: str | None, defined: float, started: float, interrupted: bool, differs: bool
+) -> None:
     service = ObservedService("etcd", exists=True, defined=defined)
     process = ObservedProcess(7, "/opt/etcd/3.6.16/etcd", {}, started=started)
     found = unit_drift(DESIRED, written, service, process, interrupted=interrupted)
@@ -72,7 +74,7 @@ def test_proxy_variables_need_a_restart() -> None:
         ("[Service]\nEnvironmentFile=/etc/default/go\nEnvironmentFile=-/etc/default/none\n", ()),
     ],
 )
-def test_start_overrides(text: str, expected: tuple[str, ...]) -> None:
+def test_drop_ins_that_override_the_start_are_found(text: str, expected: tuple[str, ...]) -> None:
     files = {"-/etc/default/etcd": "A=1\nETCD_B=2\n", "/etc/default/go": "GOGC=50\n"}
     assert start_overrides(text, files.get) == expected
 
@@ -98,7 +100,7 @@ def test_drop_ins_without_effect_do_not_conflict() -> None:
         ("", "--volume=/srv/tls:/etc/pki", ""),
     ],
 )
-def test_path_on_host(path: str, volumes: str, found: str) -> None:
+def test_a_path_in_a_container_maps_to_its_volume(path: str, volumes: str, found: str) -> None:
     assert path_on_host(f"ExecStart=podman run {volumes} x", path) == found
 
 

@@ -65,7 +65,7 @@ def test_the_script_is_a_shell_script(tmp_path: Path) -> None:
     assert Path(command.path).read_text().startswith("#!/bin/sh\n")
 
 
-def test_it_is_written_again_with_another_tool(tmp_path: Path) -> None:
+def test_the_launcher_is_rewritten_for_another_tool(tmp_path: Path) -> None:
     command = make_command(tmp_path)
     assert command.is_outdated()
     command.write()
@@ -75,7 +75,7 @@ def test_it_is_written_again_with_another_tool(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["etcd", "etcd/away", "etcd/away.json", "releases", "releases/quorum-etcd.pyz"])
-def test_what_others_can_write_is_corrected(tmp_path: Path, name: str) -> None:
+def test_modes_that_let_others_write_are_corrected(tmp_path: Path, name: str) -> None:
     command = make_command(tmp_path)
     command.write()
     (tmp_path / name).chmod(0o777)
@@ -85,7 +85,7 @@ def test_what_others_can_write_is_corrected(tmp_path: Path, name: str) -> None:
     assert not (tmp_path / name).stat().st_mode & 0o022
 
 
-def test_it_is_written_again_with_other_options_or_for_another_python(
+def test_the_launcher_is_rewritten_for_other_options_or_another_python(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """In a container, the member's settings have another syntax. Debian's next release removes python3.11."""
@@ -99,7 +99,9 @@ def test_it_is_written_again_with_other_options_or_for_another_python(
     assert moved.is_outdated()
 
 
-def test_it_has_the_name_of_python_that_an_upgrade_keeps(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_launcher_uses_a_python_path_that_survives_upgrades(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Ansible finds /usr/bin/python3.11 first, which the distribution's next release removes."""
     default, version = str(tmp_path / "python3"), str(tmp_path / "python3.11")
     os.symlink(sys.executable, version)
@@ -126,7 +128,7 @@ def test_a_program_of_that_name_is_left_alone(tmp_path: Path) -> None:
     assert link.read_text() == "of somebody else"
 
 
-def test_it_comes_and_goes_with_its_instance(tmp_path: Path) -> None:
+def test_the_launcher_is_installed_and_removed_with_its_instance(tmp_path: Path) -> None:
     """Other instances keep their command and the tool."""
     commands = {service: make_command(tmp_path, service) for service in ("etcd", "second")}
     instances = {service: Files(str(tmp_path / service), away=command) for service, command in commands.items()}

@@ -73,7 +73,7 @@ def sends(*parts: bytes, pause: float = 0.0, hangs: bool = False) -> t.Callable[
 OK = b"HTTP/1.1 200 OK\r\nConnection: close\r\n"
 
 
-def test_reads_and_saves(tmp_path: Path) -> None:
+def test_a_download_can_be_read_or_saved(tmp_path: Path) -> None:
     body = bytes(range(256)) * 1000
     with server(sends(OK, b"Content-Length: %d\r\n\r\n" % len(body), body)) as url:
         assert UrlFetcher(5).read(url, limit=len(body)) == body
@@ -152,7 +152,7 @@ def test_slow_name_resolution_times_out(monkeypatch: pytest.MonkeyPatch) -> None
         (sends(), "cannot be fetched (", False),
     ],
 )
-def test_reasons(
+def test_a_failed_download_reports_its_reason(
     answer: t.Callable[[socket.socket, threading.Event], None], reported: str, missing: bool | None
 ) -> None:
     with server(answer) as url, pytest.raises(ReleaseError) as caught:
@@ -161,14 +161,14 @@ def test_reasons(
     assert caught.value.details.get("missing") == missing
 
 
-def test_connection_refused() -> None:
+def test_a_refused_connection_is_reported() -> None:
     with server(sends()) as url:
         pass
     with pytest.raises(ReleaseError, match=r"cannot be fetched \(Connection refused\)"):
         UrlFetcher(5).read(url, limit=10)
 
 
-def test_files(tmp_path: Path) -> None:
+def test_file_urls_are_read_with_the_same_limits(tmp_path: Path) -> None:
     (tmp_path / "a b%").write_bytes(b"abc")
     url = f"file://{tmp_path}/a%20b%25"
     assert UrlFetcher(5).read(url, limit=3) == b"abc"
@@ -186,7 +186,7 @@ def test_files(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("timeout", [0, -1, float("nan")])
-def test_invalid_timeout(timeout: float) -> None:
+def test_an_invalid_timeout_is_refused(timeout: float) -> None:
     with pytest.raises(InvalidInput, match="must be greater than 0"):
         UrlFetcher(timeout)
 

@@ -198,7 +198,9 @@ def test_proxies_are_tried_in_order(
 @pytest.mark.parametrize(
     "setting", ["off", "direct", "off,https://a.example.com", "off, https://me:geheim@a.example.com"]
 )
-def test_no_proxy(tmp_path: Path, installed: t.Callable[[str], str], setting: str) -> None:
+def test_a_source_without_a_module_proxy_is_an_error(
+    tmp_path: Path, installed: t.Callable[[str], str], setting: str
+) -> None:
     network = Network(mod())
     machine = Machine({installed("go"): "1.26.1"})
     with pytest.raises(ReleaseError, match="contains no module proxy") as caught:
@@ -214,7 +216,7 @@ def test_no_proxy(tmp_path: Path, installed: t.Callable[[str], str], setting: st
         (b"<html>login</html>", "go.mod"),
     ],
 )
-def test_proxy_without_this_version(
+def test_a_proxy_that_lacks_the_version_is_reported(
     tmp_path: Path, installed: t.Callable[[str], str], answer: bytes | Exception, reported: str
 ) -> None:
     machine = Machine({installed("go"): "1.26.1"})
@@ -264,7 +266,7 @@ def toolchain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> bytes:
     return data
 
 
-def test_hash_of_a_module(tmp_path: Path) -> None:
+def test_the_hash_of_a_module_matches_go_sum(tmp_path: Path) -> None:
     """``go mod download -json`` says the same of this module."""
     zipped(tmp_path / "m.zip", {"go.mod": b"module example.com/m\n", "a.go": b"package m\n"}, "example.com/m@v1.0.0/")
     got = release_go.unpack_module(str(tmp_path / "m.zip"), str(tmp_path / "m"), "example.com/m@v1.0.0/")
@@ -313,7 +315,7 @@ def test_toolchain_with_wrong_hash_is_rejected(
 
 
 @pytest.mark.parametrize("name", ["../evil", "/evil", "a/../../evil", "a//b", "dir/"])
-def test_invalid_paths_in_a_zip(tmp_path: Path, name: str) -> None:
+def test_invalid_paths_in_a_zip_are_rejected(tmp_path: Path, name: str) -> None:
     zipped(tmp_path / "m.zip", {"a": b"", name: b""}, "m@v1/")
     with pytest.raises(ReleaseError, match="contains an invalid path"):
         release_go.unpack_module(str(tmp_path / "m.zip"), str(tmp_path / "m"), "m@v1/")
@@ -328,7 +330,7 @@ def test_download_is_not_a_zip(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("there", "reported"), [("", "installed"), ("1.19.8", r"1\.19\.8")])
-def test_no_toolchain_for_this_machine(
+def test_an_architecture_without_a_toolchain_is_reported(
     tmp_path: Path, installed: t.Callable[[str], str], there: str, reported: str
 ) -> None:
     machine = Machine({installed("go"): there} if there else {})
@@ -336,7 +338,7 @@ def test_no_toolchain_for_this_machine(
         build(tmp_path / "work", Network(mod()), machine, uname="s390x")
 
 
-def test_old_go_that_upgrades_itself(tmp_path: Path, installed: t.Callable[[str], str]) -> None:
+def test_an_old_go_may_download_its_own_toolchain(tmp_path: Path, installed: t.Callable[[str], str]) -> None:
     """Where the pinned toolchain is not to be had, or too old itself, a Go from 1.21 on is trusted to find one."""
     go = installed("go")
     for number, (files, uname) in enumerate([(mod(), "x86_64"), (mod(), "s390x"), (mod(go="1.99.0"), "x86_64")]):
@@ -345,7 +347,7 @@ def test_old_go_that_upgrades_itself(tmp_path: Path, installed: t.Callable[[str]
         assert machine.builds[0][0][0] == go
 
 
-def test_no_toolchain_available(tmp_path: Path) -> None:
+def test_a_failed_download_of_the_toolchain_is_reported(tmp_path: Path) -> None:
     with pytest.raises(
         ReleaseError, match=r"Go 1\.26\.10 cannot be downloaded: https://proxy.example.com answered HTTP 404"
     ):

@@ -302,7 +302,7 @@ def test_engine_is_not_installed() -> None:
     )
 
 
-def test_registries_without_tls() -> None:
+def test_registries_without_tls_work_with_podman_and_need_a_docker_setting() -> None:
     registries = {"10.0.0.1:5000": {"insecure": "true"}}
     engine = Fake("podman", {"10.0.0.1:5000/etcd:v3.6.16": RIGHT})
     reconcile(engine, "10.0.0.1:5000/etcd", registries=registries)
@@ -313,7 +313,7 @@ def test_registries_without_tls() -> None:
         reconcile(engine, "10.0.0.1:5000/etcd", registries=registries)
 
 
-def test_trust_a_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_ca_of_a_registry_is_installed_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_image, "_CERTIFICATE_DIRECTORIES", {"docker": str(tmp_path)})
     engine = Fake("docker", {"r.example:5000/etcd:v3.6.16": RIGHT})
     reconcile(engine, "r.example:5000/etcd", registries={"r.example:5000": {"ca": PEM}})
@@ -352,7 +352,7 @@ def test_trust_a_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
         ({"timeout": 0}, "timeout: "),
     ],
 )
-def test_invalid_image_options(options: dict[str, t.Any], said: str) -> None:
+def test_invalid_image_options_are_refused(options: dict[str, t.Any], said: str) -> None:
     with pytest.raises(InvalidInput, match=re.escape(said)):
         desired_image(**{"name": NAME, "sources": [], **options})
     valid: dict[str, t.Any] = {

@@ -65,7 +65,7 @@ def registry(request: pytest.FixtureRequest) -> t.Iterator[tuple[str, str]]:
 
 
 @pytest.mark.long
-def test_lacks(registry: tuple[str, str]) -> None:
+def test_an_image_is_only_missing_if_the_registry_says_so(registry: tuple[str, str]) -> None:
     kind, host = registry
     for image, there in (
         (f"{host}/etcd:v3.6.16", True),

@@ -124,7 +124,7 @@ def place(tmp_path: Path) -> Place:
     return Place(tmp_path)
 
 
-def test_from_a_mirror(place: Place) -> None:
+def test_a_release_is_installed_from_a_mirror(place: Place) -> None:
     data = archive()
     before = os.umask(0o077)
     try:
@@ -312,7 +312,9 @@ FAULTY_SOURCES: dict[str, tuple[dict[str, bytes | Exception], str]] = {
 
 
 @pytest.mark.parametrize(("files", "reason"), FAULTY_SOURCES.values(), ids=FAULTY_SOURCES.keys())
-def test_next_source_after_a_failure(place: Place, files: dict[str, bytes | Exception], reason: str) -> None:
+def test_the_next_source_is_tried_after_a_failure(
+    place: Place, files: dict[str, bytes | Exception], reason: str
+) -> None:
     alone = FakeFetcher(files)
     with pytest.raises(ReleaseError) as caught:
         place.ensure(alone, sources=[OTHER], cache=str(place.cache))
@@ -332,7 +334,7 @@ def test_next_source_after_a_failure(place: Place, files: dict[str, bytes | Exce
     assert place.content() == WHOLE
 
 
-def test_each_kind_of_source_that_is_advised(place: Place) -> None:
+def test_each_kind_of_source_in_the_remedy_works(place: Place) -> None:
     url = f"{OTHER}/v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz"
     data = archive()
     fetcher = FakeFetcher({**mirror(data), url: data})
@@ -362,7 +364,7 @@ def test_each_kind_of_source_that_is_advised(place: Place) -> None:
     )
 
 
-def test_precedence_of_checksums(place: Place) -> None:
+def test_given_checksums_take_precedence_over_the_mirror(place: Place) -> None:
     data = archive()
     right, wrong = {"3.6.16": {"amd64": sha256(data)}}, {"3.6.16": {"amd64": "0" * 64}}
     unlisted = FakeFetcher(mirror(data, sums=""))
@@ -375,7 +377,7 @@ def test_precedence_of_checksums(place: Place) -> None:
 
 
 @pytest.mark.parametrize("line", ["{}  ./{}", "{} *{}", "{}  {}\r", "{}\t{}"])
-def test_formats_of_checksums(place: Place, line: str) -> None:
+def test_checksum_files_are_read_in_all_formats(place: Place, line: str) -> None:
     data = archive()
     sums = line.format(sha256(data).upper(), "etcd-v3.6.16-linux-amd64.tar.gz")
     assert place.ensure(FakeFetcher(mirror(data, sums=sums))).changed
@@ -494,7 +496,7 @@ def test_build_without_a_cache(place: Place) -> None:
 
 
 @pytest.mark.parametrize(("says", "reason"), [("", "go: .*Go"), ("3.6.15", "go: .*3.6.16.*3.6.15")])
-def test_failed_build(place: Place, says: str, reason: str) -> None:
+def test_a_failed_build_installs_nothing(place: Place, says: str, reason: str) -> None:
     with pytest.raises(ReleaseError, match=reason):
         place.ensure(FakeFetcher({}), sources=["go"], builder=FakeBuilder(says))
     assert not place.dest.exists()
@@ -612,7 +614,7 @@ def test_full_disk_is_reported_with_free_and_needed_space(place: Place, monkeypa
     )
 
 
-def test_a_directory_that_cannot_be_written(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_remedy_for_a_directory_that_cannot_be_written(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
     denied, dest = [str(place.dest.parent)], place.dest
 
     def make_public(path: str) -> None:
@@ -729,11 +731,11 @@ def test_options_are_normalized() -> None:
 @pytest.mark.parametrize(
     ("machine", "arch"), [("x86_64", "amd64"), ("aarch64", "arm64"), ("ppc64le", "ppc64le"), ("s390x", "s390x")]
 )
-def test_architectures(machine: str, arch: str) -> None:
+def test_machine_types_map_to_upstream_architectures(machine: str, arch: str) -> None:
     assert upstream_arch(machine) == arch
 
 
-def test_passwords_of_sources(place: Place) -> None:
+def test_passwords_of_sources_are_masked(place: Place) -> None:
     secret = "https://user:ge%2Fheim@mirror.example.com/etcd"
     for unreadable in (
         "https://user:geheim@mirror:99999/etcd",
@@ -751,7 +753,7 @@ def test_passwords_of_sources(place: Place) -> None:
     assert "heim" not in repr((caught.value.message, caught.value.details))
 
 
-def test_the_archive_itself_as_a_source(place: Place) -> None:
+def test_a_source_may_be_the_url_of_the_archive(place: Place) -> None:
     data = archive()
     source = f"{MIRROR}/v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz"
     fetcher = FakeFetcher(mirror(data))

@@ -55,7 +55,7 @@ def dns(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Dns:
     return Dns(tmp_path, monkeypatch)
 
 
-def test_it_is_restarted_for_what_it_reads(dns: Dns) -> None:
+def test_dnsmasq_is_restarted_when_its_configuration_changes(dns: Dns) -> None:
     planned = dns.serve("port=53\n", dry=True)
     assert (planned[0], planned[1].actions, dns.host.did, dns.config.exists()) == ("", ALL, [], False)
     assert dns.serve("port=53\n")[1].actions == ALL
@@ -113,7 +113,7 @@ def test_nothing_is_written_for_an_unmanaged_service(dns: Dns) -> None:
     assert (dns.config.exists(), dns.host.did) == (False, [])
 
 
-def test_a_configuration_with_which_it_does_not_start_is_rolled_back(dns: Dns) -> None:
+def test_a_configuration_that_prevents_the_start_is_rolled_back(dns: Dns) -> None:
     dns.serve("port=53\n")
     accepts = dns.host.accepts
 
@@ -147,7 +147,7 @@ def test_after_a_killed_run_the_configuration_that_served_last_is_restored(dns: 
     assert dns.serve("port=53\n")[1].actions == []
 
 
-def test_it_is_removed_with_its_file(dns: Dns) -> None:
+def test_the_service_is_removed_with_its_configuration(dns: Dns) -> None:
     dns.serve("port=53\n")
     assert dns.dedicated(dry=True).remove()[1].actions == ["remove"]
     assert dns.config.exists()

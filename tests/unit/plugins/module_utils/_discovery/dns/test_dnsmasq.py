@@ -214,7 +214,9 @@ def test_without_its_directory_nothing_is_removed(host: Host) -> None:
         ((), "", ""),
     ],
 )
-def test_the_directory_that_it_reads(host: Host, arguments: t.Sequence[str], config: str, name: str) -> None:
+def test_records_are_written_to_the_directory_that_dnsmasq_reads(
+    host: Host, arguments: t.Sequence[str], config: str, name: str
+) -> None:
     host.arguments = arguments
     host.write("/etc/dnsmasq.conf", config)
     host.path("/etc/masq").mkdir()
@@ -246,7 +248,7 @@ def test_the_directory_that_it_reads(host: Host, arguments: t.Sequence[str], con
     ],
 )
 @pytest.mark.parametrize("before", ["", RECORDS])
-def test_what_dnsmasq_does_not_start_with_is_taken_back(
+def test_records_that_prevent_the_start_are_rolled_back(
     host: Host, monkeypatch: pytest.MonkeyPatch, text: str, restarts: int, problem: str, before: str
 ) -> None:
     monkeypatch.setattr(dnsmasq, "_START_TIMEOUT_SECONDS", 0.3)
@@ -261,7 +263,7 @@ def test_what_dnsmasq_does_not_start_with_is_taken_back(
     assert not host.dnsmasq().add(before).changed or not before
 
 
-def test_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
+def test_remedies_for_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
     host.serve()
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
@@ -283,7 +285,7 @@ def test_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
     )
 
 
-def test_no_dnsmasq_can_read_what_it_would_reject(host: Host) -> None:
+def test_dnsmasq_never_sees_an_invalid_file(host: Host) -> None:
     """The machine may restart at any moment."""
     host.serve()
     run = host.run
@@ -375,14 +377,14 @@ def test_an_enabled_service_that_does_not_run_is_started(host: Host) -> None:
     )
 
 
-def test_where_none_serves_there_is_nothing_to_add_to(host: Host) -> None:
+def test_nothing_is_written_without_a_running_dnsmasq(host: Host) -> None:
     assert host.dnsmasq().add(RECORDS) == Result()
     host.units["dnsmasq"] = Unit(enabled=False)  # installed and disabled
     assert host.dnsmasq().add(RECORDS) == Result()
     assert host.files == THEIRS
 
 
-def test_the_role_s_own_service_is_left_to_it(host: Host) -> None:
+def test_the_dedicated_service_gets_no_shared_records(host: Host) -> None:
     host.write("/etc/systemd/system/dnsmasq.service", "[Service]\nEnvironment=QUORUM_CONFIG_DIGEST=1\n")
     host.arguments = ("--conf-file=/etc/dnsmasq-etcd.conf",)
     host.serve()
@@ -452,7 +454,7 @@ def test_servers_of_other_programs_are_left_alone(
     assert host.restarts == 0
 
 
-def test_a_port_that_another_program_uses(host: Host, tmp_path: Path) -> None:
+def test_remedies_for_a_port_that_another_program_uses(host: Host, tmp_path: Path) -> None:
     pids = [host.process("/usr/sbin/named", "/system.slice/named.service", address="017AA8C0:0035")]
 
     def stop() -> Result:
@@ -489,7 +491,7 @@ def test_a_port_that_another_program_uses(host: Host, tmp_path: Path) -> None:
         ("::1", [], True),
     ],
 )
-def test_addresses_that_a_new_one_needs(address: str, listen: t.Sequence[str], is_taken: bool) -> None:
+def test_conflicting_listen_addresses_are_found(address: str, listen: t.Sequence[str], is_taken: bool) -> None:
     assert conflicting_address([address], listen) == (address if is_taken else "")
 
 

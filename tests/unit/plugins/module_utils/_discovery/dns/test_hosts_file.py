@@ -72,9 +72,7 @@ def test_other_lines_stay_as_they_are_in_any_encoding(
 
 
 @pytest.mark.parametrize("number", [errno.EBUSY, errno.EPERM])
-def test_a_file_that_a_container_engine_has_mounted(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, number: int
-) -> None:
+def test_a_mounted_file_is_written_in_place(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, number: int) -> None:
     path = tmp_path / "hosts"
     path.write_text(OWN)
 

@@ -67,7 +67,7 @@ class FakeResolver(Resolver):
         return self._zone.get((name, kind), Answer())
 
 
-def test_looks_at_servers_clients_and_their_addresses() -> None:
+def test_server_and_client_records_are_resolved_with_their_addresses() -> None:
     observed = observe("example.com.", resolvers=[FakeResolver()], timeout=5, system=None)
     assert observed.domain == "example.com"
     assert observed.records == (
@@ -93,7 +93,7 @@ def test_service_name_is_part_of_all_questions() -> None:
     ]
 
 
-def test_the_machine_is_asked_for_the_targets() -> None:
+def test_the_system_resolver_is_asked_for_the_targets() -> None:
     asked: list[str] = []
 
     def system(names: t.Sequence[str], timeout: float) -> t.Mapping[str, SystemAnswer]:
@@ -106,7 +106,7 @@ def test_the_machine_is_asked_for_the_targets() -> None:
     assert observed.hosts[1].system_problem == "no"
 
 
-def test_who_is_silent_is_asked_once() -> None:
+def test_a_silent_resolver_is_asked_once() -> None:
     silent = FakeResolver("192.0.2.1", silent_after=0)
     observed = observe("example.com", resolvers=[silent, FakeResolver()], timeout=5, system=None)
     assert len(silent.asked) == 1
@@ -118,7 +118,7 @@ def test_who_is_silent_is_asked_once() -> None:
     assert observed.differences == ()
 
 
-def test_who_answers_all_counts_before_who_answers_some() -> None:
+def test_a_resolver_that_answers_all_queries_is_preferred() -> None:
     some = FakeResolver("192.0.2.1", silent_after=2)
     observed = observe("example.com", resolvers=[some, FakeResolver()], timeout=5, system=None)
     assert [(one.answered, one.problem) for one in observed.resolvers] == [(True, "no answer"), (True, "")]
@@ -127,7 +127,7 @@ def test_who_answers_all_counts_before_who_answers_some() -> None:
     assert len(alone.records) == 2
 
 
-def test_what_is_refused_does_not_hide_the_rest() -> None:
+def test_a_refused_query_does_not_hide_other_records() -> None:
     resolver = FakeResolver(refused=("_etcd-server-ssl._tcp.example.com.",))
     observed = observe("example.com", resolvers=[resolver], timeout=5, system=None)
     assert observed.resolvers[0].problem == "answers REFUSED for _etcd-server-ssl._tcp.example.com."
@@ -148,18 +148,18 @@ def test_resolvers_are_compared() -> None:
     )
 
 
-def test_time_is_up() -> None:
+def test_queries_end_at_the_timeout() -> None:
     resolver = FakeResolver()
     observed = observe("example.com", resolvers=[resolver], timeout=0, system=None)
     assert resolver.asked == []
     assert observed.resolvers[0].problem == "not done within 0 s"
 
 
-def test_no_resolver() -> None:
+def test_no_resolver_gives_no_records() -> None:
     assert observe("example.com", resolvers=[], timeout=5, system=None).records == ()
 
 
-def test_resolv_conf(tmp_path: Path) -> None:
+def test_nameservers_are_read_from_resolv_conf(tmp_path: Path) -> None:
     path = tmp_path / "resolv.conf"
     path.write_text(
         "# a\nnameserver 192.0.2.1 # b\nsearch x\n;nameserver 3\nnameserver\n"
@@ -169,7 +169,7 @@ def test_resolv_conf(tmp_path: Path) -> None:
     assert nameservers(str(tmp_path / "none")) == ()
 
 
-def test_the_machine_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hanging_system_resolver_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     release = threading.Event()
 
     def getaddrinfo(name: str, *_args: t.Any, **_kwargs: t.Any) -> list[t.Any]:
@@ -190,7 +190,7 @@ def test_the_machine_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
     assert {name: answer.addresses for name, answer in found.items()} == {"slow": (), "unknown": ()}
 
 
-def test_library_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_dns_library_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     def install() -> None:
         monkeypatch.setattr(_dns, "HAS_DNSPYTHON", True)
         Resolver("192.0.2.53")

@@ -59,7 +59,7 @@ def errors(verdict: DomainCheck) -> dict[str, t.Any]:
     return {kind: getattr(verdict, kind) for kind in kinds if getattr(verdict, kind)}
 
 
-def test_healthy_cluster() -> None:
+def test_correct_records_have_no_problems() -> None:
     verdict = DomainCheck(WELL, THREE, AdvertisedHost("http://192.0.2.2:2380", ("192.0.2.2",)))
     assert verdict.ok
     assert verdict.notes == []
@@ -69,7 +69,7 @@ def test_healthy_cluster() -> None:
     assert verdict.own_peer_url == "http://n2.example.com:2380"
 
 
-def test_nothing_expected_nothing_compared() -> None:
+def test_without_expected_members_nothing_is_compared() -> None:
     assert DomainCheck(WELL).ok
 
 
@@ -172,7 +172,7 @@ def test_nothing_expected_nothing_compared() -> None:
         ),
     ],
 )
-def test_what_is_wrong(
+def test_incorrect_records_are_problems(
     records: t.Sequence[SrvRecord],
     hosts: t.Sequence[ResolvedHost],
     expected: t.Sequence[Expected],
@@ -220,7 +220,7 @@ def test_a_host_may_have_its_own_name_for_itself(dns: str, system: str, own: str
     assert verdict.ok == (not wrong)
 
 
-def test_what_does_not_resolve_is_no_member_for_etcd() -> None:
+def test_a_target_that_does_not_resolve_has_no_peer_url() -> None:
     verdict = DomainCheck(domain(RECORDS, HOSTS[:2]))
     assert verdict.peer_urls == ["http://n1.example.com:2380", "http://n2.example.com:2380"]
 
@@ -242,7 +242,7 @@ def test_the_hosts_own_view_counts() -> None:
         (host("n1", "192.0.2.1", "192.0.2.11", "2001:db8::1"), ("192.0.2.1, 192.0.2.11.",)),
     ],
 )
-def test_what_should_be_known(observed: ResolvedHost, values: t.Sequence[str]) -> None:
+def test_harmless_irregularities_are_notes(observed: ResolvedHost, values: t.Sequence[str]) -> None:
     verdict = DomainCheck(domain(RECORDS, [observed, *HOSTS[1:]]), THREE)
     assert verdict.ok
     assert [mentions(note, "n1.example.com", *values) for note in verdict.notes] == [True]
@@ -259,21 +259,23 @@ def test_what_should_be_known(observed: ResolvedHost, values: t.Sequence[str]) -
         ("http://n3.example.com:2380", ["2001:db8::3"], ("n3.example.com", "192.0.2.3", "2380")),
     ],
 )
-def test_a_member_that_would_not_find_itself(url: str, addresses: t.Sequence[str], reported: t.Sequence[str]) -> None:
+def test_a_member_that_would_not_find_itself_is_a_problem(
+    url: str, addresses: t.Sequence[str], reported: t.Sequence[str]
+) -> None:
     verdict = DomainCheck(WELL, THREE, AdvertisedHost(url, tuple(addresses)))
     (problem,) = verdict.problems
     assert mentions(problem, *reported)
     assert verdict.own_peer_url == ""
 
 
-def test_own_name_on_loopback_is_well_where_the_record_is_there_too() -> None:
+def test_the_own_name_may_resolve_to_loopback_if_the_record_does_too() -> None:
     hosts = [host("n1", "192.0.2.1", system=["127.0.1.1"]), *HOSTS[1:]]
     verdict = DomainCheck(domain(RECORDS, hosts), THREE, AdvertisedHost("http://n1.example.com:2380", ("127.0.1.1",)))
     assert verdict.ok
     assert verdict.own_peer_url == "http://n1.example.com:2380"
 
 
-def test_a_resolver_that_is_silent_is_said_by_name() -> None:
+def test_a_silent_resolver_is_named() -> None:
     silent = ObservedResolver("192.0.2.54", 5353, answered=False, problem="no answer within 5 s")
     verdict = DomainCheck(dataclasses.replace(WELL, resolvers=(silent, ANSWERS)), THREE)
     assert verdict.ok
@@ -289,7 +291,7 @@ def test_why_there_is_no_record() -> None:
     assert problem.endswith("(192.0.2.54: answers REFUSED for x).")
 
 
-def test_no_resolver() -> None:
+def test_a_missing_resolver_is_a_problem() -> None:
     verdict = DomainCheck(domain([], [], resolvers=()))
     assert ["/etc/resolv.conf" in problem for problem in verdict.problems] == [True]
 
@@ -305,7 +307,7 @@ def test_a_fallback_that_differs_is_noted() -> None:
     assert [note.startswith("Resolver b differs.") for note in verdict.notes] == [True]
 
 
-def test_service_name() -> None:
+def test_a_service_name_selects_the_records() -> None:
     records = (srv("n1", service="etcd-server-dev"), srv("n1", 2379, "etcd-client-ssl-dev"), srv("n2"))
     observed = ObservedDomain(DOMAIN, "dev", records, tuple(HOSTS), (ANSWERS,))
     verdict = DomainCheck(observed)
@@ -317,16 +319,16 @@ def test_service_name() -> None:
     ("addresses", "taken"),
     [((), ""), (("2001:db8::1",), "2001:db8::1"), (("2001:db8::1", "192.0.2.2", "192.0.2.1"), "192.0.2.2")],
 )
-def test_the_address_that_etcd_takes(addresses: tuple[str, ...], taken: str) -> None:
+def test_the_preferred_address_is_the_one_that_etcd_uses(addresses: tuple[str, ...], taken: str) -> None:
     assert preferred_address(addresses) == taken
 
 
-def test_urls() -> None:
+def test_a_peer_url_is_split_into_scheme_host_and_port() -> None:
     assert split_url("https://[2001:db8::1]:2380") == ("https", "2001:db8::1", 2380)
 
 
 @pytest.mark.parametrize("url", ["n1", "http://n1", "ftp://n1:2380", "http://:2380", "http://n1:x", "http://[::1:2380"])
-def test_what_is_no_url(url: str) -> None:
+def test_an_invalid_peer_url_is_refused(url: str) -> None:
     with pytest.raises(InvalidInput, match=f"^{re.escape(url)} "):
         split_url(url)
     tried(

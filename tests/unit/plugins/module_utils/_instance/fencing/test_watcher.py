@@ -44,7 +44,9 @@ class Systemd:
         (RUNS, "/usr/bin/python3 /etc/etcd/away --fence --watch", "outdated"),
     ],
 )
-def test_states(monkeypatch: pytest.MonkeyPatch, shown: str, command: str, state: str) -> None:
+def test_the_state_of_the_watcher_follows_from_its_unit(
+    monkeypatch: pytest.MonkeyPatch, shown: str, command: str, state: str
+) -> None:
     monkeypatch.setattr(watcher, "arguments", lambda _pid: command.split())
     assert observe_watcher("etcd", Systemd(shown)) == state
 
@@ -60,7 +62,7 @@ def test_a_missing_watcher_is_started_as_the_unit_does() -> None:
     assert command[-1].endswith("exec /etc/etcd/away --fence --watch")
 
 
-def test_systemd_does_not_start_it() -> None:
+def test_a_failed_start_of_the_watcher_is_reported() -> None:
     def restart(error: str = "") -> None:
         repair_watcher("etcd", UNIT, "outdated", Systemd(error=error))
 

@@ -63,7 +63,7 @@ def test_a_long_file_of_trusted_cas_is_returned_for_comparison(tmp_path: Path) -
 @pytest.mark.parametrize(
     "data", [b"\x30\x82\x01\x0a", BLOCK.encode("utf-16"), codecs.BOM_UTF8 + BLOCK.encode(), b"  " + BLOCK.encode()]
 )
-def test_what_etcd_cannot_read_is_a_problem_of_the_file(tmp_path: Path, data: bytes) -> None:
+def test_a_file_that_is_not_plain_pem_is_a_problem(tmp_path: Path, data: bytes) -> None:
     path = tmp_path / "company.crt"
     path.write_bytes(data)
     environment = {"ETCD_TRUSTED_CA_FILE": str(path)}
@@ -102,7 +102,7 @@ def test_groups_of_a_directory_service_count(monkeypatch: pytest.MonkeyPatch) ->
         ((0o000, 0o000), Reader(0, frozenset()), ""),
     ],
 )
-def test_what_keeps_a_user_from_reading_a_file(
+def test_the_path_that_blocks_a_user_is_named(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, modes: tuple[int, int], reader: Reader, reads: str
 ) -> None:
     """Units of root have the capability to read all files."""

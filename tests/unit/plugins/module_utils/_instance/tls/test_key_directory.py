@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
         ("bootstrap.env", (), True, True),
     ],
 )
-def test_what_another_run_has_set_up(
+def test_files_of_a_concurrent_run_are_not_overwritten(
     tmp_path: Path, file: str, seen: tuple[str, ...], first: bool, refused: bool
 ) -> None:
     (tmp_path / "tls").mkdir()

@@ -51,7 +51,7 @@ def test_the_file_of_a_killed_run_is_removed(tmp_path: Path) -> None:
     assert not list(tmp_path.iterdir())
 
 
-def test_one_holder_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_lock_has_one_holder_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(locks, "_POLL_SECONDS", 0.0)
     counter = tmp_path / "counter"
     counter.write_text("0")

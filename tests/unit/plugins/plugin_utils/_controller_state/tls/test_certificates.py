@@ -84,14 +84,14 @@ def test_a_client_is_not_a_server(tmp_path: Path) -> None:
     assert "purpose" in verify(tmp_path, signed, authority, "-purpose", "sslserver")
 
 
-def test_clients_of_the_previous_authority_accept_the_new_one(tmp_path: Path) -> None:
+def test_clients_of_the_previous_ca_accept_the_new_one(tmp_path: Path) -> None:
     old, new = (certificates.generate_ca("etcd", NOW) for _number in range(2))
     crossed = certificates.SigningCA(new.certificate, new.key, (certificates.cross_sign(old, new, NOW),))
     signed = certificates.sign(crossed, public_key(), NAMES, NOW)
     assert verify(tmp_path, signed, old) == verify(tmp_path, signed, new) == ""
 
 
-def test_a_renewed_authority_accepts_what_it_signed_before(tmp_path: Path) -> None:
+def test_a_renewed_ca_accepts_what_it_signed_before(tmp_path: Path) -> None:
     authority = certificates.generate_ca("etcd", NOW)
     signed = certificates.sign(authority, public_key(), NAMES, NOW)
     renewed = certificates.renew_ca(authority, NOW)
@@ -99,7 +99,7 @@ def test_a_renewed_authority_accepts_what_it_signed_before(tmp_path: Path) -> No
     assert renewed.certificate != authority.certificate
 
 
-def test_when_a_certificate_is_replaced() -> None:
+def test_each_reason_to_replace_a_certificate_is_detected() -> None:
     authority, other = (certificates.generate_ca("etcd", NOW - dt.timedelta(days=10)) for _number in range(2))
     signed = certificates.sign(authority, public_key(), NAMES, NOW)
     day = dt.timedelta(days=1)
@@ -122,7 +122,7 @@ def test_when_a_certificate_is_replaced() -> None:
     assert not certificates.is_broken(signed, NOW)
 
 
-def test_files_that_are_no_usable_authority() -> None:
+def test_files_that_are_not_a_usable_ca_are_refused() -> None:
     authority, other = (certificates.generate_ca("etcd", NOW) for _number in range(2))
     own, key = certificates.serialize_ca(authority)
     leaf = certificates.sign(authority, public_key(), NAMES, NOW)
@@ -166,7 +166,7 @@ def test_a_common_name_of_any_cluster_is_short_enough(name: str) -> None:
         ("", "1024", "1,024.*2,048"),
     ],
 )
-def test_an_authority_whose_certificates_members_reject_is_refused(
+def test_a_ca_whose_certificates_members_reject_is_refused(
     tmp_path: Path, extensions: str, key: str, reason: str
 ) -> None:
     """Go's verifier, which etcd uses, or OpenSSL at level 2 has rejected the certificates of each of them."""
@@ -177,9 +177,7 @@ def test_an_authority_whose_certificates_members_reject_is_refused(
 
 @pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
 @pytest.mark.parametrize(("options", "reason"), [({"serial": -5}, "serial number"), ({"name": "/"}, "name")])
-def test_an_authority_that_only_cryptography_accepts_is_refused(
-    tmp_path: Path, options: dict[str, t.Any], reason: str
-) -> None:
+def test_a_ca_that_only_cryptography_accepts_is_refused(tmp_path: Path, options: dict[str, t.Any], reason: str) -> None:
     texts = authority_of_openssl(tmp_path, CA, IDENTIFIER, **options)
     with pytest.raises(InvalidInput, match=reason):
         certificates.load_ca(*texts, dt.datetime.now(dt.timezone.utc), path="ca.crt")
@@ -194,7 +192,7 @@ def test_an_authority_that_only_cryptography_accepts_is_refused(
         "nameConstraints=permitted;RID:1.2.3",
     ],
 )
-def test_an_authority_with_unusual_extensions_that_members_accept(tmp_path: Path, extensions: str) -> None:
+def test_a_ca_may_have_unusual_extensions_that_members_accept(tmp_path: Path, extensions: str) -> None:
     texts = authority_of_openssl(tmp_path, CA, IDENTIFIER, extensions)
     now = dt.datetime.now(dt.timezone.utc)
     authority = certificates.load_ca(*texts, now, path="ca.crt")
@@ -215,7 +213,7 @@ def test_an_authority_with_unusual_extensions_that_members_accept(tmp_path: Path
         ("permitted;DNS:example.com,permitted;DNS:localhost", ""),
     ],
 )
-def test_an_authority_signs_only_for_names_that_it_may(tmp_path: Path, constraints: str, rejected: str) -> None:
+def test_a_ca_signs_only_names_that_its_constraints_allow(tmp_path: Path, constraints: str, rejected: str) -> None:
     texts = authority_of_openssl(tmp_path, CA, IDENTIFIER, f"nameConstraints=critical,{constraints}")
     now = dt.datetime.now(dt.timezone.utc)
     authority = certificates.load_ca(*texts, now, path="ca.crt")
@@ -229,7 +227,7 @@ def test_an_authority_signs_only_for_names_that_it_may(tmp_path: Path, constrain
         openssl(tmp_path, "verify", "-CAfile", "ca.crt", "leaf")
 
 
-def test_a_renewed_authority_of_another_tool_may_sign_the_same(tmp_path: Path) -> None:
+def test_a_renewed_ca_of_another_tool_may_sign_the_same(tmp_path: Path) -> None:
     """Applications keep its former certificate. Those of easy-rsa name its serial number, too."""
     texts = authority_of_openssl(tmp_path, f"{CA},pathlen:0", IDENTIFIER)
     now = dt.datetime.now(dt.timezone.utc)
@@ -244,7 +242,7 @@ def test_a_renewed_authority_of_another_tool_may_sign_the_same(tmp_path: Path) -
     openssl(tmp_path, "verify", "-CAfile", "renewed.crt", "app.crt")
 
 
-def test_an_authority_with_its_name_in_another_encoding_is_another_one(tmp_path: Path) -> None:
+def test_a_ca_with_its_name_in_another_encoding_is_another_ca(tmp_path: Path) -> None:
     """Tools in Go write PrintableString, and openssl UTF8String: etcd does not find the issuer then."""
     former, renewed, printable = (
         certificates.read_certificates(authority_of_openssl(tmp_path, CA, IDENTIFIER, strings=strings)[0])[0]

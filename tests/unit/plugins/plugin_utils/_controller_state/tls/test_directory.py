@@ -75,7 +75,7 @@ def digests(directory: Directory) -> list[str]:
     return [trusts[kind].digest for kind in KINDS]
 
 
-def test_created_once_with_private_keys(tmp_path: Path) -> None:
+def test_cas_are_created_once_with_private_keys(tmp_path: Path) -> None:
     directory = Directory(str(tmp_path / "pki"))
     assert directory.trusts() is None
     assert directory.apply(CREATE, NOW)
@@ -89,7 +89,7 @@ def test_created_once_with_private_keys(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("moved", [0, 2, 4])
 @pytest.mark.parametrize("number", [0, 3, 5])
-def test_a_preview_while_another_host_creates_the_authorities(
+def test_a_preview_is_consistent_while_another_host_creates_the_cas(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, number: int, moved: int
 ) -> None:
     """The other one is at work when this one reads its file ``number``, and has moved some files to their places."""
@@ -114,7 +114,7 @@ def test_a_preview_while_another_host_creates_the_authorities(
     assert preview.authority("ca", NOW).certificate == directory.authority("ca", NOW).certificate
 
 
-def test_runs_at_the_same_time_create_one_authority(tmp_path: Path) -> None:
+def test_runs_at_the_same_time_create_one_ca(tmp_path: Path) -> None:
     """Locks of the directory are as good between threads as between processes."""
     together = threading.Barrier(8)
 
@@ -153,7 +153,7 @@ def test_an_update_that_was_killed_is_finished(tmp_path: Path, monkeypatch: pyte
     assert digests(directory) == after
 
 
-def test_a_new_authority_keeps_the_previous_one_accepted(tmp_path: Path) -> None:
+def test_a_new_ca_keeps_the_previous_one_accepted(tmp_path: Path) -> None:
     directory = created(tmp_path)
     before = directory.trusts() or {}
     preview = directory.preview(Update("etcd", replace=True), NOW)
@@ -170,7 +170,7 @@ def test_a_new_authority_keeps_the_previous_one_accepted(tmp_path: Path) -> None
 
 
 @pytest.mark.long
-def test_an_authority_that_may_not_sign_others_is_replaced_in_turns(tmp_path: Path) -> None:
+def test_a_ca_that_may_not_sign_others_is_replaced_in_turns(tmp_path: Path) -> None:
     """Whatever only trusts the previous one would reject certificates of the new one."""
     company = tmp_path / "pki"
     company.mkdir()
@@ -195,7 +195,7 @@ def test_an_authority_that_may_not_sign_others_is_replaced_in_turns(tmp_path: Pa
     assert (company / "operator.ca.crt").read_text() == "".join(both)
 
 
-def test_applications_that_only_trust_a_companys_root_accept_a_new_authority(tmp_path: Path) -> None:
+def test_applications_that_only_trust_a_companys_root_accept_a_new_ca(tmp_path: Path) -> None:
     root, issuing = (certificates.generate_ca(name, NOW) for name in ("root", "issuing"))
     own = certificates.SigningCA(certificates.cross_sign(root, issuing, NOW), issuing.key)
     company = tmp_path / "pki"
@@ -218,7 +218,7 @@ def test_a_lost_directory_starts_with_what_members_trust(tmp_path: Path) -> None
         assert not trust.crossed, "its key is lost, too"
 
 
-def test_authorities_are_renewed_with_their_keys(tmp_path: Path) -> None:
+def test_cas_are_renewed_with_their_keys(tmp_path: Path) -> None:
     directory = created(tmp_path)
     later = NOW + dt.timedelta(days=11 * 365)
     assert not directory.needs_renewal(directory.trusts() or {}, NOW)
@@ -229,7 +229,7 @@ def test_authorities_are_renewed_with_their_keys(tmp_path: Path) -> None:
     assert not directory.needs_renewal(directory.trusts() or {}, later)
 
 
-def test_further_authorities_in_a_file_outlast_its_renewal(tmp_path: Path) -> None:
+def test_further_cas_in_a_file_outlast_its_renewal(tmp_path: Path) -> None:
     """Clients may have certificates of them."""
     directory, company = created(tmp_path), created(tmp_path / "company").read("ca.crt") or ""
     with Path(directory.path, "ca.crt").open("a") as file:
@@ -240,7 +240,7 @@ def test_further_authorities_in_a_file_outlast_its_renewal(tmp_path: Path) -> No
         directory.authority("ca", later)
 
 
-def test_new_authorities_survive_a_power_failure(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_new_cas_survive_a_power_failure(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     synced: list[set[str]] = []
     monkeypatch.setattr(f"{Directory.__module__}.sync", lambda path: synced.append(set(os.listdir(path))))
     directory = created(tmp_path)
@@ -324,7 +324,7 @@ def test_a_clone_of_the_directory_has_an_operator_of_its_own(tmp_path: Path, key
     assert [path.read_text() for path in files] == texts
 
 
-def test_authorities_from_variables_are_never_changed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cas_from_variables_are_never_changed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     directory = created(tmp_path)
     names = [f"{kind}.{ending}" for kind in KINDS for ending in ("crt", "key")]
     given = Directory("", texts={name: directory.read(name) or "" for name in names})
@@ -335,15 +335,13 @@ def test_authorities_from_variables_are_never_changed(tmp_path: Path, monkeypatc
 
 
 @pytest.mark.parametrize("value", ["hidden", ["hidden"], "{ca.key: hidden"])
-def test_authorities_that_are_not_a_dictionary_are_reported_without_their_content(value: object) -> None:
+def test_cas_that_are_not_a_dictionary_are_reported_without_their_content(value: object) -> None:
     with pytest.raises(InvalidInput, match=r"^etcd_tls_authorities ") as caught:
         open_ca_directory(DataLoader(), Templar(DataLoader()), {"etcd_tls_authorities": value}, "pki")
     assert "hidden" not in "".join(traceback.format_exception(caught.type, caught.value, caught.tb))
 
 
-def test_jobs_of_awx_create_authorities_only_where_they_are_kept(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_jobs_of_awx_create_cas_only_where_they_are_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     job, exposed = tmp_path / "runner", tmp_path / "srv"
     (job / "project").mkdir(parents=True)
     monkeypatch.chdir(job / "project")
@@ -356,7 +354,7 @@ def test_jobs_of_awx_create_authorities_only_where_they_are_kept(
     assert Directory(str(exposed / "pki/etcd")).apply(CREATE, NOW)
 
 
-def test_more_clients_are_accepted(tmp_path: Path) -> None:
+def test_accepted_cas_are_trusted_for_clients_only(tmp_path: Path) -> None:
     directory, company = created(tmp_path), created(tmp_path / "company")
     before = digests(directory)
     (tmp_path / "pki/accepted").mkdir()

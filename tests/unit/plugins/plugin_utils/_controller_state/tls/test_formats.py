@@ -62,7 +62,7 @@ OF_KEYS = [name for name in FORMATS if name != "indentation"]
 
 
 @pytest.mark.parametrize("name", FORMATS)
-def test_an_authority_is_read_wherever_people_put_it(tmp_path: Path, name: str) -> None:
+def test_a_ca_is_read_in_each_format_from_files_and_variables(tmp_path: Path, name: str) -> None:
     convert = FORMATS[name]
     (tmp_path / "accepted").mkdir()
     (tmp_path / "ca.crt").write_bytes(convert(CERTIFICATE))
@@ -85,7 +85,7 @@ def test_an_authority_is_read_wherever_people_put_it(tmp_path: Path, name: str) 
 
 @pytest.mark.parametrize("data", [b"x", b"\x30\x82\x01\x00junk", b"\xff\xfe", binary(KEY)])
 @pytest.mark.parametrize("name", ["ca.crt", "accepted/company.crt"])
-def test_what_is_no_certificate_is_refused_with_its_name(tmp_path: Path, name: str, data: bytes) -> None:
+def test_a_file_without_a_certificate_is_refused_with_its_path(tmp_path: Path, name: str, data: bytes) -> None:
     directory = Directory(str(tmp_path))
     directory.apply(Update("etcd"), NOW)
     (tmp_path / "accepted").mkdir()

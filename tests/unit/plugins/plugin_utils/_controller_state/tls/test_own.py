@@ -93,13 +93,13 @@ def observed(text: str, problem: str = "", *, running: bool = False) -> Observed
         ("", "cannot be read: No such file or directory", "No such file"),
     ],
 )
-def test_refused_before_a_server_starts_with_it(text: str, problem: str, reason: str) -> None:
+def test_an_unusable_certificate_is_refused_before_a_server_starts(text: str, problem: str, reason: str) -> None:
     errors, notes = check_user_certificates([SPEC], {"etcd1": observed(text, problem)}, NOW)
     assert [reason in str(error) for error in errors] == ([True] if reason else [])
     assert not notes
 
 
-def test_a_server_that_runs_with_it_is_left_alone() -> None:
+def test_a_certificate_that_expires_soon_is_only_a_note() -> None:
     later = NOW + dt.timedelta(days=1080)
     host = observed(signed(), running=True)
     errors, (note,) = check_user_certificates([SPEC], {"etcd1": host}, later)
@@ -113,7 +113,7 @@ def test_a_server_that_runs_with_it_is_left_alone() -> None:
     assert first_expiry(dataclasses.replace(host, certificates=())) is None
 
 
-def test_authorities_that_etcd_cannot_read_are_refused_with_their_file() -> None:
+def test_cas_that_etcd_cannot_read_are_refused_with_their_file() -> None:
     host = observed(signed())
     leaf, authority = host.certificates
     host = dataclasses.replace(
@@ -126,7 +126,7 @@ def test_authorities_that_etcd_cannot_read_are_refused_with_their_file() -> None
 
 
 @pytest.mark.parametrize(("managed", "errors"), [(False, 1), (True, 0)])
-def test_the_user_of_the_new_unit_must_be_able_to_read_them(managed: bool, errors: int) -> None:
+def test_the_user_of_the_new_unit_must_be_able_to_read_the_files(managed: bool, errors: int) -> None:
     """The former unit may have run as root. Whatever runs as that user has read them."""
     host = observed(signed(), running=True)
     blocked = dataclasses.replace(host.certificates[0], obstacle="/pki (0700 of root:root)")
@@ -169,7 +169,7 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
     ],
 )
 @pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
-def test_what_etcd_rejects_though_openssl_has_signed_it(tmp_path: Path, options: list[str], reason: str) -> None:
+def test_a_certificate_that_only_openssl_accepts_is_refused(tmp_path: Path, options: list[str], reason: str) -> None:
     text, key = certificates.serialize_ca(AUTHORITY)
     (tmp_path / "ca.crt").write_text(text)
     (tmp_path / "ca.key").write_text(key)
@@ -183,7 +183,7 @@ def test_what_etcd_rejects_though_openssl_has_signed_it(tmp_path: Path, options:
     assert [reason in str(error) for error in errors] == ([True] if reason else [])
 
 
-def test_files_to_replace() -> None:
+def test_remedy_for_unusable_files() -> None:
     def errors(leaf: str = "", authority: str = "") -> t.Any:
         """With problems of these files."""
         host = observed(signed(), leaf)

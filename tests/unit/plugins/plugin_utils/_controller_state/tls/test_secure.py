@@ -217,7 +217,7 @@ def test_turning_automatic_tls_off_keeps_the_collections_certificates(tmp_path: 
     "variables",
     [{"address": "127.0.0.1"}, {"listen_address": "127.0.0.1"}, {"settings": {"cert-file": "/c"}}],
 )
-def test_clusters_that_stay_without_it(tmp_path: Path, variables: dict[str, t.Any]) -> None:
+def test_loopback_clusters_and_own_certificates_get_no_ca(tmp_path: Path, variables: dict[str, t.Any]) -> None:
     cluster = Cluster(tmp_path / "pki", **variables)
     cluster.run()
     assert cluster.urls() == {("http", "http")}
@@ -235,7 +235,7 @@ def test_a_new_cluster_without_a_directory_is_refused_and_an_older_one_goes_on(c
     assert cluster.urls() == {("http", "http")}
 
 
-def test_a_running_cluster_keeps_what_it_has(cluster: Cluster) -> None:
+def test_a_running_cluster_keeps_its_tls_mode_by_default(cluster: Cluster) -> None:
     cluster.set(tls="false")
     cluster.run()
     for tls, urls in (("", ("http", "http")), ("optional", ("http,https", "https")), ("", ("http,https", "https"))):
@@ -268,7 +268,7 @@ def test_clients_are_never_cut_off_on_the_way(cluster: Cluster) -> None:
     assert next_change(cluster.specs, cluster.observe()).cut_off == ("etcd1", "etcd2", "etcd3")
 
 
-def test_half_of_the_time_is_over(cluster: Cluster) -> None:
+def test_certificates_are_renewed_at_half_of_their_lifetime(cluster: Cluster) -> None:
     cluster.run()
     cluster.now = NOW + YEAR
     assert cluster.run() == []
@@ -288,7 +288,7 @@ def test_nothing_is_signed_while_clocks_differ(cluster: Cluster, days: int) -> N
     assert {refusal.code for refusal in caught.value.refusals} == {"clocks-differ"}
 
 
-def test_an_authority_of_today_is_not_valid_on_hosts_whose_clocks_are_behind(cluster: Cluster) -> None:
+def test_a_ca_of_today_is_not_valid_on_hosts_whose_clocks_are_behind(cluster: Cluster) -> None:
     company = Path(cluster.directory.path)
     company.mkdir()
     authority_of_openssl(company, CA, IDENTIFIER)
@@ -299,7 +299,7 @@ def test_an_authority_of_today_is_not_valid_on_hosts_whose_clocks_are_behind(clu
     assert cluster.run()
 
 
-def test_an_authority_that_may_not_sign_for_members_is_refused_before_anything_changes(cluster: Cluster) -> None:
+def test_a_ca_that_may_not_sign_for_members_is_refused_before_anything_changes(cluster: Cluster) -> None:
     company = Path(cluster.directory.path)
     company.mkdir()
     authority_of_openssl(company, CA, IDENTIFIER, "nameConstraints=critical,permitted;DNS:example.com")
@@ -310,7 +310,7 @@ def test_an_authority_that_may_not_sign_for_members_is_refused_before_anything_c
     assert sorted(path.name for path in company.iterdir()) == before
 
 
-def test_an_intermediate_authority_that_expires_soon_is_named(cluster: Cluster) -> None:
+def test_an_intermediate_ca_that_expires_soon_is_named(cluster: Cluster) -> None:
     """Only those who issued it can renew it."""
     root, issuing = (generate_ca(name, NOW) for name in ("root", "issuing"))
     company = Path(cluster.directory.path)
@@ -323,7 +323,7 @@ def test_an_intermediate_authority_that_expires_soon_is_named(cluster: Cluster) 
     assert f"{company}/ca.crt expires on " in note
 
 
-def test_an_authority_is_renewed_at_half_of_its_time(cluster: Cluster) -> None:
+def test_a_ca_is_renewed_at_half_of_its_time(cluster: Cluster) -> None:
     cluster.run()
     cluster.now = NOW + 11 * YEAR
     assert any("ETCD_TRUSTED_CA_FILE" in changed for changed in cluster.run())
@@ -331,7 +331,7 @@ def test_an_authority_is_renewed_at_half_of_its_time(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("years", [2, 11])
-def test_what_can_wait_is_not_renewed_without_the_key(cluster: Cluster, years: int) -> None:
+def test_a_renewal_is_postponed_without_the_key(cluster: Cluster, years: int) -> None:
     """A run with nothing to sign must be possible, such as one that brings the quorum back."""
     cluster.run()
     keys = [Path(cluster.directory.path, f"{kind}.key") for kind in KINDS]
@@ -370,14 +370,14 @@ def test_what_can_wait_is_not_renewed_without_the_key(cluster: Cluster, years: i
         cluster.plan()
 
 
-def test_an_authority_that_has_ended_is_replaced(cluster: Cluster) -> None:
+def test_an_expired_ca_can_be_replaced(cluster: Cluster) -> None:
     cluster.run()
     cluster.now = NOW + 21 * YEAR
     cluster.run(new_authority=True)
     assert cluster.run() == []
 
 
-def test_certificates_that_have_ended_come_first(cluster: Cluster) -> None:
+def test_expired_certificates_are_replaced_before_the_plan(cluster: Cluster) -> None:
     cluster.run()
     cluster.now = NOW + 4 * YEAR
     planned = cluster.plan()
@@ -387,7 +387,7 @@ def test_certificates_that_have_ended_come_first(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("text", [None, "x"])
-def test_certificates_that_are_lost_come_first(cluster: Cluster, text: str | None) -> None:
+def test_lost_certificates_are_replaced_before_the_plan(cluster: Cluster, text: str | None) -> None:
     cluster.run()
     for files in cluster.files.values():
         del files["peer.crt"]
@@ -397,7 +397,7 @@ def test_certificates_that_are_lost_come_first(cluster: Cluster, text: str | Non
     assert not cluster.plan().needed.leaves
 
 
-def test_another_name(cluster: Cluster) -> None:
+def test_a_new_name_replaces_the_certificates_without_a_restart(cluster: Cluster) -> None:
     cluster.run()
     cluster.set(tls_names=("etcd.example.com",))
     assert mentions(cluster.plan().needed.reasons["etcd1"], "server.crt", "etcd.example.com;", "etcd.example.com")
@@ -418,7 +418,7 @@ def test_a_plan_knows_how_the_ca_for_clients_changes(cluster: Cluster) -> None:
     assert cluster.plan(new_authority=True).client_ca == (True, ())
 
 
-def test_a_new_authority(cluster: Cluster) -> None:
+def test_a_rotation_takes_two_rolling_restarts_and_is_not_repeated(cluster: Cluster) -> None:
     cluster.run()
     rounds = cluster.run(new_authority=True)
     assert [changed & {"ETCD_TRUSTED_CA_FILE", "ETCD_PEER_TRUSTED_CA_FILE"} for changed in rounds] == [
@@ -434,7 +434,7 @@ def test_a_new_authority(cluster: Cluster) -> None:
     assert not cluster.plan(new_authority=True).notes
 
 
-def test_a_new_authority_waits_for_an_absent_member(cluster: Cluster) -> None:
+def test_a_new_ca_waits_for_an_absent_member(cluster: Cluster) -> None:
     """It trusts the previous authority alone, and must still be accepted when it comes back."""
     cluster.run()
     cluster.run(new_authority=True, absent=["etcd3"])
@@ -459,7 +459,7 @@ def test_members_stay_connected_to_an_absent_one(cluster: Cluster, before: str, 
     assert cluster.urls() == {("http,https", "https") if after == "optional" else ("http", "http")}
 
 
-def test_a_new_authority_without_the_former_one_waits_for_an_absent_member(cluster: Cluster, tmp_path: Path) -> None:
+def test_a_new_ca_without_the_former_one_waits_for_an_absent_member(cluster: Cluster, tmp_path: Path) -> None:
     cluster.run()
     former = cluster.environments["etcd3"]["ETCD_PEER_TRUSTED_CA_FILE"]
     cluster.directory = Directory(str(tmp_path / "other"))
@@ -472,7 +472,7 @@ def test_a_new_authority_without_the_former_one_waits_for_an_absent_member(clust
     assert all(cluster.files[host]["peer.crt"] != text for host, text in certificates.items())
 
 
-def test_two_controllers_begin_at_once(cluster: Cluster, tmp_path: Path) -> None:
+def test_only_one_of_two_concurrent_controllers_may_bootstrap(cluster: Cluster, tmp_path: Path) -> None:
     """Each has got some of the hosts, and neither has started a server. The one that got the first host can go on."""
     one, other = cluster.directory, Directory(str(tmp_path / "other"))
     for directory, hosts in ((other, ("etcd2", "etcd3")), (one, ("etcd1",))):
@@ -490,7 +490,7 @@ def test_two_controllers_begin_at_once(cluster: Cluster, tmp_path: Path) -> None
     assert cluster.run() == []
 
 
-def test_a_lost_directory(cluster: Cluster, tmp_path: Path) -> None:
+def test_a_lost_directory_is_refused_until_the_user_asks_for_a_new_ca(cluster: Cluster, tmp_path: Path) -> None:
     cluster.run()
     cluster.directory = Directory(str(tmp_path / "empty"))
     with pytest.raises(PlanRefused) as caught:
@@ -530,7 +530,7 @@ def test_nobody_joins_with_a_certificate_that_members_do_not_accept_yet(
 
 @pytest.mark.parametrize("text", [None, "x"])
 @pytest.mark.parametrize("hosts", [("etcd1",), ("etcd1", "etcd2", "etcd3")])
-def test_members_whose_authorities_are_lost_or_damaged_get_no_new_one(
+def test_members_whose_cas_are_lost_or_damaged_get_no_new_one(
     cluster: Cluster, tmp_path: Path, hosts: t.Sequence[str], text: str | None
 ) -> None:
     """They would reject each other."""
@@ -548,7 +548,7 @@ def test_members_whose_authorities_are_lost_or_damaged_get_no_new_one(
     assert cluster.run() == []
 
 
-def test_certificates_to_renew_wait_for_a_new_authority_that_members_accept(cluster: Cluster, tmp_path: Path) -> None:
+def test_certificates_to_renew_wait_for_a_new_ca_that_members_accept(cluster: Cluster, tmp_path: Path) -> None:
     """The directory was lost, so the former authority has not signed the new one."""
     cluster.run()
     cluster.now = NOW + 2 * YEAR

@@ -145,7 +145,7 @@ def test_a_run_that_was_killed_after_the_copy_is_completed(pair: Pair) -> None:
 
 
 @pytest.mark.long
-def test_the_other_one_has_changed_its_authority_before(tmp_path: Path) -> None:
+def test_clusters_are_separated_after_the_first_has_rotated_its_ca(tmp_path: Path) -> None:
     default = tmp_path / ".etcd/pki/etcd"
     production, staging = Neighbour(default, 1), Neighbour(default, 2)
     for each in (production, staging):
@@ -159,7 +159,7 @@ def test_the_other_one_has_changed_its_authority_before(tmp_path: Path) -> None:
     assert staging.serves(former)
 
 
-def test_the_authority_of_a_company_stays(tmp_path: Path) -> None:
+def test_the_ca_of_a_company_stays(tmp_path: Path) -> None:
     default = tmp_path / ".etcd/pki/etcd"
     default.mkdir(parents=True)
     company = certificates.renew_ca(certificates.generate_ca("etcd", NOW), NOW)
@@ -177,7 +177,7 @@ def test_the_authority_of_a_company_stays(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_the_former_authorities_turn_up_after_a_restore(tmp_path: Path) -> None:
+def test_previous_cas_can_be_adopted_after_a_restore(tmp_path: Path) -> None:
     """By then, the restored cluster has new ones, and its applications are cut off."""
     former, restored = (Neighbour(tmp_path / name / "pki", 1) for name in ("former", "restored"))
     for each in (former, restored):
@@ -206,7 +206,7 @@ def test_the_former_authorities_turn_up_after_a_restore(tmp_path: Path) -> None:
         ("missing", "-e etcd_tls_dir=DIRECTORY"),
     ],
 )
-def test_what_new_machines_mean_for_applications(tmp_path: Path, place: str, note: str) -> None:
+def test_a_note_says_whether_applications_keep_their_certificates(tmp_path: Path, place: str, note: str) -> None:
     default = tmp_path / ".etcd/pki/etcd"
     former = Neighbour(default, 1)
     if place != "missing":

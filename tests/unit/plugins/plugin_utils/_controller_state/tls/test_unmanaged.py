@@ -152,7 +152,7 @@ class FormerCluster(Cluster):
 
 
 @pytest.mark.long
-def test_the_former_authority_signs_until_it_is_replaced(tmp_path: Path) -> None:
+def test_the_previous_ca_signs_until_it_is_replaced(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki")
     for new_authority in (False, True):
         refusal = cluster.refusal(new_authority=new_authority)
@@ -170,7 +170,7 @@ def test_the_former_authority_signs_until_it_is_replaced(tmp_path: Path) -> None
     assert cluster.urls() == {("https", "https")}
 
 
-def test_authorities_with_any_key_and_any_identifier_can_sign_and_be_renewed(tmp_path: Path) -> None:
+def test_cas_with_any_key_and_any_identifier_can_sign_and_be_renewed(tmp_path: Path) -> None:
     authority = authority_with(ed25519.Ed25519PrivateKey.generate())
     for successor in (certificates.renew_ca(authority, NOW), authority):
         leaf = certificates.read_certificates(certificates.sign(successor, certificates.make_key()[1], ["a"], NOW))[0]
@@ -189,7 +189,7 @@ def test_the_names_of_the_former_certificates_are_kept(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_clients_and_peers_may_have_other_authorities(tmp_path: Path) -> None:
+def test_clients_and_peers_may_have_other_cas(tmp_path: Path) -> None:
     cluster = FormerCluster(
         tmp_path / "pki", ETCD_CERT_FILE=f"{KUBEADM}/clients.crt", ETCD_TRUSTED_CA_FILE=f"{KUBEADM}/accepted.crt"
     )
@@ -221,7 +221,7 @@ def test_a_ca_that_only_served_peers_stays_the_peer_ca(tmp_path: Path) -> None:
     assert cluster.directory.authority(PEERS, NOW).certificate == cluster.authority.certificate
 
 
-def test_an_authority_without_its_key_signs_nothing(tmp_path: Path) -> None:
+def test_a_ca_without_its_key_signs_nothing(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki")
     cluster.hand_over(cluster.authority, "ca")
     (tmp_path / "pki/ca.key").unlink()
@@ -229,7 +229,7 @@ def test_an_authority_without_its_key_signs_nothing(tmp_path: Path) -> None:
         cluster.plan()
 
 
-def test_certificates_of_no_authority_cannot_be_replaced_one_by_one(tmp_path: Path) -> None:
+def test_certificates_of_no_ca_cannot_be_replaced_one_by_one(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki", ETCD_PEER_TRUSTED_CA_FILE="", ETCD_PEER_AUTO_TLS="true")
     cluster.hand_over(cluster.authority, "ca")
     assert is_refusal(cluster.refusal(), "authority-missing/untrusted")
@@ -290,7 +290,7 @@ def test_members_may_require_names_that_new_certificates_lack(
             assert cluster.plan().needed.leaves
 
 
-def test_members_that_only_accept_the_root_need_all_authorities_below_it(tmp_path: Path) -> None:
+def test_members_that_only_accept_the_root_need_all_cas_below_it(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki")
     root, policy, issuing = (certificates.generate_ca(name, NOW) for name in ("root", "policy", "issuing"))
     of_policy, of_issuing = certificates.cross_sign(root, policy, NOW), certificates.cross_sign(policy, issuing, NOW)

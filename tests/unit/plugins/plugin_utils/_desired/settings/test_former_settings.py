@@ -55,7 +55,7 @@ def test_a_setting_has_the_name_that_the_version_knows(
 
 
 @pytest.mark.parametrize("version", RELEASES[1:-1])
-def test_what_the_newest_version_accepts_is_accepted_on_the_way(version: str) -> None:
+def test_settings_of_the_newest_version_are_valid_in_each_upgrade_step(version: str) -> None:
     newest = Version.parse(RELEASES[-1])
     samples: dict[str, t.Any] = {
         **dict.fromkeys(["int", "uint"], 10),

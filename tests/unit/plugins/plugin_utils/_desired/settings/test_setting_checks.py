@@ -41,12 +41,12 @@ class TestNames:
             ("client-cert-file", V34, ("needs etcd 3.5",)),
         ],
     )
-    def test_unknown_names(self, name: str, version: Version, words: tuple[str, ...]) -> None:
+    def test_unknown_names_are_errors(self, name: str, version: Version, words: tuple[str, ...]) -> None:
         (error,) = validate({name: "x"}, version)
         assert error.subject == name
         assert all(word in f"{error.problem} {error.remedy}" for word in words)
 
-    def test_what_to_do_about_a_removed_setting(self) -> None:
+    def test_remedies_for_a_removed_setting(self) -> None:
         tried(
             "plugin_utils/_desired/settings/setting_checks.py",
             "Use corrupt-check-time.",
@@ -71,11 +71,11 @@ class TestNames:
             ("experimental-corrupt-check-time", V36),
         ],
     )
-    def test_a_name_that_the_release_has(self, name: str, version: Version) -> None:
+    def test_settings_of_a_release_are_known(self, name: str, version: Version) -> None:
         assert name in setting_names(version)
 
     @pytest.mark.parametrize("name", ["experimental-enable-lease-checkpoint-persist", "listen-client-http-urls"])
-    def test_settings_added_by_a_patch_release(self, name: str) -> None:
+    def test_earlier_patch_releases_lack_later_settings(self, name: str) -> None:
         assert name not in setting_names(Version(3, 5, 1))
 
     @pytest.mark.parametrize(
@@ -127,7 +127,7 @@ class TestValues:
             ("7200000000000s", "etcd counts in nanoseconds"),
         ],
     )
-    def test_the_duration_that_was_probably_meant(self, value: object, remedy: str) -> None:
+    def test_an_invalid_duration_gets_a_suggestion(self, value: object, remedy: str) -> None:
         """Configuration files of etcd have nanoseconds, and people have seconds in mind."""
         (error,) = validate({"grpc-keepalive-min-time": value}, V36)
         assert error.remedy.startswith(remedy)
@@ -166,7 +166,7 @@ class TestValues:
             ("cipher-suites", ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"]),
         ],
     )
-    def test_valid_values(self, name: str, value: object) -> None:
+    def test_valid_values_are_accepted(self, name: str, value: object) -> None:
         assert setting_errors_of({name: value}) == []
 
     @pytest.mark.parametrize(
@@ -218,7 +218,7 @@ class TestValues:
             ("log-level", object()),
         ],
     )
-    def test_invalid_values(self, name: str, value: object) -> None:
+    def test_invalid_values_are_errors_with_a_remedy(self, name: str, value: object) -> None:
         (error,) = validate({name: value}, V36)
         assert error.subject == name
         assert error.remedy
@@ -239,7 +239,7 @@ class TestValues:
             "http://[::1:2379",
         ],
     )
-    def test_invalid_listen_urls(self, url: str) -> None:
+    def test_invalid_listen_urls_are_named(self, url: str) -> None:
         (error,) = validate({"listen-client-urls": ["http://127.0.0.1:2379", url]}, V36)
         assert repr(url) in error.problem
 

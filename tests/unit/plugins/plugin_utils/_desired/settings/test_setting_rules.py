@@ -31,7 +31,9 @@ class TestTogether:
         ],
     )
     @pytest.mark.parametrize("version", [V34, V37])
-    def test_heartbeat_and_election(self, heartbeat: object, election: object, refused: bool, version: Version) -> None:
+    def test_the_election_timeout_must_fit_the_heartbeat(
+        self, heartbeat: object, election: object, refused: bool, version: Version
+    ) -> None:
         desired = {"heartbeat-interval": heartbeat, "election-timeout": election}
         assert [error.split(":")[0] for error in setting_errors_of(desired, version)] == ["election-timeout"] * refused
 
@@ -61,7 +63,9 @@ class TestTogether:
             ({"feature-gates": {"LeaseCheckpointPersist": True}}, V37, "feature-gates"),
         ],
     )
-    def test_invalid_combinations(self, settings: dict[str, object], version: Version, subject: str) -> None:
+    def test_invalid_combinations_are_errors_with_a_remedy(
+        self, settings: dict[str, object], version: Version, subject: str
+    ) -> None:
         (error,) = validate(settings, version)
         assert error.subject == subject
         assert error.remedy
@@ -83,7 +87,7 @@ class TestTogether:
             ({"peer-cert-allowed-cn": ["a", "b"]}, Version(3, 5, 15)),
         ],
     )
-    def test_valid_combinations(self, settings: dict[str, object], version: Version) -> None:
+    def test_valid_combinations_are_accepted(self, settings: dict[str, object], version: Version) -> None:
         assert setting_errors_of(settings, version) == []
 
     def test_required_settings_are_checked_with_the_defaults(self) -> None:
@@ -113,7 +117,7 @@ class TestTogether:
     def test_a_whitelist_is_for_clients_without_tls(self) -> None:
         assert setting_errors_of({"host-whitelist": "a"}, defaults={"advertise-client-urls": "https://b:1"}) == []
 
-    def test_all_errors_at_once(self) -> None:
+    def test_all_errors_are_reported_at_once(self) -> None:
         errors = validate(
             {
                 "heartbeat-interval": 1000,
@@ -189,7 +193,7 @@ class TestWarnings:
             ),
         ],
     )
-    def test_warnings_about_valid_settings(self, settings: dict[str, object], version: Version, expected: str) -> None:
+    def test_risky_settings_cause_warnings(self, settings: dict[str, object], version: Version, expected: str) -> None:
         assert setting_errors_of(settings, version) == []
         (warning,) = warnings(settings, version)
         assert re.search(expected, warning)
@@ -204,5 +208,5 @@ class TestWarnings:
             ({"trusted-ca-file": "/a", "client-cert-auth": True}, V36),
         ],
     )
-    def test_no_warnings(self, settings: dict[str, object], version: Version) -> None:
+    def test_harmless_settings_cause_no_warning(self, settings: dict[str, object], version: Version) -> None:
         assert not list(warnings(settings, version))

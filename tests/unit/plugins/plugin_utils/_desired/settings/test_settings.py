@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V3
 
 
 class TestEnvironment:
-    def test_values_in_the_environment(self) -> None:
+    def test_values_are_formatted_for_the_environment(self) -> None:
         assert environment(
             {
                 "log-outputs": ["stderr", "/var/log/etcd.log"],
@@ -68,7 +68,7 @@ class TestEnvironment:
 
 
 class TestTable:
-    def test_rows_are_whole(self) -> None:
+    def test_each_row_of_the_settings_table_is_complete(self) -> None:
         for name, (kind, since, until, _default) in _settings_table.SETTINGS.items():
             assert kind in _CHECKS_BY_KIND, name
             assert (kind == "choice") == (name in _settings_table.CHOICES), name

@@ -67,7 +67,7 @@ def test_a_directory_that_differs_by_inventory_is_explained() -> None:
     assert mentions(found, "etcd_tls_dir: ", "/a/keys", "/b/keys", "inventory_dir")
 
 
-def test_three_valid_hosts() -> None:
+def test_three_valid_hosts_have_no_errors() -> None:
     assert errors_of(spec(1), spec(2), spec(3)) == []
 
 
@@ -97,7 +97,7 @@ def test_versions_may_be_one_minor_apart() -> None:
     assert errors_of(spec(1, version="3.5.35"), spec(2, version="3.6.16")) == []
 
 
-def test_duplicate_peer_urls_in_different_notations() -> None:
+def test_duplicate_peer_urls_are_found_in_different_notations() -> None:
     (found,) = errors_of(spec(1, address="fd00::1"), spec(2, address="fd00:0:0::1"))
     assert mentions(found, "etcd_peer_port: ", "etcd1, etcd2", "http://[fd00::1]:2380")
 
@@ -124,7 +124,7 @@ def on_one_machine(**variables: t.Any) -> list[MemberSpec]:
     return [dataclasses.replace(one, host=one.name, reached_at=one.address) for one in specs]
 
 
-def test_what_to_do_about_the_same_machine() -> None:
+def test_remedies_for_hosts_that_are_the_same_machine() -> None:
     tried(
         "plugin_utils/_desired/validation/validate_cluster.py",
         "Correct the address. To run several members on one machine, set etcd_service, etcd_client_port and "
@@ -143,7 +143,7 @@ def test_what_to_do_about_the_same_machine() -> None:
     )
 
 
-def test_the_same_address_in_two_clusters() -> None:
+def test_the_same_address_in_two_clusters_is_an_error() -> None:
     found = check_conflicts_between_clusters([spec(1), spec(2, **SAME), spec(3, **SAME, cluster="other")])
     assert {cluster: [error.subject for error in errors] for cluster, errors in found.items()} == {
         "etcd": ["ansible_host"],
@@ -151,7 +151,7 @@ def test_the_same_address_in_two_clusters() -> None:
     }
 
 
-def test_members_that_are_planned_for_one_machine() -> None:
+def test_members_on_one_machine_need_different_ports() -> None:
     """Whoever has set one of their variables apart learns which others are missing."""
     found = "\n".join(errors_of(spec(2, **SAME), spec(3, **SAME, service="etcd-b")))
     assert "both listen on port 2379, 2380" in found
@@ -198,7 +198,7 @@ def test_advertised_addresses_are_not_loopback(changes: dict[str, t.Any], variab
 
 
 @pytest.mark.parametrize("deployment", ["systemd", "procfile"])
-def test_many_members_on_one_machine(deployment: str) -> None:
+def test_several_members_may_share_a_machine(deployment: str) -> None:
     assert errors_of(*(simultaneous(number, deployment=deployment) for number in (1, 2, 3))) == []
 
 
@@ -241,7 +241,7 @@ def test_members_on_one_machine_must_not_collide(changes: dict[str, t.Any], vari
         ("0.0.0.0", "::1", False),
     ],
 )
-def test_the_same_ports_at_different_addresses(first: str, second: str, clash: bool) -> None:
+def test_ports_only_collide_at_overlapping_addresses(first: str, second: str, clash: bool) -> None:
     ports = {"client_port": 2379, "peer_port": 2380}
     found = errors_of(
         simultaneous(1, listen_address=first, **ports),
@@ -269,7 +269,7 @@ def test_service_names_are_unique_within_a_procfile() -> None:
     ],
     ids=["release", "existing", "package", "container", "procfile"],
 )
-def test_settings_that_proxies_do_not_support(changes: dict[str, t.Any], variables: list[str]) -> None:
+def test_settings_that_proxies_do_not_support_are_errors(changes: dict[str, t.Any], variables: list[str]) -> None:
     specs = [spec(1, **changes), spec(2, **changes)]
     observed: t.Any = dict.fromkeys(("etcd1", "etcd2"), types.SimpleNamespace(files=ObservedFiles()))
     found = [error.subject for error in check_proxies(specs, ["etcd2"], observed)]
@@ -289,11 +289,11 @@ def test_settings_that_proxies_do_not_support(changes: dict[str, t.Any], variabl
         ({"client_port": 443, "deployment": "docker"}, 3, "etcd1: port 443: .*docker.*root"),
     ],
 )
-def test_warnings_about_valid_variables(changes: dict[str, t.Any], members: int, pattern: str) -> None:
+def test_risky_variables_cause_warnings(changes: dict[str, t.Any], members: int, pattern: str) -> None:
     assert any(re.search(pattern, warning) for warning in warnings([spec(**changes)], members))
 
 
-def test_no_warnings() -> None:
+def test_loopback_members_cause_no_warning() -> None:
     assert not list(warnings([spec(address="127.0.0.1"), spec(2, address="::1")], 3))
 
 

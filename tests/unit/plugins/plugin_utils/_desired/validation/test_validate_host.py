@@ -38,7 +38,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
         {**DISCOVERY, "discovery_protocol": "v2", "discovery_endpoints": ("10.0.0.9:2379", "http://10.0.0.8:2379")},
     ],
 )
-def test_valid_specs(changes: dict[str, t.Any]) -> None:
+def test_valid_specs_have_no_errors(changes: dict[str, t.Any]) -> None:
     assert errors_of(spec(**changes)) == []
 
 
@@ -111,7 +111,7 @@ CONTAINED = {"deployment": "podman", "release": "quay.io/coreos/etcd:v3.6.16"}
         ({"settings": {"listen-peer-urls": None}}, ["etcd_settings: listen-peer-urls"]),
     ],
 )
-def test_invalid_variables_of_one_host(changes: dict[str, t.Any], variables: list[str]) -> None:
+def test_each_invalid_variable_is_named_with_a_remedy(changes: dict[str, t.Any], variables: list[str]) -> None:
     errors = check_cluster([spec(**changes)])
     assert [error.subject for error in errors] == [f"etcd1: {variable}" for variable in variables]
     assert all(error.problem and error.remedy for error in errors)
@@ -140,7 +140,7 @@ def test_advertised_client_urls_must_be_usable(host: str) -> None:
     assert found.startswith("etcd1: etcd_settings: advertise-client-urls: ")
 
 
-def test_remedies() -> None:
+def test_remedies_for_invalid_host_variables() -> None:
     def errors(**changes: t.Any) -> t.Any:
         return check_cluster([spec(**changes)])
 

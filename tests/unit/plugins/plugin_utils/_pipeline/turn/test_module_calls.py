@@ -69,7 +69,7 @@ def summary(calls: t.Sequence[Call]) -> list[str]:
         (Step("etcd1", "start", "x", options=StartAfterReconnecting({"f": (URL,)})), ["reconnect None", "server turn"]),
     ],
 )
-def test_order_of_calls(step: Step, expected: list[str]) -> None:
+def test_each_step_calls_its_modules_in_order(step: Step, expected: list[str]) -> None:
     calls = calls_of(step)
     assert summary(calls) == expected
     specs = {"member": member_spec(), "reconnect": reconnect_spec(), "server": server_spec()}
@@ -117,7 +117,7 @@ def test_a_lost_member_is_only_removed_while_its_server_is_down() -> None:
     assert set(member.options) <= set(member_spec()["argument_spec"])
 
 
-def test_a_member_that_is_gone_for_good_costs_no_minute() -> None:
+def test_the_removal_of_a_lost_member_has_a_shorter_wait() -> None:
     """etcd adds none while one is down, and nobody in this run starts it."""
     waits = [
         calls_of(Step("etcd1", "join", "x", add="learner", strangers=strangers))[0].options["wait_timeout"]

@@ -86,13 +86,13 @@ def test_nothing_is_wrong_with_a_quiet_cluster() -> None:
     assert codes() == []
 
 
-def test_data_that_an_engine_could_delete() -> None:
+def test_data_in_a_container_volume_is_a_finding() -> None:
     member = server("etcd1")
     data = dataclasses.replace(member.host.data, path="/var/lib/docker/volumes/kv/_data")
     assert codes(member._replace(host=dataclasses.replace(member.host, data=data))) == ["data-in-volume etcd1"]
 
 
-def test_a_package_that_could_stop_a_member() -> None:
+def test_a_package_that_could_stop_a_member_is_a_finding() -> None:
     harmless, other = server("etcd1"), server("etcd2")
     host = dataclasses.replace(other.host, files=ObservedFiles(package="etcd-server"))
     assert codes(harmless, other._replace(host=host)) == ["package-scripts etcd2"]
@@ -111,7 +111,9 @@ def test_a_package_that_could_stop_a_member() -> None:
     ],
 )
 @pytest.mark.parametrize("series", ["wal_fsync", "backend_commit"])
-def test_writes_during_the_measurement(series: str, fast: float, slow: float, *, expected: bool) -> None:
+def test_slow_writes_during_the_measurement_are_findings(
+    series: str, fast: float, slow: float, *, expected: bool
+) -> None:
     earlier = writes(series, fast=10**6, slow=0)
     later = {name: count + earlier[name] for name, count in writes(series, fast=fast, slow=slow).items()}
     # The counters of 30 days are in both.
@@ -178,7 +180,9 @@ def test_only_what_the_leader_had_before_is_missing(
         ((5.0,), 0.001, ["clock-differs etcd2"]),
     ],
 )
-def test_the_clock_that_differs_from_most(ahead: tuple[float, ...], round_trip: float, expected: list[str]) -> None:
+def test_the_clock_that_differs_from_most_is_a_finding(
+    ahead: tuple[float, ...], round_trip: float, expected: list[str]
+) -> None:
     peers = tuple(ObservedPeer(f"id-etcd{number}", round_trip, each) for number, each in enumerate(ahead, start=2))
     slow = {"ETCD_HEARTBEAT_INTERVAL": "1000"}
     members = [server("etcd1", peers=peers, settings=slow)]
@@ -205,7 +209,7 @@ def test_a_clock_may_be_fast_or_slow(ahead: float, evidence: str) -> None:
         (300_000.0, 0.0, 2 * DAY, "0", False),
     ],
 )
-def test_a_history_that_no_client_compacts(
+def test_a_history_that_no_client_compacts_is_a_finding(
     compacted: float, last: float, age: float, retention: str, *, expected: bool
 ) -> None:
     metrics = {
@@ -238,7 +242,7 @@ def test_a_history_that_no_client_compacts(
         (server("etcd2", settings={"ETCD_LOG_LEVEL": "debug"}), []),
     ],
 )
-def test_limits(member: Server, expected: list[str]) -> None:
+def test_resources_near_their_limits_are_findings(member: Server, expected: list[str]) -> None:
     assert codes(server("etcd1"), member) == expected
 
 

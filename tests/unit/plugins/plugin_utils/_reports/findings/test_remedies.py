@@ -29,7 +29,7 @@ def check(*servers: Server) -> None:
         raise QuorumError(finding.reason, remedy=finding.remedy)
 
 
-def test_data_in_a_volume() -> None:
+def test_remedy_for_data_in_a_volume() -> None:
     def with_data(path: str) -> None:
         member = server()
         data = dataclasses.replace(member.host.data, path=path)
@@ -43,7 +43,7 @@ def test_data_in_a_volume() -> None:
     )
 
 
-def test_open_files() -> None:
+def test_remedy_for_too_many_open_files() -> None:
     def with_files(count: float, limit: float) -> None:
         check(server(metrics={"process_open_fds": count, "process_max_fds": limit}))
 
@@ -56,7 +56,7 @@ def test_open_files() -> None:
     )
 
 
-def test_a_busy_machine() -> None:
+def test_remedies_for_a_lack_of_memory_or_cpus() -> None:
     tried(
         "module_utils/_core/finding.py",
         "Give it more memory, or move other programs to other machines.",
@@ -73,7 +73,7 @@ def test_a_busy_machine() -> None:
     )
 
 
-def test_a_package_with_the_names_of_the_server(tmp_path: Path) -> None:
+def test_remedy_for_a_package_with_the_names_of_the_server(tmp_path: Path) -> None:
     """On Red Hat's distributions, the guard does not help a server that runs the program of the package."""
     (tmp_path / "etc/rpm").mkdir(parents=True)
     unit = tmp_path / "usr/lib/systemd/system/etcd.service"
@@ -117,7 +117,7 @@ def test_a_package_with_the_names_of_the_server(tmp_path: Path) -> None:
     )
 
 
-def test_a_slow_disk() -> None:
+def test_remedy_for_a_slow_disk() -> None:
     def restarted(*, fast: float, slow: float) -> None:
         """With another disk, as its data moves only while it is stopped."""
         check(server(metrics={"process_start_time_seconds": NOW - HOUR, **writes("wal_fsync", fast=fast, slow=slow)}))
@@ -131,7 +131,7 @@ def test_a_slow_disk() -> None:
     )
 
 
-def test_a_slow_network() -> None:
+def test_remedy_for_a_slow_network() -> None:
     """The round trip is shown as 140 ms, and the next one takes about as long."""
 
     def with_heartbeat(**settings: str) -> None:
@@ -145,7 +145,7 @@ def test_a_slow_network() -> None:
     )
 
 
-def test_elections() -> None:
+def test_remedy_for_frequent_elections() -> None:
     tried(
         "module_utils/_core/finding.py",
         "Look for a slow disk or network, and for busy CPUs on the leader. Changes are counted for an hour.",
@@ -154,7 +154,7 @@ def test_elections() -> None:
     )
 
 
-def test_a_member_that_lags() -> None:
+def test_remedy_for_a_member_that_lags() -> None:
     def with_applied(entries: float) -> None:
         leader = server(peers=(ObservedPeer("id-etcd2", 0.001, 0.0),))
         check(leader, server("etcd2", {"etcd_server_proposals_applied_total": entries}))
@@ -167,7 +167,7 @@ def test_a_member_that_lags() -> None:
     )
 
 
-def test_clocks() -> None:
+def test_remedy_for_clocks_that_differ() -> None:
     def with_clock(ahead: float) -> None:
         check(server(peers=(ObservedPeer("id-etcd2", 0.001, ahead),)), server("etcd2"))
 
@@ -179,7 +179,7 @@ def test_clocks() -> None:
     )
 
 
-def test_history() -> None:
+def test_remedy_for_a_history_that_is_never_compacted() -> None:
     metrics = {"process_start_time_seconds": NOW - DAY, "etcd_debugging_mvcc_current_revision": 300_000.0}
     tried(
         "module_utils/_core/finding.py",
@@ -189,7 +189,7 @@ def test_history() -> None:
     )
 
 
-def test_members_that_differ() -> None:
+def test_remedies_for_members_that_differ() -> None:
     tried(
         "module_utils/_core/finding.py",
         "Run quorum.etcd.site for all members.",

@@ -37,7 +37,7 @@ def test_clusters_with_one_name_are_read_one_by_one() -> None:
     assert choose_readers(logs) == {"new": "n1", "n1": "n1", "n2": "n2"}
 
 
-def test_all_machines_are_new() -> None:
+def test_the_history_is_found_if_all_machines_are_new() -> None:
     assert set(choose_readers({f"n{number}": log("a", 0, 0, 0) for number in range(3)}).values()) == {"n0"}
 
 

@@ -55,7 +55,7 @@ def test_the_command_brings_back_what_one_request_has_deleted() -> None:
     )
 
 
-def test_the_hour_that_clocks_show_twice(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_ambiguous_local_time_is_shown_in_utc(monkeypatch: pytest.MonkeyPatch) -> None:
     """All times are in UTC, and so is that in the command."""
     monkeypatch.setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3")
     time.tzset()
@@ -73,7 +73,7 @@ def test_the_hour_that_clocks_show_twice(monkeypatch: pytest.MonkeyPatch) -> Non
     assert "etcd_restore=2026-10-25T00:30:04.999Z " in table[3]
 
 
-def test_what_is_not_known_is_said() -> None:
+def test_uncertain_times_and_users_are_marked() -> None:
     either = shown(change("/a", action="changed", users=["ann", "bob"], exact=False))
     assert "by 12:00:01.8  53,188    /a changed, 5 B  ann or bob  n1" in either[2]
     assert either[3].startswith("  by: ")
@@ -85,12 +85,12 @@ def test_what_is_not_known_is_said() -> None:
     assert shown()[0].startswith("no changes from")
 
 
-def test_what_etcd_may_have_refused_is_not_said_to_be_done() -> None:
+def test_a_request_that_etcd_may_have_refused_is_marked() -> None:
     deleted = change(kind="users", text="user root deleted", certain=False)
     assert mentions(shown(deleted)[2], "user root deleted", "refused", "ann")
 
 
-def test_the_end_of_a_lease_is_nobodys_doing() -> None:
+def test_an_expired_lease_has_no_user() -> None:
     table = shown(change("/lock", lease_ended=True, users=[""], members=["n1"]))
     assert table[2:] == ["  12:00:01.8  53,188    /lock gone, its lease ended  -     -"]
 
@@ -123,6 +123,6 @@ def test_the_time_is_that_of_most_members(
     assert (timed["time"], timed["exact"], timed.get("first")) == expected
 
 
-def test_what_is_restored_is_from_before_any_log_had_the_change() -> None:
+def test_the_restore_time_is_before_any_wal_had_the_change() -> None:
     (timed,) = with_median_times([change("/a", time=NOON + 2)], [[NOON + 1], [NOON + 3]])
     assert "etcd_restore=2026-12-21T12:00:00.999" in shown(timed)[3]

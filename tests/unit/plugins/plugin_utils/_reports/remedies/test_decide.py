@@ -67,7 +67,7 @@ def test_a_playbook_that_does_not_help_is_not_run_forever() -> None:
     assert not find_objection(Remedy("main", (), BACKUP), attempts, 1000.0)
 
 
-def test_a_notification_that_has_waited_for_a_run_is_answered_by_it() -> None:
+def test_a_run_answers_the_notifications_that_waited_for_it() -> None:
     attempts = [Attempt("main", SITE, 200.0, "changed")]
     assert has_run_since(DOWN, attempts, 100.0, 400.0)
     assert not has_run_since(DOWN, attempts, 300.0, 400.0)

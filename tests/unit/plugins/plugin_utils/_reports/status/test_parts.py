@@ -32,7 +32,7 @@ def of(cluster: str, number: int, *members: int, listed: bool = True) -> Observe
     return dataclasses.replace(observed, local=local, data=dataclasses.replace(observed.data, cluster_id=cluster))
 
 
-def test_hosts_that_were_started_in_slices() -> None:
+def test_separately_started_hosts_are_shown_as_separate_clusters() -> None:
     status = status_of({f"etcd{number}": of(f"c{number}", number, number) for number in (1, 2, 3)})
     assert format_status(status).splitlines()[0] == (
         "cluster etcd: THESE ARE 3 CLUSTERS, WITH DIFFERENT KEYS: c1 (etcd1), c2 (etcd2), c3 (etcd3)"
@@ -47,7 +47,7 @@ def test_hosts_that_were_started_in_slices() -> None:
     assert (status.id, status.quorum, len(status.rows)) == ("", None, 3)
 
 
-def test_members_that_were_away_during_a_restore_and_still_run() -> None:
+def test_members_that_missed_a_restore_are_shown_as_another_cluster() -> None:
     observed = {"etcd1": of("new", 1, 1), "etcd2": of("old", 2, 2, 1, 3), "etcd3": of("old", 3, 2, 1, 3)}
     status = status_of(observed)
     assert ": new (etcd1), old (etcd2, etcd3)\n" in format_status(status)
@@ -60,7 +60,7 @@ def test_members_that_were_away_during_a_restore_and_still_run() -> None:
     assert "cluster etcd (old): 2 of 3 healthy\n" in format_status(status)
 
 
-def test_two_inventories_with_clusters_of_one_name() -> None:
+def test_clusters_of_one_name_are_shown_separately() -> None:
     observed = {f"{side}{number}": of(side, number, 1, 2, 3) for side in ("a", "b") for number in (1, 2, 3)}
     status = cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed})
     assert ": a (a1, a2, a3), b (b1, b2, b3)\n" in format_status(status)
@@ -73,7 +73,7 @@ def test_servers_that_were_started_without_settings_are_not_one_cluster() -> Non
     assert "THESE ARE 2 CLUSTERS" in format_status(status_of(observed))
 
 
-def test_hosts_of_which_it_is_not_known_in_which_cluster_they_are() -> None:
+def test_hosts_of_an_unknown_cluster_are_shown_separately() -> None:
     """One that a single cluster lists is there, and one that was never a member is in none."""
     observed = {"etcd1": of("c1", 1, 1, 3), "etcd2": of("c2", 2, 2), "new": stopped(0, data="absent")}
     status = status_of(observed, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
@@ -82,7 +82,7 @@ def test_hosts_of_which_it_is_not_known_in_which_cluster_they_are() -> None:
     assert mentions(format_status(status), "\ncluster etcd (c2): ", "\ncluster etcd: ", "\n  new ", "\n  etcd4 ")
 
 
-def test_data_of_another_cluster_on_a_stopped_host() -> None:
+def test_data_of_another_cluster_on_a_stopped_host_is_a_problem() -> None:
     """Only one cluster runs."""
     left = stopped(2)
     left = dataclasses.replace(left, data=dataclasses.replace(left.data, cluster_id="old"))

@@ -94,7 +94,7 @@ def test_the_latest_term_decides_who_leads() -> None:
     assert [row.role for row in found.rows] == ["follower", "leader", "follower"]
 
 
-def test_a_healthy_cluster() -> None:
+def test_a_healthy_cluster_has_a_quorum_and_a_row_for_each_member() -> None:
     found = status_of({"etcd1": host(1, index=100), "etcd2": host(2, index=97), "etcd3": host(3, index=101)})
     assert (found.id, found.quorum) == ("c1", True)
     assert [(row.name, row.role, row.lag) for row in found.rows] == [
@@ -150,7 +150,7 @@ def test_learners_in_clusters_with_users_tell_by_their_metrics() -> None:
     assert "1 of 1 members, 7 entries behind" in format_status(found).splitlines()[0]
 
 
-def test_the_last_changes() -> None:
+def test_the_last_changes_are_listed() -> None:
     """Members that were upgraded one after the other are one change."""
     upgrade, start = "restart (is upgraded from 3.5.35 to 3.6.16)", "start (is down)"
     texts = {
@@ -188,7 +188,7 @@ def test_a_member_is_identified_by_its_data() -> None:
         (host(3, learner=True), "learner", ""),
     ],
 )
-def test_roles(observed: ObservedHost, role: str, problem: str) -> None:
+def test_each_state_of_a_host_has_its_role_and_problem(observed: ObservedHost, role: str, problem: str) -> None:
     row = status_of({"etcd1": host(1), "etcd3": observed}).rows[1]
     assert (row.role, row.problem) == (role, problem)
 
@@ -204,7 +204,7 @@ def test_rejected_writes_are_reported_first(kind: str) -> None:
     assert remedy.startswith(f"  {kind}: ")
 
 
-def test_a_member_that_never_started() -> None:
+def test_a_member_that_never_started_has_a_row() -> None:
     waiting = Member("9a", "", ("http://192.0.2.9:2380",))
     found = status_of({"etcd1": host(1, members=(*MEMBERS, waiting))}, {"etcd9": "is unreachable"})
     assert [(row.name, row.role, row.problem) for row in found.rows] == [
@@ -216,7 +216,7 @@ def test_a_member_that_never_started() -> None:
     ]
 
 
-def test_a_host_that_is_not_a_member() -> None:
+def test_a_host_that_is_not_a_member_has_no_role() -> None:
     row = status_of({"etcd1": host(1), "new": stopped(0, data="absent")}).rows[1]
     assert (row.role, row.healthy) == ("none", False)
 
@@ -228,7 +228,7 @@ def test_a_host_with_a_proxy_is_not_counted() -> None:
     assert ": 1 of 3 healthy" in format_status(found)
 
 
-def test_a_status_without_quorum() -> None:
+def test_a_lost_quorum_is_reported() -> None:
     found = status_of({"etcd1": stopped(1), "etcd2": stopped(2)}, {"etcd3": "is unreachable"})
     assert not found.quorum
     assert [row.role for row in found.rows] == ["down", "down", "unobserved"]
@@ -262,7 +262,7 @@ def hidden(number: int, *, process: ObservedProcess | None = None, **service: t.
     )
 
 
-def test_a_cluster_with_authentication() -> None:
+def test_the_quorum_is_unknown_without_a_login() -> None:
     denied = {"healthy": True, "problem": NO_USER, "versions": Versions("3.6.16", "3.6.0"), "denied": True}
     found = status_of({**{f"etcd{n}": answering(n, **denied) for n in (1, 2, 3)}, "etcd4": stopped(4)})
     assert found.quorum is None
@@ -281,7 +281,7 @@ def test_a_status_without_a_list_does_not_mean_lost_quorum() -> None:
 
 
 @pytest.mark.parametrize("process", [None, ObservedProcess(7, "", {}, 1.0)])
-def test_a_status_without_become(process: ObservedProcess | None) -> None:
+def test_the_quorum_is_unknown_without_become(process: ObservedProcess | None) -> None:
     found = status_of({f"etcd{n}": hidden(n, process=process) for n in (1, 2)})
     assert found.quorum is None
     assert [(row.role, row.problem) for row in found.rows] == [("unknown", HIDDEN)] * 2
@@ -323,7 +323,9 @@ def test_only_observed_hosts_can_be_down(observed: ObservedHost, role: str) -> N
         ([], 0, False),
     ],
 )
-def test_quorum_without_a_list(observed: list[ObservedHost], absent: int, quorum: bool | None) -> None:
+def test_the_quorum_is_judged_without_a_member_list(
+    observed: list[ObservedHost], absent: int, quorum: bool | None
+) -> None:
     left_out = {f"away{n}": "was excluded from this run" for n in range(absent)}
     found = status_of({f"etcd{n}": one for n, one in enumerate(observed)}, left_out)
     assert found.quorum is quorum
@@ -393,12 +395,12 @@ def test_an_unmounted_disk_is_named_where_the_server_is_down() -> None:
     assert mentions(row.problem, DOWN, "mounted", "/var/lib/etcd")
 
 
-def test_reasons_for_an_unknown_quorum() -> None:
+def test_an_unknown_quorum_has_a_reason() -> None:
     assert mentions(headline(status_of({}, {"etcd1": "is unreachable"})), "quorum unknown", "observed")
     assert mentions(headline(status_of({"etcd1": answering(1, healthy=True)})), "quorum unknown", "member list")
 
 
-def test_learners_that_only_the_list_shows() -> None:
+def test_learners_that_only_the_member_list_shows_have_rows() -> None:
     listed = (*MEMBERS, *(Member(f"{n}a", f"etcd{n}", (), ("u",), is_learner=True) for n in (4, 5, 6)))
     observed = {"etcd1": host(1, members=listed), "etcd6": hidden(6)}
     found = status_of(observed, {"etcd4": "is unreachable"})
@@ -460,7 +462,7 @@ def test_moments_are_those_that_any_host_can_restore() -> None:
     assert spans_shown == [("00:50:00", "30 s"), ("00:16:40", "26 min")]
 
 
-def test_the_last_copy_outside_the_hosts() -> None:
+def test_the_last_copy_outside_the_hosts_is_reported() -> None:
     def text_of(**of_second: t.Any) -> str:
         backups = [ObservedBackup("/b/1.db", time=900.0, identity=OWN, **more) for more in ({"stored": 0.0}, of_second)]
         hosts = {f"etcd{n}": dataclasses.replace(host(n), backup=backup) for n, backup in enumerate(backups, 1)}
@@ -483,7 +485,7 @@ def test_backups_of_hosts_that_were_not_observed_are_not_known() -> None:
     assert re.search("repository.*: not known", text)
 
 
-def test_a_cluster_made_anew_does_not_show_the_backups_of_the_former_one() -> None:
+def test_a_recreated_cluster_does_not_show_its_predecessors_backups() -> None:
     """Nor those of a second server on the host."""
     former = ObservedBackup("/b/1.db", time=900.0, count=3, identity=Identity(("f1",), (), ("etcd1",)))
     own = dataclasses.replace(former, time=800.0, count=2, identity=OWN)
@@ -496,7 +498,7 @@ def test_a_cluster_made_anew_does_not_show_the_backups_of_the_former_one() -> No
     assert re.search("; 2 kept; 3 ", format_status(found))
 
 
-def test_machines_that_need_a_reboot() -> None:
+def test_machines_that_need_a_reboot_are_listed() -> None:
     updated = dataclasses.replace(SYSTEM, reboot=("a newer kernel is installed", "updates need it: libc6"))
     observed = {"etcd1": host(1), "etcd2": dataclasses.replace(host(2), system=updated), "etcd3": stopped(3)}
     observed["etcd3"] = dataclasses.replace(observed["etcd3"], service=ObservedService("etcd", True, away=1.0))
@@ -522,7 +524,7 @@ def text_with(third: ObservedHost) -> str:
         ({}, {"stuck_term": 1}, f"etcd3: {DOWN}\n"),
     ],
 )
-def test_why_a_member_is_down(service: dict[str, t.Any], data: dict[str, t.Any], reason: str) -> None:
+def test_a_member_that_is_down_has_a_reason(service: dict[str, t.Any], data: dict[str, t.Any], reason: str) -> None:
     down = stopped(3)
     down = dataclasses.replace(
         down, service=dataclasses.replace(down.service, **service), data=dataclasses.replace(down.data, **data)

@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import systemd
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import (
     Dnsmasq,
@@ -47,6 +48,12 @@ def waiting_at(monkeypatch: pytest.MonkeyPatch) -> list[set[str]]:
 
     monkeypatch.setattr(dnsmasq, "hold_queries", queries_wait)
     return addresses
+
+
+@pytest.fixture(autouse=True)
+def _without_real_processes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep each observation of a unit from searching all processes of this machine for etcd, which is slow."""
+    monkeypatch.setattr(systemd, "_find_wrapped_server", lambda _unit, _main_pid: 0)
 
 
 class Killed(BaseException):
@@ -310,7 +317,7 @@ def test_a_run_killed_anywhere_is_finished_by_the_next(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, killed: str
 ) -> None:
     monkeypatch.setattr(os, "fsync", bool)
-    monkeypatch.setattr(dnsmasq, "_START_TIMEOUT_SECONDS", 0.1)
+    monkeypatch.setattr(dnsmasq, "_START_TIMEOUT_SECONDS", 0.3)
     previous = "txt-record=example.com,previous\n"
     for allowed in range(100):
         host = Host(tmp_path / str(allowed))

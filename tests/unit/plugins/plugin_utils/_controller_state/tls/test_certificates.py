@@ -21,7 +21,6 @@ from cryptography.x509.oid import ExtensionOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern, is_error
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     DAY,
@@ -30,6 +29,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     build_certificate,
     bundle,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern, is_error
 
 NOW = dt.datetime.now(dt.timezone.utc)
 CA, IDENTIFIER = "basicConstraints=critical,CA:TRUE", "subjectKeyIdentifier=hash"

@@ -43,7 +43,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     CLIENT_CA,
@@ -57,6 +56,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
     verify,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern
 
 NOW = dt.datetime.now(dt.timezone.utc)
 CREATE = Update("etcd")

@@ -48,7 +48,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls 
     with_own_ca_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
     NOW,
@@ -59,6 +58,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     authority_with,
     rsa_key,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 FORGED_NAMES = ("*.example.org", "192.0.2.99", "bank.example.org")

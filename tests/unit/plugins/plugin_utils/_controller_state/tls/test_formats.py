@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.formats import to_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
-from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern
 
 NOW = dt.datetime.now(dt.timezone.utc)
 COMPANY = certificates.generate_ca("Büro", NOW)

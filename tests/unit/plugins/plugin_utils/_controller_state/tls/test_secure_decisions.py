@@ -31,7 +31,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
-from ansible_collections.quorum.etcd.tests.unit.plugins.messages import error_pattern, refusal_cases
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     CLIENT_CA,
     DAY,
@@ -55,6 +54,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     with_file,
     without_server,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern, refusal_cases
 
 DIRECTORY = Directory("/pki", texts=ca_texts())
 MEMBER = running_member()

@@ -36,7 +36,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
-from ansible_collections.quorum.etcd.tests.unit.plugins.messages import is_refusal, mentions, refusal_cases
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     CLIENT_CA,
@@ -49,6 +49,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     YEAR,
     Cluster,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import is_refusal, refusal_cases
 
 LEAF = (certificates.make_key()[1], ["a"], NOW)
 KUBEADM, AUTOBASE = "/etc/kubernetes/pki/etcd", "/etc/etcd/tls"

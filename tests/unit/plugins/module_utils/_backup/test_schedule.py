@@ -29,11 +29,18 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.
     VERSION,
     stable_interpreter_path,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import locks
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 UNIT = "# Managed by quorum.etcd\n"
 FILES = {"config": "c", "environment": "e", "service": UNIT, "timer": UNIT}
+
+
+@pytest.fixture(autouse=True)
+def private_locks(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep the locks for the installation of the host tool out of the machine's ``/run``."""
+    monkeypatch.setattr(locks, "LOCK_DIRECTORY", str(tmp_path_factory.getbasetemp() / "locks"))
 
 
 class Killed(BaseException):

@@ -34,11 +34,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import store_archive
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import (
+    LogEnd,
+    StoredLog,
+    logs_to_read,
+    store_archive,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch, Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
 NOW = float(int(time.time()))
@@ -283,6 +289,14 @@ def test_an_idle_chain_keeps_its_term(tmp_path: Path) -> None:
         pytest.param(30, 30, 1010, False, id="its own"),
         pytest.param(10, 10, 50, False, id="from before the archive began"),
         pytest.param(30, 30, FUTURE, False, id="from a clock that was ahead"),
+        pytest.param(0, 30, 1010, False, id="without a revision"),
+        pytest.param(25, 0, 1010, False, id="without an index"),
+        pytest.param(99, 61, 1010, False, id="from after the last entry"),
+        pytest.param(60, 60, 2000, False, id="of an idle cluster after the end"),
+        pytest.param(30, 30, 1101, False, id="from the last second"),
+        pytest.param(30, 30, 940, False, id="from a clock that was a minute behind"),
+        pytest.param(5, 5, 1, False, id="from long before the archive began"),
+        pytest.param(55, 60, 1100, True, id="another revision at the last index"),
         pytest.param(25, 30, 1010, True, id="another revision at that index"),
         pytest.param(30, 30, 300, True, id="from before the reset"),
         pytest.param(30, 30, 2000, True, id="from after the reset"),
@@ -334,3 +348,145 @@ def test_the_archives_of_former_members_expire(tmp_path: Path, restic: PlainRest
     )
     members = {entry["tags"][1] for entry in restic.entries}
     assert members == {"unrelated", "down", host.chain.member_id}
+
+
+def test_a_snapshot_of_an_empty_cluster_with_writes_is_of_another_timeline(archived: ArchivedMember) -> None:
+    archived.archive(110)
+    assert [contradicts_snapshot(archived.chain, Position("c1", revision, 0, 1), 105) for revision in (1, 2)] == [
+        False,
+        True,
+    ]
+
+
+def test_revisions_that_are_unknown_or_inconsistent_prove_nothing(tmp_path: Path) -> None:
+    unknown = write_piece(str(tmp_path), Piece("", 0, 100, 10), Content(0, ("a.wal", 0, 0, 0)), b"")
+    assert not contradicts_snapshot(Chain("1f", "c1", (unknown,)), Position("c1", 7, 0, 10), 100)
+
+
+@pytest.mark.parametrize(
+    ("index", "taken", "is_other"),
+    [
+        pytest.param(1, 1, False, id="the entry existed before the archiver started"),
+        pytest.param(2, 1, False, id="the first entries have no exact time"),
+        pytest.param(3, 1, True, id="the archiver saw the entry arrive"),
+        pytest.param(4, 400, False, id="the entry may be from the start of an interruption"),
+        pytest.param(4, 300, True, id="the entry is from after the start of an interruption"),
+        pytest.param(5, 500, True, id="the entry is the first with an exact time"),
+        pytest.param(6, 500, False, id="a clock that was ahead has dated the entry"),
+    ],
+)
+def test_a_snapshot_cannot_have_an_entry_before_the_member_has_written_it(
+    archived: ArchivedMember, index: int, taken: float, is_other: bool
+) -> None:
+    archived.put_times(200, 300)
+    archived.archive(400, timed_from=300)
+    archived.put_times(900, 1000, 9000)
+    archived.archive(1100, timed_from=1000)
+    assert contradicts_snapshot(archived.chain, Position("c1", index, 0, index), taken) == is_other
+
+
+def test_the_first_piece_after_pruning_does_not_date_its_entries(archived: ArchivedMember) -> None:
+    """The entries before its first entry are not known to be older."""
+    first = archived.archive(110)
+    archived.put_times(200, 300)
+    archived.archive(400)
+    os.unlink(first.path)
+    assert not contradicts_snapshot(archived.chain, Position("c1", 3, 0, 3), 1)
+
+
+@pytest.mark.parametrize(
+    ("days", "removed_count"),
+    [
+        pytest.param([20], 0, id="only the new snapshot"),
+        pytest.param([12, 16, 20], 0, id="expired for a day at most"),
+        pytest.param([11, 13, 16, 20], 1, id="expired for longer"),
+        pytest.param([11, 16, 20, 20.5], 0, id="the second snapshot of a day"),
+    ],
+)
+def test_a_repository_is_pruned_with_the_first_snapshot_of_a_day(
+    tmp_path: Path, restic: PlainRestic, days: list[float], removed_count: int
+) -> None:
+    for day in days[:-1]:
+        store(tmp_path, day * DAY - 1 if day < 20 else day * DAY, 7)  # the repository adds a second to each time
+    store(tmp_path, days[-1] * DAY, 7, keep=7 * DAY)
+    assert (len(days) - len(restic.entries), "prune" in restic.calls) == (removed_count, bool(removed_count))
+
+
+@pytest.mark.parametrize("has_tags", [True, False], ids=["tags", "early release"])
+def test_pruning_leaves_the_snapshots_of_another_cluster_with_the_same_name(
+    tmp_path: Path, restic: PlainRestic, has_tags: bool
+) -> None:
+    store(tmp_path, NOW - 10 * DAY, 7, cluster_id="e1")
+    for days in (9, 5, 1):
+        store(tmp_path, NOW - days * DAY, 7)
+    for entry in restic.entries:
+        entry["tags"] = entry["tags"] if has_tags else entry["tags"][:1]
+    other, _expired, *recent = restic.entries
+    store(tmp_path, NOW, 7, keep=6 * DAY)
+    assert restic.entries[:-1] == [other, *recent]
+    assert restic.calls.count("dump") == (0 if has_tags else 2), "only expired entries are read"
+
+
+@pytest.mark.parametrize("knows_its_past", [True, False], ids=["the new snapshot", "an earlier snapshot"])
+def test_snapshots_from_before_a_restore_are_pruned_if_any_snapshot_records_the_restore(
+    tmp_path: Path, restic: PlainRestic, knows_its_past: bool
+) -> None:
+    past = {"former_ids": ["c0"], "branches": [str(Branch("c1", "c0", REPLACEMENT, NOW - 6 * DAY))]}
+    store(tmp_path, NOW - 9 * DAY, 7, cluster_id="c0")
+    store(tmp_path, NOW - 4 * DAY, 7, **({} if knows_its_past else past))
+    store(tmp_path, NOW, 7, keep=6 * DAY, **(past if knows_its_past else {}))
+    assert not any(entry["tags"][1] == "cluster=c0" for entry in restic.entries)
+
+
+@pytest.mark.usefixtures("restic")
+@pytest.mark.parametrize(("before", "revision"), [(100, 0), (101, 1), (200, 1), (201, 2), (299, 2), (300, 0), (311, 3)])
+def test_the_base_for_a_time_is_the_last_snapshot_of_the_cluster_that_was_in_use(
+    tmp_path: Path, before: float, revision: int
+) -> None:
+    store(tmp_path, 100, 1, cluster_id="c0")
+    store(tmp_path, 200, 2, cluster_id="c0")
+    store(tmp_path, 310, 3, former_ids=["c0"], branches=[str(Branch("c1", "c0", REPLACEMENT, 300))])
+    found = [listed.snapshot.revision for listed in own_backups(ids=("c1", "c0")).list_snapshots(before)]
+    assert next(iter(found), 0) == revision
+
+
+@pytest.mark.usefixtures("restic")
+@pytest.mark.parametrize(("before", "is_offered"), [(99, False), (100, True)])
+def test_another_cluster_is_only_offered_if_it_has_a_snapshot_from_before_the_time(
+    tmp_path: Path, before: float, is_offered: bool
+) -> None:
+    store(tmp_path, 100, 1, cluster_id="e1")
+    with pytest.raises(SnapshotError) as raised:
+        own_backups(ids=("c1",)).fetch(str(tmp_path), before)
+    assert ("e1" in raised.value.message, bool(raised.value.remedy)) == (is_offered, is_offered)
+
+
+@pytest.mark.parametrize("content", ["link", "nothing"])
+def test_an_entry_with_a_link_or_without_a_snapshot_is_rejected(
+    tmp_path: Path, restic: PlainRestic, content: str
+) -> None:
+    store(tmp_path, 100, 1)
+    (entry,) = restic.entries
+    target = tmp_path / "target"
+    target.mkdir()
+    if content == "link":
+        (target / "link").symlink_to("/nowhere")
+    else:
+        next((tmp_path / "repository").rglob("*.db")).unlink()
+    with pytest.raises(SnapshotError, match=entry["id"]):
+        own_backups(ids=("c1",)).fetch(str(target))
+
+
+@pytest.mark.parametrize(("moment", "expected"), [(99, [50]), (100, [50, 90]), (200, [50, 90]), (201, [90, 50])])
+def test_archives_that_cover_a_time_are_tried_first(moment: float, expected: list[int]) -> None:
+    logs = [
+        StoredLog("50", "1f", "", ("c1",), 200, LogEnd(1, 0, 200, 0, 0, 99, 2, 50)),
+        StoredLog("90", "2f", "", ("c1",), 300, LogEnd(1, 100, 300, 0, 0, 90, 2, 90)),
+    ]
+    assert [int(log.id) for log in logs_to_read(logs, moment, NOW)] == expected
+
+
+def test_entries_of_earlier_releases_from_just_after_a_time_are_tried_too() -> None:
+    logs = [StoredLog(str(stored_at), "1f", "", ("c1",), stored_at) for stored_at in (100, 200, 300, 400, 500)]
+    assert [log.id for log in logs_to_read(logs, 200, NOW)] == ["500", "200", "300"]
+    assert [log.id for log in logs_to_read(logs, 450, NOW)] == ["500"]

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Piece,
     archive_directory,
     chain_name,
+    find_untimed_period,
     format_timestamp,
     index_at,
     intact_chains,
@@ -32,11 +33,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     pieces_to_replay,
     read_content,
     read_piece,
+    replaced_pieces,
     restorable_spans,
     restorable_text,
     revisions_at,
     write_piece,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import put
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
+from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY
 
 CLUSTER = "B\u00fcro"
 CONTENT = Content(7, ("a.wal", 8, 16, 9), moments=((5.5, 3),), metadata="0a")
@@ -245,3 +250,86 @@ def test_a_damaged_piece_cannot_be_read(tmp_path: Path) -> None:
         path.write_bytes(damaged)
         with pytest.raises(SnapshotError, match=path.name):
             read_piece(str(path))
+
+
+def test_a_snapshot_from_the_last_second_of_a_chain_is_its_base() -> None:
+    assert restorable_spans([chain(*LOG)], [snapshot(50.0)]) == ((50.0, 50.0),)
+
+
+def test_an_archive_without_a_base_names_no_times() -> None:
+    assert "UTC" not in restorable_text([])
+    assert "snapshot" in restorable_text([])
+
+
+@pytest.mark.parametrize("first_raft_index", [0, 5], ids=["from the bootstrap", "from a raft snapshot"])
+def test_a_chain_without_a_snapshot_is_outdated_after_a_day(first_raft_index: int) -> None:
+    single = chain(piece(0, 90, first_raft_index))
+    assert [outdated_pieces(single, [], now) for now in (DAY - 1, DAY)] == [(), single.pieces]
+
+
+def test_a_snapshot_without_a_revision_keeps_no_pieces_from_an_older_state(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A clock that was behind has dated the snapshot with the highest revision before all others."""
+    monkeypatch.setattr(f"{outdated_pieces.__module__}.read_applied_index", lambda _path: 190)
+    behind = dataclasses.replace(snapshot(-1e6), revision=99)
+    unverified = dataclasses.replace(snapshot(50.0), revision=0)
+    assert outdated_pieces(chain(*LOG), [behind, unverified, snapshot(12.0)], 55.0) == ()
+
+
+def test_an_archive_from_the_bootstrap_is_verified_up_to_the_wanted_time(archived: ArchivedMember) -> None:
+    for until in (110, 120):
+        archived.archive(until)
+    Path(archived.archive(130).path).write_bytes(b"damaged")
+    lengths = [[len(part.pieces) for part in intact_chains([archived.chain], [], moment)] for moment in (120, 121)]
+    assert lengths == [[3], [2]]
+
+
+def test_only_the_pieces_after_the_last_snapshot_are_verified(archived: ArchivedMember) -> None:
+    archived.archive(110)
+    archived.put_times(115)
+    Path(archived.archive(120, raft_snapshot=True).path).write_bytes(b"damaged")
+    archived.put_times(125)
+    archived.archive(130)
+    assert intact_chains([archived.chain], [archived.save_snapshot(130)], 130) == (archived.chain,)
+
+
+def test_the_last_second_of_a_period_without_exact_times_has_all_entries_of_the_period(
+    archived: ArchivedMember,
+) -> None:
+    archived.archive(110)
+    archived.put_times(149, 150)
+    archived.append(150.5, put("exact"))
+    archived.archive(200, timed_from=150.5)
+    pieces = archived.chain.pieces
+    assert [last_index_at(pieces, moment) for moment in (149.5, 150.5)] == [3, 4]
+    assert [find_untimed_period(pieces, moment) for moment in (110, 150, 150.5)] == [None, (110, 150.5), None]
+
+
+def test_a_time_before_the_first_entries_of_a_piece_has_none_that_they_replace(archived: ArchivedMember) -> None:
+    archived.put_times(101, 102, 103)
+    archived.archive(110)
+    archived.lose_uncommitted(2)
+    archived.put_times(118)
+    archived.archive(120)
+    assert last_index_at(archived.chain.pieces, 115) == 2
+
+
+def test_pieces_with_the_same_second_do_not_look_like_a_clock_that_was_set_back() -> None:
+    same_second = [Piece("", 0, 10, 1), Piece("", 1, 10, 2), Piece("", 2, 20, 3)]
+    assert [index_at(same_second, moment) for moment in (10, 19, 20)] == [2, 2, 3]
+
+
+def test_pieces_long_after_a_time_are_not_read(archived: ArchivedMember) -> None:
+    """No leader replaces entries that are that old, so damage there does not matter."""
+    for until in (110, 240):
+        archived.put_times(until - 1)
+        archived.archive(until)
+    Path(archived.archive(300).path).write_bytes(b"damaged")
+    assert last_index_at(archived.chain.pieces, 110) == 2
+    with pytest.raises(SnapshotError):
+        last_index_at(archived.chain.pieces, 120)
+
+
+def test_a_replaced_piece_is_listed_once_it_is_older_than_the_limit(tmp_path: Path) -> None:
+    directory = write(tmp_path, [0])
+    write_piece(directory, Piece("", 0, 4000, 100), CONTENT, b"")
+    assert [len(replaced_pieces(str(tmp_path), CLUSTER, before)) for before in (3595, 3596)] == [0, 1]

@@ -73,3 +73,18 @@ def test_clusters_of_the_same_name_are_told_apart(tmp_path: Path) -> None:
     assert find_cluster_backups(str(tmp_path), "etcd", ["b"]) == main
     with pytest.raises(SnapshotError, match=r": e, b\.$"):
         find_cluster_backups(str(tmp_path), "etcd", ())
+
+
+@pytest.mark.parametrize(("seconds_after_rename", "is_own"), [(HOUR, True), (HOUR + 1, False)])
+def test_members_may_use_the_former_name_for_an_hour(tmp_path: Path, seconds_after_rename: float, is_own: bool) -> None:
+    write(tmp_path, 10 * HOUR, cluster="new")
+    write(tmp_path, 10 * HOUR + seconds_after_rename, cluster="former")
+    assert len(find_cluster_backups(str(tmp_path), "new", ()).snapshots) == 1 + is_own
+
+
+def test_the_backups_of_a_former_id_end_with_the_piece_that_spans_its_end(tmp_path: Path) -> None:
+    kept(tmp_path, "etcd", "a", 100, 200, 300, 400)
+    backups = find_cluster_backups(str(tmp_path), "etcd", ["a"])
+    for end, pieces, snapshots in ((200, [100, 200], [100]), (201, [100, 200, 300], [200, 100])):
+        (chain,), taken = backups.within({"a": end})
+        assert ([piece.until for piece in chain.pieces], [snapshot.time for snapshot in taken]) == (pieces, snapshots)

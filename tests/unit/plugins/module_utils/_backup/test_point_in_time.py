@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is restored if a log cannot be read, and with which release.
+"""A snapshot of a point in time is built from a backup directory or a repository.
 
-``tests/integration/test_moments.py`` restores moments of real clusters.
+``tests/integration/test_moments.py`` restores real clusters.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 class Repository:
-    """One with a snapshot, and a log that cannot be restored."""
+    """A repository with a snapshot, and with a WAL archive that cannot be downloaded."""
 
     def fetch(self, directory: str, _before: float | None) -> Snapshot:
         path = Path(directory, "backups", "etcd.db")
@@ -75,7 +75,7 @@ def test_a_moment_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
 
 
 def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Right after the first snapshot of the restored cluster, a repository has its log only until just before that."""
+    """Right after the first snapshot of the restored cluster, the stored WAL archive ends just before that snapshot."""
     former = Chain("m1", "c1", (Piece("", 0, 10.0, 5, 0), Piece("", 1, 20.0, 9)))
     present = Chain("m2", "c2", (Piece("", 0, 30.0, 5, 3), Piece("", 1, 40.0, 9)))
 

@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""The backup timer and the WAL archiver are installed, updated and removed."""
+
 from __future__ import annotations
 
 import dataclasses
@@ -103,7 +105,7 @@ def test_scheduling_that_was_killed_is_completed_by_the_next_run(tmp_path: Path,
 
 
 def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path) -> None:
-    """Until the new units are started, the former ones find their programs, also if the run is killed in between."""
+    """Until the new units are started, the previous units find their scripts, also if the run is killed in between."""
     systemd, config_dir = Systemd(tmp_path), tmp_path / "etcd"
     config_dir.mkdir()
     former = [config_dir / name for name in ("backup.py", "backup_files.py", "log_archive.py")]
@@ -155,7 +157,7 @@ def test_an_older_collection_leaves_the_units_of_a_newer_tool_alone(tmp_path: Pa
 def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """And only with new ones: a run with nothing to do opens no repository."""
+    """Only new variables are tested, so that a run without changes opens no repository."""
     (tmp_path / "restic").write_text("#!/bin/sh\necho Fatal: wrong password for $RESTIC_REPOSITORY >&2; exit 12\n")
     (tmp_path / "restic").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
@@ -173,7 +175,7 @@ def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
 
 
 def test_the_timer_runs_the_interpreter_of_the_modules(tmp_path: Path) -> None:
-    """The host's python3 may be too old. One that has gone, as after an upgrade of the host, is replaced."""
+    """The host's python3 may be too old. An interpreter that an upgrade of the host has removed is replaced."""
     schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
     schedule.write(FILES, check_mode=False)
     python = tmp_path / "python"
@@ -205,7 +207,7 @@ def test_the_timer_has_the_name_of_python_that_an_upgrade_keeps(
 
 
 def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
-    """It may have the library for gRPC."""
+    """The virtual environment may have the library for gRPC."""
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin/python").symlink_to(DEFAULT_PYTHON)
     assert stable_interpreter_path(str(tmp_path / "bin/python")) == DEFAULT_PYTHON
@@ -214,7 +216,7 @@ def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
 
 
 def test_the_metrics_are_removed_with_the_schedule(tmp_path: Path) -> None:
-    """They would say forever that the last backup is old."""
+    """The metrics would say forever that the last backup is old."""
     schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
     config = {"cluster": "a", "metrics": str(tmp_path), "every": 60}
     schedule.write({**FILES, "config": json.dumps({**config, "service": "etcd"})}, check_mode=False)
@@ -250,7 +252,7 @@ def test_snapshots_that_the_timer_has_not_taken_are_in_its_metrics(tmp_path: Pat
 
 
 def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
-    """Many call theirs etcd-backup, too."""
+    """Many tools call their timer etcd-backup, too."""
     systemd = Systemd(tmp_path)
     units = tmp_path / "etc/systemd/system"
     for kind in ("service", "timer"):
@@ -285,7 +287,6 @@ def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
 
 
 def test_a_timer_that_another_tool_has_replaced_is_not_removed(tmp_path: Path) -> None:
-    """The files of the former one are all that is removed."""
     systemd = Systemd(tmp_path)
     (tmp_path / "etcd").mkdir()
     schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))

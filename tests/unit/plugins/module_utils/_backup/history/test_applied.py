@@ -52,9 +52,9 @@ def members(**urls: str) -> Membership:
 
 def test_membership_changes_that_etcd_has_rejected_are_not_reported() -> None:
     requests = asked(
-        (ADD, 1, "a"),  # it is there
+        (ADD, 1, "a"),  # the member exists
         (ADD, 2, "a"),  # its URL is taken
-        (REMOVE, 3),  # there is none
+        (REMOVE, 3),  # there is no such member
         (ADD, 2, "b"),
         (UPDATE, 2, "a"),
         (UPDATE, 2, "c"),
@@ -66,7 +66,7 @@ def test_membership_changes_that_etcd_has_rejected_are_not_reported() -> None:
 
 
 def test_the_addition_of_a_second_learner_is_uncertain() -> None:
-    """If it was refused, it is not known what else was."""
+    """The setting max-learners decides whether etcd accepts the learner."""
     requests = asked((ADD_LEARNER, 2, "b"), (ADD_LEARNER, 3, "c"))
     before, both = members(m1="a"), members(m1="a", m2="b", m3="c")
     both.learners.update((2, 3))
@@ -76,7 +76,7 @@ def test_the_addition_of_a_second_learner_is_uncertain() -> None:
 
 
 def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
-    """Also what should have been refused may have happened."""
+    """A request that the simulation rejects may have been applied, too."""
     add: dict[int, int | bytes] = {
         3: 1,
         4: encode_message({1100: encode_message({1: b"eve"}), 100: encode_message({1: 1})}),
@@ -135,7 +135,8 @@ def test_the_state_is_read_from_a_database(tmp_path: Path) -> None:
     with contextlib.closing(Database(str(tmp_path / "db"))) as stored:
         access, membership = State.of(stored)
     assert (access.enabled, access.revision) == (True, 9)
-    assert (access.users, access.roles) == ({b"ann": {b"reader"}}, {b"reader": {(b"/a", b"/b")}})
+    assert access.users == {b"ann": frozenset([b"reader"])}
+    assert access.roles == {b"reader": frozenset([(b"/a", b"/b")])}
     assert membership == Membership({0x1F: frozenset("a"), 0x2F: frozenset()}, {0x2F}, {0x3F})
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Requests that could have made the same change, as etcd writes them to its log."""
+"""The requests in the WAL are matched with the revisions that they can have made."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def put(key: bytes, value: bytes, **more: int) -> bytes:
 
 
 def asked(*requests: tuple[str, int, bytes]) -> list[Request]:
-    """User, field and body of each."""
+    """Encode and decode requests that are given as user, field and body."""
     made = []
     for index, (user, field, body) in enumerate(requests, 1):
         header = encode_message({1: 0xBEEF << 48 | index, 2: user.encode()})
@@ -52,7 +52,7 @@ def asked(*requests: tuple[str, int, bytes]) -> list[Request]:
 
 
 def users(database: StoredKeys, requests: t.Sequence[Request], *, accepted: bool = True) -> list[list[str]]:
-    """Who can have made each revision."""
+    """Return the users who can have made each revision."""
     all_writes = group_into_writes(revisions(database), (b"",))
     return [
         [request.by for request in made]
@@ -117,7 +117,7 @@ def test_names_in_other_changes_are_escaped() -> None:
 
 
 def _simulated(seed: int) -> tuple[list[str], list[list[str]]]:
-    """Three users send requests that look alike. Who has made each revision, and who can have."""
+    """Let three users send similar requests. Return the real user and the possible users of each revision."""
     chance, database, truth = random.Random(seed), StoredKeys(), []
     there: dict[bytes, bytes] = {}
     requests = []

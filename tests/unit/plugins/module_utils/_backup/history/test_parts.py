@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""When a member's log had an entry, and how much of a time it has."""
+"""Which parts of WAL archives cover a time span, and when an archive received an entry."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
 
 @pytest.fixture
 def kept(tmp_path: Path) -> ClusterBackups:
-    """The log of a cluster from its beginning, at 10 s, until 40 s. A new leader has replaced the entry 9."""
+    """Return an archive from the bootstrap at the time 10 until 40, in which a new leader has replaced entry 9."""
     chain = Path(archive_directory(str(tmp_path), "etcd"), chain_name(10, "1f", "c1"))
     chain.mkdir(parents=True)
     pieces: list[tuple[float, int, dict[str, t.Any]]] = [
@@ -49,7 +49,7 @@ def kept(tmp_path: Path) -> ClusterBackups:
     ("entry", "moment"),
     [
         ("c1-5", 15.0),
-        ("c1-2", None),  # it was there when the log was looked at for the first time
+        ("c1-2", None),  # the entry existed when the archiver first read the WAL
         ("c1-9", None),  # nothing had read the log for a while
         ("c1-12", 28.0),
         ("c1-13", None),

@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""The snapshots in a backup directory are listed, verified, stored and pruned."""
+
 from __future__ import annotations
 
 import dataclasses
@@ -49,7 +51,7 @@ def test_a_clock_that_is_far_ahead_removes_no_more_than_usual(tmp_path: Path) ->
 
 
 def test_with_a_clock_that_is_far_ahead_a_snapshot_only_replaces_the_oldest(tmp_path: Path) -> None:
-    """Without a timer, nothing else shows how many there should be."""
+    """Without a timer, nothing else shows how many snapshots there should be."""
     taken = [write(tmp_path, day * DAY) for day in range(9)]
     for day in range(9000, 9008):
         newest = write(tmp_path, day * DAY)
@@ -116,7 +118,7 @@ def test_clusters_of_the_same_name_in_one_directory_remove_only_their_own(tmp_pa
 
 @pytest.mark.parametrize("of_moment", [False, True])
 def test_clusters_of_the_same_name_never_replace_each_others_snapshots(tmp_path: Path, of_moment: bool) -> None:
-    """Their timers fire at the same time, and the logs of both have the same moments."""
+    """Their timers fire at the same time, and both can restore the same points in time."""
     taken = tmp_path / "taken"
     taken.mkdir()
     for cluster_id in ("c1", "c2", "c1"):

@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""The metrics of backups, for the textfile collector of node_exporter."""
+
 from __future__ import annotations
 
 import contextlib
@@ -44,7 +46,7 @@ def test_metrics_are_written_where_node_exporter_reads_them(tmp_path: Path) -> N
 
 
 def test_metrics_files_of_earlier_releases_are_replaced(tmp_path: Path) -> None:
-    """Also after a member got another name, and after version 1.0.0, which named and escaped them in another way."""
+    """Version 1.0.0 named the files after the member, and escaped the labels in another way."""
     (tmp_path / "etcd_backup_B_ro_n0.prom").write_text('etcd_backup_revision{cluster="B\\u00fcro"} 5\n')
     (tmp_path / "etcd_backup_B_ro_n1.prom").write_text('etcd_backup_revision{cluster="B\u00e4ro"} 5\n')
     config = {"cluster": "B\u00fcro", "service": "etcd", "metrics": str(tmp_path), "every": 60}
@@ -56,7 +58,7 @@ def test_metrics_files_of_earlier_releases_are_replaced(tmp_path: Path) -> None:
 
 
 def test_clusters_of_one_name_on_one_host_have_metrics_of_their_own(tmp_path: Path) -> None:
-    """node_exporter reports nothing of the directory if two have the same labels."""
+    """node_exporter reports nothing from the directory if two series have the same labels."""
     config = {"cluster": "etcd", "metrics": str(tmp_path), "every": 60}
     for service, cluster_id in (("etcd", "c1"), ("etcd-events", "c2"), ("etcd", "c1")):
         write_metrics({**config, "service": service}, write(tmp_path, 5, cluster_id=cluster_id))
@@ -71,17 +73,17 @@ def test_clusters_of_one_name_on_one_host_have_metrics_of_their_own(tmp_path: Pa
 
 
 def test_a_restored_cluster_has_no_metrics_of_its_former_id(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """They would grow old, and an alert would fire until this member takes a snapshot."""
+    """The metrics would grow old, and an alert would fire until this member takes a snapshot."""
     monkeypatch.setattr(Cluster, "is_own_turn", lambda *_arguments: False)
     config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path), "every": 60, "offset": 0}
-    for cluster_id, files in (("ff", 1), ("f0", 0)):  # that of FakePrograms is ff
+    for cluster_id, files in (("ff", 1), ("f0", 0)):  # the cluster of FakePrograms has the ID ff
         write_metrics(config, write(tmp_path, 5, cluster_id=cluster_id))
         assert scheduled.take_snapshot_if_own_turn(config, FakePrograms(1, {})) is None
         assert len(list(tmp_path.glob("*.prom"))) == files
 
 
 def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """On every member, also on those that do not take this snapshot. From 2050 on, certificates have another format."""
+    """Members also write this metric if it is not their turn. From 2050 on, certificates have another date format."""
     pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
     authorities = [
         generate_ca("etcd", dt.datetime(year, 1, 2, 3, 4, 5, tzinfo=dt.timezone.utc)) for year in (2026, 2040)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Members with a share for their backups, which may not be mounted."""
+"""Backups are only stored in the cluster's own restic repository, which may be on a share that is not mounted."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ class Etcd:
 
 
 class Place:
-    """``id`` is that of the repository which a host sees at a place, empty if there is none."""
+    """A location as a host sees it. ``id`` is the ID of the repository there, or empty if there is none."""
 
     def __init__(self, place: str, identity: str = "") -> None:
         self.place, self.id = place, identity
@@ -80,7 +80,7 @@ class Place:
 
 
 class Member:
-    """``store`` returns whether it succeeds."""
+    """The host of a member. ``store`` returns whether the host may store a backup."""
 
     def __init__(self, etcd: Etcd, directory: Path) -> None:
         self.etcd, self.directory = etcd, directory
@@ -126,7 +126,7 @@ def test_only_the_first_backup_creates_a_repository(members: list[Member]) -> No
 
 
 def test_another_repository_at_the_same_location_is_rejected(members: list[Member]) -> None:
-    """Such as one that was made below the mount point."""
+    """Such a repository may have been created below an empty mount point."""
     assert members[0].store(Place("/mnt/nas", FIRST_ID))
     assert not members[1].store(Place("/mnt/nas", SECOND_ID))
     assert re.search(f"{SECOND_ID[:8]}.*{ACCEPT}", members[1].noted.problem)
@@ -196,7 +196,7 @@ def test_a_cluster_that_does_not_answer_may_have_a_repository(members: list[Memb
 def test_new_variables_are_tested_before_the_first_backup(
     members: list[Member], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A wrong password, and another place without a repository. Both were only seen at the next backup."""
+    """Otherwise a wrong password or location would only be noticed at the next backup."""
     member, place = members[0], tmp_path / "restic"
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     config = {**dict.fromkeys(("directory", "metrics"), str(member.directory)), "cluster": "etcd", "config_dir": "etcd"}

@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""Calls of restic, and their error messages."""
+
 from __future__ import annotations
 
 import json
@@ -93,7 +95,7 @@ def test_a_clock_that_is_far_ahead_empties_no_restic_repository(
 
 
 def test_an_append_only_repository_accepts_backups_and_is_pruned_once_a_day(tmp_path: Path) -> None:
-    """Intruders cannot delete backups there. Somebody else removes the old ones, and is not locked out each hour."""
+    """Another machine prunes such a repository, and must not be locked out each hour."""
     program, day = tmp_path / "restic", 20
     program.write_text(
         f'#!/bin/sh\ncd {tmp_path}\necho "$1" >>calls\n'

@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""Temporary etcd servers are started, queried and stopped."""
+
 from __future__ import annotations
 
 import contextlib
@@ -30,7 +32,6 @@ PACKAGE = "ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot
 
 
 def test_programs_end_with_a_module_that_is_killed(tmp_path: Path) -> None:
-    """Both the temporary server and etcdctl."""
     code = (
         f"import sys; from {PACKAGE}.binaries import Binaries; from {PACKAGE}.server import run_temporary_server; "
         "programs = Binaries(sys.argv[1]); programs.owner = None; "

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What surrounds a snapshot. ``tests/integration/test_snapshot.py`` takes real ones."""
+"""Snapshots are verified against the members. ``tests/integration/test_snapshot.py`` uses real servers."""
 
 from __future__ import annotations
 

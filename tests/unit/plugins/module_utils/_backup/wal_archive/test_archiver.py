@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The program that archives a log. ``tests/integration/test_moments.py`` runs it for real members."""
+"""The WAL archiver. ``tests/integration/test_moments.py`` runs the archiver for real members."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ import shutil
 import signal
 import subprocess
 import threading
-import time
 import typing as t
 from pathlib import Path
 from unittest import mock
@@ -54,6 +53,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import crc32c, encode_message
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import Gap
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, FakeDisk
@@ -72,7 +72,7 @@ from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY
 
 
 class Member:
-    """The data of a member, and the archive of its log. Each look at the clock takes a millisecond."""
+    """The data of a member, and its WAL archive. Each reading of the clock takes a millisecond."""
 
     def __init__(self, directory: Path) -> None:
         self.log, self.raft, self.backups = (directory / name for name in ("wal", "snap", "backups"))
@@ -124,7 +124,7 @@ def test_a_chain_goes_on_after_a_restart(member: Member) -> None:
 
 
 def test_a_log_that_was_cut_off_begins_a_new_chain(member: Member) -> None:
-    """As after a crash of the machine."""
+    """A crash of the machine can shorten the WAL."""
     member.archive()
     member.last = 0
     member.grow(1)
@@ -159,7 +159,7 @@ def test_what_was_written_while_nothing_read_the_log_has_no_time(member: Member)
 
 
 def test_no_moment_lacks_what_was_written_before_it(member: Member) -> None:
-    """On a busy machine, there may be a second between two looks. Each entry may be from their beginning."""
+    """On a busy machine, a second may pass between two reads. A new entry may be as old as the first read."""
     own = member.open()
     member.archive(own)
     looked = own.until
@@ -266,17 +266,17 @@ def test_a_piece_follows_the_first_snapshot_at_once(
 
 
 def test_the_log_is_read_while_a_piece_is_written(member: Member) -> None:
-    """By a thread with a lower priority, as it takes long on a busy machine."""
+    """Writing takes long on a busy machine, so a thread with a lower priority writes the piece."""
     own = member.open()
     member.archive(own)
     before, priority = own.until, os.nice(0)
 
     def work() -> int:
-        while own.until == before:
-            time.sleep(0.01)
+        poll_until(lambda: own.until != before, bool, 60, 0.01)
         return os.nice(0)
 
     assert own.read_during(work) > priority == os.nice(0)
+    assert own.until > before
 
 
 @pytest.mark.parametrize("lost", [0, 1])
@@ -291,7 +291,7 @@ def test_missing_pieces_begin_a_new_chain(member: Member, lost: int) -> None:
 
 
 def test_a_cluster_without_writes_has_few_pieces(member: Member) -> None:
-    """Otherwise a small one would have half a million after a year."""
+    """Otherwise a small cluster would have half a million pieces after a year."""
     own = member.open()
     for _period in range(9):
         member.archive(own)
@@ -340,7 +340,7 @@ def test_the_log_of_a_renamed_cluster_is_removed_with_its_snapshots(
 def test_a_repository_gets_a_snapshot_of_a_restored_cluster(
     member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, problem: str, repository: str, taken: int
 ) -> None:
-    """Hosts begin with what was restored. Elsewhere, the new log alone would be of no use."""
+    """Only the hosts have the restored snapshot, and the new WAL archive is of no use without a base."""
     member.archive()
     (chain,) = member.chains()
     snapshot = Snapshot("", "etcd", chain.cluster_id, "n1", "3.6.16", 7, chain.pieces[0].until, 1, problem=problem)
@@ -385,7 +385,7 @@ def test_a_first_snapshot_does_not_wait_for_the_next_piece(
 def test_old_pieces_are_looked_for_once_an_hour(
     member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """An archive may have a hundred thousand."""
+    """An archive may have a hundred thousand pieces."""
     helpers, now, stopping = mock.Mock(), [1000.0], threading.Event()
     monkeypatch.setattr(subprocess, "Popen", helpers)
     monkeypatch.setattr(f"{archive.__module__}.has_base", lambda *_arguments, **_options: True)
@@ -489,13 +489,13 @@ def test_only_the_partial_files_of_the_same_member_are_removed(member: Member, t
 
 @pytest.mark.parametrize("stride", [1, 2, 3, 4, 6])
 def test_a_member_that_misses_periods_has_its_turn(stride: int) -> None:
-    """And in each round, every member has one."""
+    """Every member also has a turn in each round."""
     assert {rotate_turn(turn, 3) % 3 for turn in range(0, 9 * stride, stride)} == {0, 1, 2}
     assert {rotate_turn(turn, 3) % 3 for turn in (300, 301, 302)} == {0, 1, 2}
 
 
 def test_periods_begin_at_the_same_time_on_every_host() -> None:
-    """However long before that an archive began."""
+    """The time at which an archiver has started does not matter."""
     assert {next_period(now, 60, 7) for now in (607.0, 610.0, 666.9)} == {667}
 
 
@@ -523,7 +523,7 @@ def test_a_replaced_member_is_noticed(member: Member) -> None:
 
 
 def test_a_restored_member_is_noticed_although_its_log_has_the_same_name(member: Member) -> None:
-    """Its new log is shorter, so there is nothing after the former end yet."""
+    """The new WAL is shorter, so it has no records after the previous end yet."""
     own = member.open()
     member.archive(own)
     until = own.until
@@ -549,8 +549,8 @@ def lose(member: Member) -> None:
 def test_what_was_read_before_the_data_is_replaced_or_lost_is_written(
     member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, end: t.Callable[[Member], None]
 ) -> None:
-    """And not the raft snapshot of the restored member."""
-    monkeypatch.setattr(subprocess, "Popen", mock.Mock())  # what removes and stores
+    """The raft snapshot of the restored member does not belong to that piece."""
+    monkeypatch.setattr(subprocess, "Popen", mock.Mock())  # the subcommand keep
     configured = config(member, tmp_path)
     changes: t.Iterator[t.Callable[[], None]] = iter([lambda: None, lambda: member.grow(4), lambda: end(member)])
     stopping = threading.Event()
@@ -569,7 +569,7 @@ def test_what_was_read_before_the_data_is_replaced_or_lost_is_written(
 def test_a_log_that_cannot_be_read_is_not_tried_all_the_time(
     member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As in an empty directory for it, while the member has not started yet."""
+    """The WAL directory is empty until the member has started."""
     configured = config(member, tmp_path)
     for path in member.log.iterdir():
         path.unlink()
@@ -770,12 +770,14 @@ def test_a_full_buffer_is_written_before_the_period_ends(
     assert [piece.last for piece in member.chains()[0].pieces] == [3, 53, 54]
 
 
-def test_only_one_helper_runs_at_a_time_and_a_clock_that_is_set_back_ends_the_period(
+def test_a_clock_that_is_set_back_ends_the_period_but_starts_no_second_helper(
     member: Member, tmp_path: Path, clock: FakeClock, helpers: mock.Mock
 ) -> None:
-    run_archiver(
-        config(member, tmp_path), clock, idle, lambda: (member.grow(1), clock.sleep(-3600)), lambda: member.grow(1)
-    )
+    def write_and_set_back() -> None:
+        member.grow(1)
+        clock.sleep(-3600)
+
+    run_archiver(config(member, tmp_path), clock, idle, write_and_set_back, lambda: member.grow(1))
     assert ([piece.last for piece in member.chains()[0].pieces], helpers.call_count) == ([3, 4, 5], 1)
 
 
@@ -795,14 +797,12 @@ def test_pieces_that_are_removed_while_the_archiver_runs_are_a_gap(
 def test_the_last_entries_before_a_gap_do_not_fill_the_disk(
     member: Member, tmp_path: Path, clock: FakeClock, disk: FakeDisk
 ) -> None:
+    def restore_and_fill_disk() -> None:
+        restore(member)
+        disk.free = 0
+
     with pytest.raises(SnapshotError, match="256 MiB"):
-        run_archiver(
-            config(member, tmp_path),
-            clock,
-            idle,
-            lambda: member.grow(1),
-            lambda: (restore(member), setattr(disk, "free", 0)),
-        )
+        run_archiver(config(member, tmp_path), clock, idle, lambda: member.grow(1), restore_and_fill_disk)
     assert [piece.last for piece in member.chains()[0].pieces] == [3]
 
 

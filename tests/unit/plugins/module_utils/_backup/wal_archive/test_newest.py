@@ -96,7 +96,7 @@ def test_a_snapshot_from_a_clock_that_was_behind_is_the_newest(tmp_path: Path, r
 
 @pytest.mark.usefixtures("restic")
 def test_a_restored_cluster_is_newer_than_its_past(tmp_path: Path) -> None:
-    """With etcd 3.4, its revisions are lower. Its clock may be, too."""
+    """With etcd 3.4, the restored cluster has lower revisions. Its clock may be behind, too."""
     store(tmp_path, FUTURE, 900)
     store(tmp_path, NOW, 5, cluster_id="c2", former_ids=["c1"])
     assert fetched(tmp_path, ids=("c2", "c1")).revision == 5
@@ -312,7 +312,6 @@ def test_a_snapshot_of_another_timeline_is_no_base(
 
 
 def test_a_restore_names_a_later_backup_with_fewer_writes(tmp_path: Path, restic: PlainRestic) -> None:
-    """Both ways to restore that backup lead to it."""
     store(tmp_path, 250, 80)
     repository = own_backups()
     restored = repository.fetch(tempfile.mkdtemp(dir=tmp_path))
@@ -350,7 +349,7 @@ def test_the_archives_of_former_members_expire(tmp_path: Path, restic: PlainRest
     assert members == {"unrelated", "down", host.chain.member_id}
 
 
-def test_a_snapshot_of_an_empty_cluster_with_writes_is_of_another_timeline(archived: ArchivedMember) -> None:
+def test_a_snapshot_with_a_write_that_the_archive_lacks_is_of_another_timeline(archived: ArchivedMember) -> None:
     archived.archive(110)
     assert [contradicts_snapshot(archived.chain, Position("c1", revision, 0, 1), 105) for revision in (1, 2)] == [
         False,
@@ -386,7 +385,6 @@ def test_a_snapshot_cannot_have_an_entry_before_the_member_has_written_it(
 
 
 def test_the_first_piece_after_pruning_does_not_date_its_entries(archived: ArchivedMember) -> None:
-    """The entries before its first entry are not known to be older."""
     first = archived.archive(110)
     archived.put_times(200, 300)
     archived.archive(400)
@@ -431,7 +429,7 @@ def test_pruning_leaves_the_snapshots_of_another_cluster_with_the_same_name(
 def test_snapshots_from_before_a_restore_are_pruned_if_any_snapshot_records_the_restore(
     tmp_path: Path, restic: PlainRestic, knows_its_past: bool
 ) -> None:
-    past = {"former_ids": ["c0"], "branches": [str(Branch("c1", "c0", REPLACEMENT, NOW - 6 * DAY))]}
+    past: dict[str, t.Any] = {"former_ids": ["c0"], "branches": [str(Branch("c1", "c0", REPLACEMENT, NOW - 6 * DAY))]}
     store(tmp_path, NOW - 9 * DAY, 7, cluster_id="c0")
     store(tmp_path, NOW - 4 * DAY, 7, **({} if knows_its_past else past))
     store(tmp_path, NOW, 7, keep=6 * DAY, **(past if knows_its_past else {}))

@@ -48,7 +48,7 @@ CONTENT = Content(7, ("a.wal", 8, 16, 9), moments=((5.5, 3),), metadata="0a")
 
 
 def piece(number: int, last: int, raft: int | None = None) -> Piece:
-    """Pieces are written each 10 seconds."""
+    """Return a piece of an archive that gets a new piece every 10 seconds."""
     return Piece(f"p{number}", number, 10.0 * number, last, raft)
 
 
@@ -84,7 +84,7 @@ def test_moments_are_restorable_from_the_first_snapshot_on() -> None:
 
 
 def test_a_log_that_begins_with_the_cluster_needs_no_snapshot() -> None:
-    """Its first moments are kept for a day. Then those after the first snapshot remain."""
+    """The pieces from before the first snapshot are kept for a day."""
     assert restorable_spans([chain(*LOG)], []) == ()
     whole = chain(piece(0, 90, 0), *LOG[1:])
     assert restorable_spans([whole], []) == restorable_spans([whole], [snapshot(45.0)]) == ((0.0, 50.0),)
@@ -141,7 +141,7 @@ def test_pieces_are_found_by_their_names(tmp_path: Path) -> None:
 
 
 def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int]) -> None:
-    """A chain whose pieces have a time, and the first and last index of their entries."""
+    """Write a chain whose pieces are given as time, first index and last index."""
     directory = f"{archive_directory(str(backups), CLUSTER)}/{chain_name(parts[0][0], '1f', cluster_id)}"
     Path(directory).mkdir(parents=True)
     for number, (until, first, last) in enumerate(parts):
@@ -150,7 +150,7 @@ def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int]) -> No
 
 
 def test_listing_parses_each_hour_only_once(tmp_path: Path) -> None:
-    """Every member does this once a minute, and has ten thousand after a week."""
+    """Every member lists its pieces once a minute, and has ten thousand pieces after a week."""
     moments = [3600.0 * 500_000 + 30 * number for number in range(240)]
     for number, moment in enumerate(moments):
         stamp = format_timestamp(moment)
@@ -164,14 +164,14 @@ def test_listing_parses_each_hour_only_once(tmp_path: Path) -> None:
 
 
 def test_entries_of_a_leader_without_a_quorum_do_not_count(tmp_path: Path) -> None:
-    """Others have replaced them when it came back, long after the last one was written."""
+    """A new leader has replaced the entries when the member came back, long after they were written."""
     log_of(tmp_path, "c", (60.0, 1, 100), (120.0, 101, 110), (180.0, 111, 150), (240.0, 0, 150), (9000.0, 105, 170))
     (chain,) = list_chains(str(tmp_path), CLUSTER)
     assert [last_index_at(chain.pieces, moment) for moment in (60.0, 119.0, 179.0, 9000.0)] == [100, 104, 104, 170]
 
 
 def test_a_clock_that_was_ahead_for_a_while_hides_nothing(tmp_path: Path) -> None:
-    """As after the start of a machine with a clock in local time."""
+    """A machine whose hardware clock has the local time can start with such a clock."""
     log_of(tmp_path, "c", (60.0, 1, 10), (3720.0, 11, 20), (180.0, 21, 30), (240.0, 31, 40), (3780.0, 41, 50))
     (chain,) = list_chains(str(tmp_path), CLUSTER)
     assert [last_index_at(chain.pieces, moment) for moment in (60.0, 175.0, 239.0, 240.0, 3779.0)] == [

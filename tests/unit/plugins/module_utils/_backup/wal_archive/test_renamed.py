@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""Which backups in a directory belong to a cluster that was renamed, or that shares its name."""
+
 from __future__ import annotations
 
 import dataclasses
@@ -31,7 +33,7 @@ HOUR = 3600.0
 
 
 def kept(backups: Path, cluster: str, cluster_id: str, *times: float) -> None:
-    """A cluster's snapshots, and a chain with a piece for each."""
+    """Write a snapshot and a piece for each of these times."""
     directory = f"{archive_directory(str(backups), cluster)}/{chain_name(times[0], '1f', cluster_id)}"
     Path(directory).mkdir(parents=True)
     content = Content(7, ("a.wal", 8, 16, 9))
@@ -44,7 +46,7 @@ def kept(backups: Path, cluster: str, cluster_id: str, *times: float) -> None:
 
 
 def test_a_renamed_cluster_has_its_earlier_moments(tmp_path: Path) -> None:
-    """But not those of a copy with the same IDs, nor of others."""
+    """The backups of a clone with the same IDs, and of other clusters, do not count."""
     kept(tmp_path, "former", "a", HOUR, 10 * HOUR)
     kept(tmp_path, "new", "a", 10.1 * HOUR, 20 * HOUR)
     kept(tmp_path, "copy", "a", 2 * HOUR, 30 * HOUR)
@@ -58,7 +60,7 @@ def test_a_renamed_cluster_has_its_earlier_moments(tmp_path: Path) -> None:
 
 
 def test_clusters_of_the_same_name_are_told_apart(tmp_path: Path) -> None:
-    """A later snapshot knows the ID from before a restore. One that was made from the log has only that."""
+    """A later snapshot knows the ID from before a restore. A snapshot from the WAL archive has only that ID."""
     kept(tmp_path, "etcd", "e", HOUR, 9 * HOUR)
     kept(tmp_path, "etcd", "a", 2 * HOUR, 3 * HOUR)
     members = {"n1": ["http://10.0.0.1:2380"], "n2": ["http://10.0.0.2:2380"]}

@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""The raft state of a member at a point in time, according to its WAL archive."""
+
 from __future__ import annotations
 
 from pathlib import Path
@@ -26,7 +28,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
 
 
 def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int, int]) -> None:
-    """A chain of pieces, each given by its time, and the first index, the last one and the term of its entries."""
+    """Write a chain whose pieces are given as time, first index, last index and term."""
     directory = f"{archive_directory(str(backups), 'etcd')}/{chain_name(parts[0][0], '1f', cluster_id)}"
     Path(directory).mkdir(parents=True)
     for number, (until, first, last, term) in enumerate(parts):

@@ -171,8 +171,8 @@ class FakeServer:
         for entry in self.entries:
             self._store.apply(entry)
         (self._snap_dir / "db").write_bytes(self._store.encode())
-        if len(self.entries) > 1:  # etcd only takes a raft snapshot two entries after the previous raft snapshot
-            name, data = raft_snapshot_file(self._raft_index + len(self.entries), 2)
+        if len(self.entries) > 1:  # etcd takes a raft snapshot at every second entry
+            name, data = raft_snapshot_file(self._raft_index + len(self.entries) // 2 * 2, 2)
             (self._snap_dir / name).write_bytes(data)
 
     def verify_running(self, _progress: object) -> None:

@@ -141,6 +141,8 @@ class ArchivedMember:
     def archive(self, until: float, *, raft_snapshot: bool = False, timed_from: float = 0.0) -> Piece:
         """Write the new entries as a piece. Without a raft snapshot, the first piece starts at the bootstrap."""
         last, store = len(self.entries), self.store
+        if raft_snapshot:
+            self._records.append((ENTRY, encode_message({3: 0})))  # the filler for the record of the raft snapshot
         records, checksum = encode_records(self._records, self._checksum)
         raft_name, raft_data = raft_snapshot_file(last, self._term) if raft_snapshot else ("", b"")
         content = Content(

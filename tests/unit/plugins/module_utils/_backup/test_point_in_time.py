@@ -315,7 +315,7 @@ def test_an_archive_that_ends_before_the_newest_snapshot_does_not_replace_it(
     assert restic.calls.count("restore") == 2, "no older snapshot can help"
 
 
-def test_an_archive_is_restored_with_the_time_of_a_snapshot_that_it_has_not_reached(
+def test_an_older_base_replaces_a_snapshot_that_the_archive_has_not_reached(
     etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember
 ) -> None:
     uploaded.put_times(201)
@@ -365,3 +365,54 @@ def test_snapshots_of_earlier_releases_are_tried_as_bases_one_at_a_time(
     restored = download(etcd, tmp_path, 190)
     assert times_in(restored) == [120, 140, 160]
     assert len(list(Path(restored.path).parent.glob("wal-*/**/snapshot-*"))) == 1
+
+
+def test_an_idle_cluster_is_restored_from_the_raft_snapshot_in_its_last_piece(
+    etcd: FakeEtcd, archived: ArchivedMember
+) -> None:
+    archived.put_times(105)
+    archived.save_snapshot(106)
+    archived.archive(110, raft_snapshot=True)
+    assert times_in(restore(etcd, archived, None)) == [105]
+
+
+def test_a_time_before_a_restore_comes_from_the_archive_of_the_former_cluster(
+    etcd: FakeEtcd, busy: ArchivedMember
+) -> None:
+    ArchivedMember(busy.backups, "2f", "c2").save_snapshot(400, former_ids=["c1"])
+    assert times_in(restore(etcd, busy, 150)) == [105, 120, 140]
+
+
+def test_a_snapshot_with_the_last_entry_of_the_archive_is_tried_as_another_base(
+    etcd: FakeEtcd, tmp_path: Path, archived: ArchivedMember, restic: PlainRestic
+) -> None:
+    archived.archive(110, raft_snapshot=True)
+    archived.upload_snapshot(130)
+    archived.archive(200)
+    archived.upload_archive()
+    archived.put_times(201)
+    archived.upload_snapshot(198)
+    assert times_in(download(etcd, tmp_path, 200)) == []
+
+
+def test_a_snapshot_of_a_former_cluster_is_not_downloaded_as_another_base(
+    etcd: FakeEtcd, tmp_path: Path, archived: ArchivedMember, restic: PlainRestic
+) -> None:
+    ArchivedMember(tmp_path / "former", cluster_id="c0").upload_snapshot(105)
+    archived.archive(110, raft_snapshot=True)
+    archived.archive(200)
+    archived.upload_archive()
+    archived.put_times(201)
+    archived.upload_snapshot(180, former_ids=["c0"])
+    with pytest.raises(SnapshotError):
+        download(etcd, tmp_path, 190)
+    assert restic.calls.count("restore") == 2
+
+
+def test_no_other_base_is_downloaded_for_an_archive_that_ends_before_the_time(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember, restic: PlainRestic
+) -> None:
+    uploaded.upload_snapshot(190)
+    with pytest.raises(SnapshotError):
+        download(etcd, tmp_path, 250)
+    assert restic.calls.count("restore") == 2

@@ -169,3 +169,19 @@ def test_another_member_is_used_if_nothing_is_left(etcd: FakeEtcd, data_dir: Pat
         lambda: recover(etcd, tmp_path / "empty"),
         lambda: recover(etcd, data_dir),
     )
+
+
+def test_the_wal_of_the_empty_database_is_removed_before_the_replay(
+    etcd: FakeEtcd, data_dir: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """etcd preallocates its WAL files, which would take space from the replay."""
+    shutil.rmtree(data_dir / "member/snap")
+    wal_counts: list[int] = []
+
+    def disk_usage(directory: str) -> FakeDisk:
+        wal_counts.append(len(list(Path(directory).rglob("*.wal"))))
+        return FakeDisk()
+
+    monkeypatch.setattr(shutil, "disk_usage", disk_usage)
+    recover(etcd, data_dir)
+    assert wal_counts == [0]

@@ -424,3 +424,27 @@ def test_a_separate_wal_directory_is_no_second_backup(converted: Convert) -> Non
 
 def test_the_last_entry_with_a_name_counts(converted: Convert) -> None:
     assert converted(tar_of({"member/snap/db": OTHER, "./member/snap/db": DATABASE})) == SNAPSHOT
+
+
+def test_a_database_with_an_invalid_revision_is_damaged(converted: Convert) -> None:
+    with pytest.raises(DamagedBackup):
+        converted(bolt({b"key": {bytes(17): b"\x0a\x01k"}, b"meta": {b"consistent_index": bytes(8)}}))
+
+
+def test_a_database_without_an_applied_index_is_recognized_by_its_members(converted: Convert) -> None:
+    content = bolt({b"members": {b"1f": b"{}"}})
+    assert converted(content) == with_checksum(content)
+
+
+def test_a_snapshot_is_verified_before_it_is_read_in_place(tmp_path: Path) -> None:
+    (tmp_path / "backup").write_bytes(changed(SNAPSHOT, len(SNAPSHOT) - 1))
+    with pytest.raises(DamagedBackup), open_backup(str(tmp_path / "backup")):
+        pass
+
+
+def test_the_database_of_another_program_takes_no_space_from_the_backup(
+    converted: Convert, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    """Unpacking needs twice the size of the file."""
+    limit_disk(monkeypatch, tmp_path / "work", 2 * len(SNAPSHOT))
+    assert converted(tar_of({"meta.db": bolt({b"v1": {b"a": b"b"}}), "etcd.db": SNAPSHOT})) == SNAPSHOT

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import random
 import typing as t
 
@@ -22,11 +23,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.reques
     decode_request,
     describe_request,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import KeyRevision, revisions
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     decode_fields,
     encode_message,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import Operation, compact
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
 
 PUT, DELETE, TXN, REVOKE = 4, 5, 6, 9
@@ -220,3 +224,20 @@ def test_memory_stays_bounded_if_every_request_is_ambiguous() -> None:
     )
     assert makers[0].entry == 1
     assert len(list(requests)) > 20, "the first write is yielded before the other requests are read"
+
+
+def test_a_key_whose_earlier_revisions_are_compacted_has_no_previous_revision(archived: ArchivedMember) -> None:
+    for value in ("1", "2"):
+        archived.append(110, Operation(PUT, {1: b"/a", 2: value.encode(), 3: 0}))
+    archived.append(120, compact(3))
+    with contextlib.closing(Database(archived.save_snapshot(130).path)) as database:
+        assert previous_revisions(database, revisions(database)) == {}
+
+
+def test_an_unambiguous_write_is_yielded_before_later_requests_are_read() -> None:
+    database = StoredKeys()
+    for key in (b"/a", b"/b"):
+        database.put(key, b"")
+    requests = iter(asked(("ann", PUT, put(b"/a", b"")), ("bob", PUT, put(b"/b", b""))))
+    next(match_writes(requests, group_into_writes(revisions(database), (b"",)), {}, database.read))
+    assert len(list(requests)) == 1

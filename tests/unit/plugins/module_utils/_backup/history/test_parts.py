@@ -156,3 +156,28 @@ def test_the_position_before_a_restore_is_not_compared_with_later_positions(tmp_
     restored.archive(200)
     coverage = measure_coverage(ClusterBackups((former.chain, restored.chain), ()), 100, 205)
     assert (coverage["cluster_id"], coverage["before"], coverage["reached"]) == ("c2", [2, 0, 0], [2, 2, 1])
+
+
+def test_a_snapshot_from_the_last_second_before_a_query_is_only_used_without_an_earlier_one(
+    archived: ArchivedMember,
+) -> None:
+    """etcd saves a snapshot slightly after its timestamp, so the snapshot can have wanted changes."""
+    archived.archive(110, raft_snapshot=True)
+    earlier, recent = archived.save_snapshot(120), archived.save_snapshot(149.5)
+    archived.archive(200)
+    for taken, base in (([recent, earlier], earlier), ([recent], recent)):
+        (part,), _gaps = choose_parts([archived.chain], taken, 150, 200)
+        assert part.replay.base == base
+
+
+def test_an_archive_that_has_ended_before_a_query_is_not_read(archived: ArchivedMember) -> None:
+    archived.archive(110)
+    assert choose_parts([archived.chain], (), 110, 200) == ([], [(110, 200)])
+
+
+def test_coverage_keeps_the_last_known_position_during_an_interruption(archived: ArchivedMember) -> None:
+    archived.archive(110)
+    archived.put_times(111)
+    archived.archive(200, timed_from=150)
+    coverage = measure_coverage(ClusterBackups((archived.chain,), ()), 100, 120)
+    assert (coverage["cluster_id"], coverage["reached"]) == ("c1", [1, 2, 1])

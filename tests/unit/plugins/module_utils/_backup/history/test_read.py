@@ -251,7 +251,7 @@ def test_pieces_from_before_the_wanted_time_are_replayed_without_being_examined(
     assert changed_keys(read(etcd, archived, since=129)) == ["130", "131", "132", "133"]
     assert [(len(server.entries), "ETCD_LOGGER" in server.settings) for server in etcd.servers] == [
         (9, False),
-        (5, True),
+        (6, True),
     ]
 
 
@@ -279,3 +279,51 @@ def test_changes_in_the_archives_of_two_members_are_reported_once(etcd: FakeEtcd
         (part,), _gaps = choose_parts([member.chain], (), 101, 200)
         reader.read(part)
     assert changed_keys(reader) == ["110", "120", "130"]
+
+
+def test_raft_snapshots_and_idle_periods_do_not_hide_earlier_changes(etcd: FakeEtcd, archived: ArchivedMember) -> None:
+    archived.archive(101)
+    archived.append(110, put("/a"), "ann")
+    archived.archive(115, raft_snapshot=True)
+    archived.archive(120)
+    archived.append(130, put("/b"), "bob")
+    archived.archive(200)
+    assert [(change.time, change.users) for change in read(etcd, archived).changes] == [
+        (110, ("ann",)),
+        (130, ("bob",)),
+    ]
+
+
+def test_the_last_request_in_the_snapshot_is_not_matched_with_a_later_write(
+    etcd: FakeEtcd, archived: ArchivedMember
+) -> None:
+    archived.archive(101, raft_snapshot=True)
+    archived.append(110, put("/a"), "ann")
+    archived.save_snapshot(115)
+    archived.append(130, put("/a"), "bob")
+    archived.archive(200)
+    assert [change.users for change in read(etcd, archived, since=120).changes] == [("bob",)]
+
+
+def test_a_write_without_a_known_request_is_no_expiry_of_a_lease(
+    etcd: FakeEtcd, archived: ArchivedMember, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(FakeServer, "read_log_lines", lambda _self: [rejection_line(0x1F << 48 | 2)])
+    archived.append(110, put("/a"), "ann")
+    archived.archive(200)
+    assert [(change.users, change.lease_ended) for change in read(etcd, archived, since=90).changes] == [((), False)]
+
+
+def test_a_few_early_entries_are_not_worth_a_server_of_their_own(etcd: FakeEtcd, archived: ArchivedMember) -> None:
+    archived.put_times(102, 103)
+    archived.archive(110)
+    archived.put_times(150)
+    archived.archive(200)
+    assert (changed_keys(read(etcd, archived, since=140)), len(etcd.servers)) == (["150"], 1)
+
+
+def test_a_time_without_writes_has_no_changes(etcd: FakeEtcd, archived: ArchivedMember) -> None:
+    archived.put_times(102, 103, 104, 105)
+    archived.archive(110)
+    archived.archive(200)
+    assert (changed_keys(read(etcd, archived, since=140)), len(etcd.servers)) == ([], 1)

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import ctypes
 import errno
 import json
 import os
@@ -71,9 +72,14 @@ def test_a_container_engine_that_hangs_is_killed(instance: Path, monkeypatch: py
         instance_binaries(str(instance))
 
 
-def test_binaries_of_images_that_were_unused_for_a_day_are_removed(instance: Path) -> None:
+@pytest.mark.usefixtures("podman")
+def test_binaries_of_images_that_were_unused_for_a_day_are_removed(
+    instance: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    now = int(time.time())
+    monkeypatch.setattr(time, "time", lambda: now)
     copies = instance / "programs"
-    for name, age in (("sha256-old", 90_000), ("sha256-former", 3600)):
+    for name, age in (("sha256-old", 86_401), ("sha256-former", 86_400)):
         (copies / name).mkdir(parents=True)
         os.utime(copies / name, (time.time() - age,) * 2)
     assert instance_binaries(str(instance)).directory == str(copies / "sha256-new")
@@ -350,3 +356,14 @@ def test_a_sandboxed_unit_lets_systemd_copy_the_binaries(
     monkeypatch.setattr(subprocess, "run", run)
     with contextlib.nullcontext() if copied else pytest.raises(SnapshotError, match="unit failed"):
         assert instance_binaries(str(instance)).directory == str(directory)
+
+
+@pytest.mark.parametrize("may_unshare", [True, False], ids=["root", "another user"])
+def test_a_user_namespace_is_only_created_if_the_network_namespace_needs_it(
+    monkeypatch: pytest.MonkeyPatch, may_unshare: bool
+) -> None:
+    new_user, new_network = 0x10000000, 0x40000000
+    libc = mock.Mock(unshare=mock.Mock(return_value=0 if may_unshare else -1))
+    monkeypatch.setattr(ctypes, "CDLL", lambda _name: libc)
+    binaries.isolate_network()
+    assert libc.unshare.call_args.args == (new_network if may_unshare else new_user | new_network,)

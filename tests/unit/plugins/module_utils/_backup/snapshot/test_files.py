@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import os
 import re
 import shutil
 import stat
@@ -224,3 +225,28 @@ def test_a_packed_snapshot_is_private(tmp_path: Path) -> None:
     write_data_dir(tmp_path, FakeStore(), [])
     pack_snapshot(str(tmp_path), str(tmp_path / "etcd.db"))
     assert stat.S_IMODE((tmp_path / "etcd.db").stat().st_mode) == 0o600
+
+
+def test_a_snapshot_is_verified_in_blocks_and_may_shrink_meanwhile(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(f"{verify.__module__}._BLOCK_BYTES", 3)
+    path = write(tmp_path, 1).path
+    verify(path)
+    monkeypatch.setattr(os.path, "getsize", lambda _path: 1000)
+    with pytest.raises(DamagedBackup):
+        verify(path)
+
+
+def test_a_snapshot_of_an_unknown_cluster_is_never_pruned(tmp_path: Path) -> None:
+    write(tmp_path, 1, cluster_id="")
+    assert prune(str(tmp_path), write(tmp_path, 200), 100, 200) == []
+
+
+@pytest.mark.parametrize(("last_use", "pruned_count"), [(99, 2), (100, 0)])
+def test_another_name_is_in_use_as_long_as_it_has_a_snapshot_within_the_retention_time(
+    tmp_path: Path, last_use: float, pruned_count: int
+) -> None:
+    for moment in (50, last_use):
+        write(tmp_path, moment, cluster="other")
+    assert len(prune(str(tmp_path), write(tmp_path, 150), 100, 200)) == pruned_count

@@ -143,3 +143,12 @@ def test_only_metrics_files_of_the_named_subjects_are_removed(tmp_path: Path) ->
         (tmp_path / name).write_text('metric{cluster="etcd"} 1\nmetric{cluster_id=""} 1\n')
     remove_metrics({"cluster": "etcd", "metrics": str(tmp_path)}, "backup")
     assert set(os.listdir(tmp_path)) == kept
+
+
+def test_a_full_disk_leaves_the_metrics_of_an_earlier_release(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "etcd_backup_old.prom").write_text('metric{cluster="etcd"} 1\n')
+    full = mock.Mock(flush=mock.Mock(side_effect=OSError(errno.ENOSPC, "full")))
+    monkeypatch.setattr(f"{write_gauges.__module__}.replace_entry", lambda *_arguments: contextlib.nullcontext(full))
+    with pytest.raises(OSError, match="full"):
+        write_gauges({"cluster": "etcd", "metrics": str(tmp_path)}, "backup", {"revision": 1})
+    assert os.listdir(tmp_path) == ["etcd_backup_old.prom"]

@@ -327,3 +327,10 @@ def test_the_backup_directory_is_only_created_to_record_a_problem(
     config = {"directory": str(tmp_path / "backups"), "metrics": "", "cluster": "etcd", "config_dir": "etcd"}
     problem = check_new_variables(config, environment, t.cast("Binaries", Etcd()), check_mode=False)
     assert (bool(problem), (tmp_path / "backups").exists()) == (is_reported, is_recorded)
+
+
+def test_a_value_that_is_no_repository_id_does_not_stop_another_host(members: list[Member]) -> None:
+    share = Place("/mnt/nas", FIRST_ID)
+    assert members[0].store(share)
+    members[0].etcd.keys = dict.fromkeys(members[0].etcd.keys, "text")
+    assert members[1].store(share)

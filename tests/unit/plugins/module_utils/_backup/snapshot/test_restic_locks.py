@@ -124,3 +124,8 @@ def test_cloned_machines_have_different_hostnames_in_locks(
 def test_restic_is_interrupted_when_its_parent_ends_so_that_it_removes_its_lock(locked: LockedRepository) -> None:
     list_logs()
     assert locked.libc.prctl.call_args.args[1] == signal.SIGINT
+
+
+def test_a_wait_continues_if_a_later_message_names_no_holder(locked: LockedRepository) -> None:
+    locked.errors = iter([lock_error(), "repository is already locked"])
+    assert list_logs() == []

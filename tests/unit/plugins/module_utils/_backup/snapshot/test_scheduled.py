@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import subprocess
 import time
 import typing as t
@@ -156,7 +157,9 @@ def test_only_the_member_whose_turn_it_is_takes_and_reports_a_snapshot(
     clock.now = now
     message = scheduled.main(config_path)
     taken = list_local_snapshots(str(tmp_path / "backups"))
-    assert [snapshot.path in message for snapshot in taken] == [True] * is_own_turn
+    assert [bool(re.fullmatch(f"{snapshot.path}: revision 1, .+", message)) for snapshot in taken] == [
+        True
+    ] * is_own_turn
     assert (tmp_path / "etcd_backup_etcd.prom").exists() == is_own_turn
 
 

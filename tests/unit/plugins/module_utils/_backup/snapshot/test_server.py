@@ -233,3 +233,15 @@ def _runs(stat: Path) -> bool:
         return stat.read_text().rpartition(")")[2].split()[0] != "Z"
     except (FileNotFoundError, ProcessLookupError):
         return False
+
+
+def test_the_fatal_error_of_a_server_is_preferred_to_later_messages() -> None:
+    log = io.BytesIO(b'{"level":"fatal","msg":"cannot open","error":"wal-damaged"}\n{"level":"info","msg":"closed"}\n')
+    with pytest.raises(SnapshotError, match="wal-damaged"):
+        server.TemporaryServer(".", mock.Mock(), log, 0).verify_running()
+
+
+def test_a_health_check_does_not_wait_forever(api: ApiServer, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(server, "STALL_TIMEOUT_SECONDS", 0.01)
+    api.may_answer.clear()
+    assert not connect().healthy()

@@ -76,6 +76,7 @@ def test_healthy_members_take_turns(health: dict[int, str], voters: list[int]) -
         (0.5, 0, 1, ""),
         (7.0, 0, 0, "7.0 s"),
         (0.1, 5, verification.MAX_ATTEMPTS, verification.DISCARDED),
+        (0.3, 5, verification.MAX_ATTEMPTS, verification.DISCARDED),
         (0.4, 5, 1, verification.DISCARDED),
     ],
 )
@@ -105,7 +106,7 @@ def test_members_are_compared_as_far_as_their_clients_can_wait(
     ("health", "free", "problem"),
     [
         ({1: "", 2: "", 3: ""}, 1 << 40, ""),
-        ({1: "", 2: "no leader", 3: "no leader"}, 1 << 40, "healthy"),
+        ({1: "", 2: "no leader", 3: "no leader"}, 0, "healthy"),
         ({1: "", 2: "", 3: ""}, 0, "space"),
         ({1: "", 2: "", 3: ""}, -1, "return"),
     ],
@@ -226,3 +227,9 @@ def test_a_learner_has_no_turn(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch) 
 
     monkeypatch.setattr(etcd, "_answer", with_own_learner)
     assert not any(map(Cluster(etcd.binaries).is_own_turn, range(3)))
+
+
+def test_no_hashes_are_returned_if_no_member_answers(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch) -> None:
+    seen = Cluster(etcd.binaries)
+    monkeypatch.setattr(etcd, "_answer", lambda _words: None)
+    assert seen.hashes(7) == {}

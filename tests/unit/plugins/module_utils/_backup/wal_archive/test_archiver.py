@@ -14,8 +14,10 @@ import os
 import re
 import shutil
 import signal
+import stat
 import subprocess
 import threading
+import time
 import typing as t
 from pathlib import Path
 from unittest import mock
@@ -51,7 +53,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     read_piece,
     replaced_pieces,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import crc32c, encode_message
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
+    STATE,
+    crc32c,
+    encode_message,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import Gap
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
@@ -673,17 +679,6 @@ def test_a_chain_that_begins_in_the_same_second_gets_its_own_directory(member: M
     assert len(member.chains()) == 2
 
 
-def test_entries_that_were_read_late_get_the_times_of_both_reads(member: Member) -> None:
-    own = member.open()
-    member.archive(own)
-    for delay in (0.05, 0.5):
-        member.skip(delay)
-        member.grow(1)
-        own.read()
-    own.write()
-    assert [index for _moment, index in read_content(member.chains()[0].pieces[1].path).moments] == [4, 5, 5]
-
-
 def test_a_stall_before_the_first_piece_does_not_split_that_piece(member: Member) -> None:
     own = member.open()
     own.read()
@@ -952,3 +947,99 @@ def test_only_a_full_disk_starts_a_cleanup_and_at_most_once_a_minute(
     full = SnapshotError("full", remedy=NO_SPACE_REMEDY)
     retry(monkeypatch, clock, (1, Gap()), (1, SnapshotError("other")), (60, full), (1, full), (1, full))
     assert cleanups == [62, 64]
+
+
+@pytest.mark.parametrize("clock_step", [0, -100], ids=["steady clock", "clock set back"])
+def test_a_journal_from_before_the_last_piece_is_ignored(member: Member, clock_step: float) -> None:
+    """The archiver was killed after it had written the piece, but before it had emptied the journal."""
+    own = member.open()
+    member.archive(own)
+    own.read()
+    own.write_journal()
+    (journal,) = member.backups.glob("etcd.log/times-*")
+    outdated = journal.read_bytes()
+    member.skip(clock_step)
+    member.grow(1 if clock_step else 0)
+    member.archive(own)
+    journal.write_bytes(outdated)
+    assert member.open().until == own.until
+
+
+@pytest.mark.parametrize(
+    ("delay", "times", "is_timed"), [(0.1, [0], True), (0.5, [0, 0.5], True), (1.0, [0, 1.0], True), (1.5, [0], False)]
+)
+def test_entries_that_were_read_late_get_the_times_of_both_reads_up_to_a_second(
+    member: Member, delay: float, times: list[float], is_timed: bool
+) -> None:
+    clock = FakeClock(0)
+    own = Archive(str(member.backups), "etcd", str(member.log), str(member.raft), clock.time)
+    own.read()
+    own.write()
+    clock.sleep(delay)
+    member.grow(1)
+    own.read()
+    own.write()
+    content = read_content(member.chains()[0].pieces[1].path)
+    assert ([moment for moment, _index in content.moments], not content.timed_from) == (times, is_timed)
+
+
+def test_a_stall_in_which_only_the_raft_state_has_changed_can_be_restored(member: Member) -> None:
+    own = member.open()
+    member.archive(own)
+    stalled = own.until
+    member.skip(6)
+    write(member.log, 0, segment([*map(entry, (1, 2, 3)), (STATE, encode_message({1: 2, 3: 3}))], 0)[0])
+    member.archive(own)
+    assert last_index_at(member.chains()[0].pieces, stalled + 3) == 3
+
+
+def test_only_the_archiver_can_enter_its_directories_and_a_stop_starts_no_helper(
+    member: Member, tmp_path: Path, clock: FakeClock, helpers: mock.Mock
+) -> None:
+    run_archiver(config(member, tmp_path), clock)
+    assert {stat.S_IMODE(path.stat().st_mode) for path in (member.backups, member.backups / "etcd.log")} == {0o700}
+    assert not helpers.called
+
+
+@pytest.mark.usefixtures("helpers")
+def test_nothing_is_written_or_removed_once_all_users_share_the_backup_directory(
+    member: Member, tmp_path: Path, clock: FakeClock
+) -> None:
+    configured = config(member, tmp_path)
+    with pytest.raises(SnapshotError, match="chmod go-w"):
+        run_archiver(configured, clock, idle, lambda: member.backups.chmod(0o1777))
+    with pytest.raises(SnapshotError, match="chmod go-w"):
+        maintain_archive(configured, "another member")
+
+
+@pytest.mark.parametrize(("repository", "helper_count"), [("/srv", 2), ("", 0)])
+def test_a_helper_runs_at_the_start_of_each_period_only_for_a_repository(
+    member: Member,
+    tmp_path: Path,
+    clock: FakeClock,
+    helpers: mock.Mock,
+    monkeypatch: pytest.MonkeyPatch,
+    repository: str,
+    helper_count: int,
+) -> None:
+    monkeypatch.setenv("RESTIC_REPOSITORY", repository)
+    monkeypatch.setattr(archiver, "has_base", lambda *_arguments, **_options: True)
+    helpers.return_value.poll = lambda: 0
+    clock.now = 3666  # the first read is at the start of a period, and the third at the start of the next period
+    run_archiver(config(member, tmp_path), clock, idle, idle, lambda: clock.sleep(58))
+    assert helpers.call_count == helper_count
+
+
+def test_the_chain_that_is_being_written_gets_a_base_even_if_another_chain_ends_later(
+    member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    member.skip(1e6)
+    member.archive()
+    member.skip(-1e6)
+    member.grow(-2)
+    member.archive()
+    has_base = mock.Mock(return_value=True)
+    monkeypatch.setattr(time, "time", member.clock)
+    monkeypatch.setattr(archiver, "has_base", has_base)
+    maintain_archive(config(member, tmp_path), "1f")
+    assert has_base.call_args.args[1].pieces[-1].last == 1

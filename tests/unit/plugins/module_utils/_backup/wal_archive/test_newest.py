@@ -21,7 +21,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.sources import later_backup_text
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, stored_numbers
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Chain,
@@ -41,7 +41,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
     store_archive,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch, Position
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT, Branch, Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
@@ -81,7 +81,7 @@ def test_snapshots_from_the_future_are_not_the_newest(
     if is_released:
         restic.as_released()
     assert fetched(tmp_path, **known).revision == 28
-    assert restic.calls.count("dump") <= (10 if is_released else 1), "each call takes a second"
+    assert restic.calls.count("dump") <= (8 if is_released else 1), "each call takes a second"
     (cluster,) = own_backups(**known).list_similar_clusters()
     assert (cluster.revision, cluster.last < NOW) == (28, True)
 
@@ -488,3 +488,59 @@ def test_entries_of_earlier_releases_from_just_after_a_time_are_tried_too() -> N
     logs = [StoredLog(str(stored_at), "1f", "", ("c1",), stored_at) for stored_at in (100, 200, 300, 400, 500)]
     assert [log.id for log in logs_to_read(logs, 200, NOW)] == ["500", "200", "300"]
     assert [log.id for log in logs_to_read(logs, 450, NOW)] == ["500"]
+
+
+@pytest.mark.usefixtures("restic")
+def test_a_copy_is_offered_after_its_original_even_if_its_backups_are_newer(tmp_path: Path) -> None:
+    store(tmp_path, NOW - 300, 7, cluster_id="e1")
+    store(tmp_path, NOW - 200, 7)
+    store(tmp_path, NOW - 100, 7, cluster_id="c2", branches=[str(Branch("c2", "c1", COPY, NOW - 400))])
+    assert [cluster.cluster_id for cluster in own_backups().list_similar_clusters()] == ["c1", "e1", "c2"]
+
+
+@pytest.mark.usefixtures("restic")
+def test_downloads_create_their_directories(tmp_path: Path, archived: ArchivedMember) -> None:
+    archived.archive(110)
+    archived.upload_snapshot(110)
+    archived.upload_archive()
+    assert own_backups().fetch(str(tmp_path / "snapshot")).time == 110
+    assert len(list(own_backups().fetch_logs(str(tmp_path / "archives"), "c1"))) == 1
+
+
+def test_a_replaced_entry_of_a_timeline_is_not_tried() -> None:
+    logs = [StoredLog(str(serial), "1f", "", ("c1",), 300, LogEnd(serial, 0, 300, 0, 0, 9, 2, 9)) for serial in (1, 2)]
+    assert [log.id for log in logs_to_read(logs, 200, NOW)] == ["2"]
+
+
+@pytest.mark.parametrize(("expired_before", "entries"), [(100, 2), (101, 1)])
+def test_the_archive_of_another_member_expires_after_its_end(
+    tmp_path: Path, restic: PlainRestic, expired_before: float, entries: int
+) -> None:
+    gone, own = Host(tmp_path / "gone", "2f"), Host(tmp_path / "own")
+    gone.grow(100, 10)
+    gone.store()
+    own.grow(200, 20)
+    own.store(expired_before)
+    assert len(restic.entries) == entries
+
+
+@pytest.mark.parametrize(("ends", "since"), [((300, 400), 400), ((200, 300), 300)])
+def test_a_new_timeline_begins_with_its_first_piece_after_the_previous_timeline(
+    tmp_path: Path, restic: PlainRestic, ends: tuple[int, int], since: int
+) -> None:
+    lost, image = Host(tmp_path / "lost"), Host(tmp_path / "image")
+    lost.grow(300, 90)
+    lost.store()
+    for until in ends:
+        image.grow(until, 10)
+    image.store()
+    assert stored_numbers(restic.entries[-1])[1] == since
+
+
+def test_entries_from_before_the_archiver_caught_up_do_not_contradict_a_snapshot(archived: ArchivedMember) -> None:
+    archived.put_times(200)
+    archived.archive(400, timed_from=300)
+    archived.put_times(501)
+    archived.archive(500)
+    assert not contradicts_snapshot(archived.chain, Position("c1", 2, 0, 2), 1)
+    assert contradicts_snapshot(archived.chain, Position("c1", 3, 0, 3), 1), "the names of pieces have whole seconds"

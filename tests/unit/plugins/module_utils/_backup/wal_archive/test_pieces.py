@@ -267,12 +267,15 @@ def test_a_chain_without_a_snapshot_is_outdated_after_a_day(first_raft_index: in
     assert [outdated_pieces(single, [], now) for now in (DAY - 1, DAY)] == [(), single.pieces]
 
 
-def test_a_snapshot_without_a_revision_keeps_no_pieces_from_an_older_state(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("moment", "revision"), [(50.0, 0), (51.0, 1)], ids=["unknown revision", "after the chain"])
+def test_other_snapshots_do_not_hide_the_base_with_the_lowest_revision(
+    monkeypatch: pytest.MonkeyPatch, moment: float, revision: int
+) -> None:
     """A clock that was behind has dated the snapshot with the highest revision before all others."""
     monkeypatch.setattr(f"{outdated_pieces.__module__}.read_applied_index", lambda _path: 190)
     behind = dataclasses.replace(snapshot(-1e6), revision=99)
-    unverified = dataclasses.replace(snapshot(50.0), revision=0)
-    assert outdated_pieces(chain(*LOG), [behind, unverified, snapshot(12.0)], 55.0) == ()
+    other = dataclasses.replace(snapshot(moment), revision=revision)
+    assert outdated_pieces(chain(*LOG), [behind, other, snapshot(12.0)], 55.0) == ()
 
 
 def test_an_archive_from_the_bootstrap_is_verified_up_to_the_wanted_time(archived: ArchivedMember) -> None:
@@ -333,3 +336,10 @@ def test_a_replaced_piece_is_listed_once_it_is_older_than_the_limit(tmp_path: Pa
     directory = write(tmp_path, [0])
     write_piece(directory, Piece("", 0, 4000, 100), CONTENT, b"")
     assert [len(replaced_pieces(str(tmp_path), CLUSTER, before)) for before in (3595, 3596)] == [0, 1]
+
+
+def test_a_time_is_found_in_the_first_of_two_pieces_that_end_in_the_same_second(tmp_path: Path) -> None:
+    log_of(tmp_path, "c", (60.0, 1, 10), (120.0, 11, 20), (120.0, 21, 30))
+    (found,) = list_chains(str(tmp_path), CLUSTER)
+    Path(found.pieces[2].path).write_bytes(b"damaged")
+    assert [find_untimed_period(found.pieces, moment) for moment in (60.0, 100.0, 120.0)] == [None] * 3

@@ -43,7 +43,7 @@ def test_a_replay_in_portions_ends_exactly_at_the_wanted_entry(
         archived.archive(moment)
     assert list(replay_all(etcd, archived, index).keys) == [str(moment) for moment in range(102, 101 + index)]
     assert len(etcd.servers) > 1
-    assert max(len(server.entries) for server in etcd.servers) <= 4
+    assert max(len(server.entries) for server in etcd.servers) <= 5
 
 
 def test_a_small_archive_is_replayed_by_one_server(etcd: FakeEtcd, archived: ArchivedMember) -> None:

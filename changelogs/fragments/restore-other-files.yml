@@ -5,3 +5,5 @@
 bugfixes:
   - restore playbook - refuse a host without data whose data directory or WAL directory contains other files
     (``data-dir-taken``), as for a new member.
+  - restore playbook - refuse a host whose ``etcd.env`` belongs to another tool (``config-dir-taken``), instead of
+    planning to overwrite that file.

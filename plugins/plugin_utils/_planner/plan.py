@@ -425,7 +425,7 @@ def as_decommissioned(observed: ObservedHost) -> ObservedHost:
     return dataclasses.replace(
         observed,
         service=ObservedService(observed.service.name, exists=False, drop_ins=observed.service.drop_ins),
-        files=ObservedFiles(),
+        files=ObservedFiles(unmanaged=observed.files.unmanaged),
         data=ObservedData(
             observed.data.path,
             observed.data.wal_path,

@@ -53,3 +53,8 @@ def test_a_restore_may_take_the_port_that_the_running_container_publishes() -> N
     scene = Scene().set_desired(2, unit=CONTAINER_UNIT).change(2, "files", unit=CONTAINER_UNIT)
     scene.change(2, listeners=(Listener("0.0.0.0", 2379, 8, "docker-proxy", "docker.service"),))
     assert scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True).kind == RESTORE
+
+
+def test_a_restore_does_not_overwrite_the_configuration_of_another_tool() -> None:
+    scene = Scene(formed=False).change(2, "files", unmanaged=True)
+    assert scene.refusal(operation=RESTORE, source=SNAPSHOT) == {"config-dir-taken": ["etcd2"]}

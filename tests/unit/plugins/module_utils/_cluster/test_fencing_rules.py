@@ -90,7 +90,8 @@ LONG_SECONDS = STRANGER_MEMORY_SECONDS + 1
         pytest.param(REJECTED, [Answer(LISTED, OWN)], 1, False, id="the peer accepts the certificate again"),
         pytest.param(REJECTED, [REJECTED], LONG_SECONDS, True, id="the rejection lasts"),
         pytest.param(REJECTED, [SILENT], 1, True, id="the unknown server may only be restarting"),
-        pytest.param(REJECTED, [SILENT], LONG_SECONDS, False, id="the unknown server is gone"),
+        pytest.param(REJECTED, [SILENT], STRANGER_MEMORY_SECONDS, False, id="the unknown server is gone"),
+        pytest.param(serving(LISTED, UNRELATED), [SILENT], LONG_SECONDS, False, id="an unrelated cluster is gone"),
         pytest.param(REPLACED, [SILENT], LONG_SECONDS, True, id="a successor becomes unreachable"),
         pytest.param(serving(LISTED, SIBLING), [Answer(LISTED, SIBLING)], 1, True, id="another restore loses quorum"),
         pytest.param(REPLACED, [Answer(LISTED, OWN)], 1, False, id="the peer has returned to this cluster"),
@@ -104,6 +105,11 @@ def test_later_answers_end_or_keep_a_doubt(
     assert doubts == (Doubt(first, 100.0),)
     doubts = update_doubts(MEMBER, doubts, later, 100.0 + seconds)
     assert bool(reason_to_keep_waiting(MEMBER, doubts, later)) == keeps_waiting
+
+
+def test_silence_counts_from_the_last_rejection() -> None:
+    doubts = update_doubts(MEMBER, [Doubt(REJECTED, 100.0)], [REJECTED], 130.0)
+    assert doubts == (Doubt(REJECTED, 130.0),)
 
 
 def test_a_cluster_with_tls_asks_each_recorded_address_once_and_with_tls() -> None:

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.health import
     switchover_obstacles,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Member
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -83,8 +83,9 @@ def test_no_server_answers() -> None:
     cluster = FakeCluster(1)
     cluster.members["n1"].up = False
     now = health_of(cluster)
-    assert (now.rows, now.cluster_id, now.has_quorum, now.complete) == ((), "", False, False)
+    assert (now.rows, now.cluster_id, now.version, now.has_quorum, now.complete) == ((), "", "", False, False)
     assert ["n1.example" in problem for problem in now.problems] == [False, True], "a summary comes first"
+    assert "endpoint" in now.problems[0], "the number of voters is unknown"
 
 
 def test_learners_and_members_that_never_started() -> None:
@@ -122,7 +123,7 @@ def test_only_a_corrupt_alarm_makes_the_cluster_unhealthy(alarm: Alarm, healthy:
     assert now.rows[1].alarms == ((alarm.kind,) if alarm.member_id else ())
     (problem,) = now.problems
     assert alarm.kind in problem
-    assert ("n2" in problem) is bool(alarm.member_id)
+    assert ("n2" if alarm.member_id else "unknown") in problem
 
 
 def test_endpoint_of_another_cluster_makes_the_cluster_unhealthy() -> None:
@@ -146,7 +147,7 @@ def test_health_is_known_without_credentials() -> None:
     cluster.users = {"root": "p"}
     now = health_of(cluster)
     assert (now.rows, now.has_quorum, now.healthy, now.version) == ((), True, True, "3.6.0")
-    assert any("user name is empty" in problem for problem in now.problems)
+    assert ["user name is empty" in problem for problem in now.problems] == [True]
 
 
 def test_one_healthy_voter_proves_a_quorum_if_the_others_were_not_checked() -> None:
@@ -199,7 +200,7 @@ def test_next_leader_must_be_a_healthy_voter() -> None:
     cluster.members["n2"].up = False
     cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
     cases: list[tuple[dict[str, str], type[QuorumError], str]] = [
-        ({"to": "n2"}, Refused, "n2"),
+        ({"to": "n2"}, Refused, r"n2.*Connection refused"),
         ({"to": "n4"}, InvalidInput, "n4"),
         ({"to": "n9"}, InvalidInput, r"n9.*n1 \(a1\)"),
         ({"away_from": "n9"}, InvalidInput, "n9"),
@@ -288,3 +289,38 @@ def test_member_with_two_endpoints_is_healthy_if_either_is_but_the_cluster_is_no
     failing = dataclasses.replace(observed[0], endpoint="http://other:2379", healthy=False)
     now = assess_health([failing, *observed], members)
     assert (now.rows[0].healthy, now.healthy, now.complete) == (True, True, False)
+
+
+def test_alarm_of_a_removed_member_is_reported_with_its_id() -> None:
+    cluster = FakeCluster()
+    cluster.alarms = [Alarm("a9", "NOSPACE")]
+    assert subjects(health_of(cluster).problems) == ["a9"]
+
+
+def test_member_that_has_never_started_does_not_count_as_unchecked() -> None:
+    """Otherwise, one healthy voter would be taken as proof of a quorum."""
+    observed, members, _linearizable = ClusterClient(["http://n1.example:2379"], FakeCluster(1).connect).observe()
+    assert members is not None
+    assert not assess_health(observed, [*members, Member("a2", "", ("http://n2.example:2380",))]).has_quorum
+
+
+def test_other_member_at_the_same_address_does_not_make_a_member_healthy() -> None:
+    observed, members, _linearizable = ClusterClient(["http://n1.example:2379"], FakeCluster(1).connect).observe()
+    assert members is not None
+    replaced = dataclasses.replace(members[0], id="a9", name="old")
+    assert [row.healthy for row in assess_health(observed, [*members, replaced]).rows] == [True, False]
+
+
+def test_role_explains_why_a_member_without_an_error_cannot_take_over() -> None:
+    now = health_of(FakeCluster(), whole=False)
+    with pytest.raises(Refused, match=r"n2.*unreachable"):
+        choose_leader(now, to="n2")
+    assert "unreachable" in switchover_obstacles(now, ["a2"])[0]
+
+
+def test_next_leader_is_chosen_although_the_lag_of_a_voter_is_unknown() -> None:
+    cluster = FakeCluster()
+    cluster.members["n2"].raft_index = 5
+    observed, members, _linearizable = ClusterClient(["http://n1.example:2379"], cluster.connect).observe()
+    now = assess_health([*observed[:2], dataclasses.replace(observed[2], status=None)], members)
+    assert choose_leader(now, away_from="n1") == now.rows[2]

@@ -92,7 +92,7 @@ def test_renewal_moves_the_key_to_a_new_lease(scene: Scene) -> None:
     before = scene.cluster.leased[KEY]
     lock.renew()
     assert scene.cluster.leased[KEY] == before
-    scene.time += RENEW_INTERVAL_SECONDS + 1
+    scene.time += RENEW_INTERVAL_SECONDS
     lock.renew()
     assert scene.cluster.leased[KEY] != before
     assert scene.cluster.unrevoked_leases == {scene.cluster.leased[KEY]}

@@ -180,13 +180,13 @@ def test_remove_the_member_of_the_only_endpoint() -> None:
     cluster = FakeCluster(2)
     outcome = run(cluster, DesiredMember("absent", id="a1"), endpoints=["http://n1.example:2379"])
     assert [member.id for member in outcome.after] == ["a2"]
-    assert cluster.now < 1.0
+    assert cluster.now == pytest.approx(2 * _member.FIRST_PAUSE_SECONDS), "accepted changes cause no back-off"
 
 
 def test_removal_keeps_the_quorum() -> None:
     cluster = FakeCluster()
     cluster.members["n3"].up = False
-    with pytest.raises(Refused, match="n2") as refused:
+    with pytest.raises(Refused, match=r"^a2 .*n2") as refused:
         run(cluster, DesiredMember("absent", id="a2"), timeout=3.0)
     assert "n3 (unreachable)" in refused.value.remedy
     assert cluster.now >= 3.0
@@ -405,6 +405,7 @@ def test_check_mode_refuses_impossible_changes() -> None:
     cluster.members["n2"].up = False
     with pytest.raises(Refused, match=r"n2\.example.*n3\.example"):
         run(cluster, DesiredMember("absent", id="a2"), dry=True)
+    assert cluster.now == 0.0
 
 
 def _desired_states(size: int) -> st.SearchStrategy[DesiredMember]:
@@ -770,3 +771,20 @@ def test_check_mode_predicts_the_member(desired: DesiredMember, peer_urls: tuple
 
 def test_new_learner_of_a_current_version_causes_no_warning() -> None:
     assert run(FakeCluster(), DesiredMember("learner", NEW)).warnings == ()
+
+
+def test_member_list_is_read_once_per_attempt() -> None:
+    cluster = FakeCluster(1)
+    run(cluster, DesiredMember("absent", id="ff"))
+    assert cluster.asked.count(("n1", "Cluster/MemberList")) == 1
+
+
+def test_server_of_another_cluster_at_the_address_of_a_dead_member_does_not_prevent_its_removal() -> None:
+    cluster, other = cluster_with(down="n3"), FakeCluster(cluster_id=0xC2)
+    other.members["n1"].up = other.members["n2"].up = False
+    other.members["n3"].id = 0xB3
+
+    def connect(endpoint: str) -> Client:
+        return (other if "n3" in endpoint else cluster).connect(endpoint)
+
+    assert run(cluster, DesiredMember("absent", id="a3"), to=connect).changed

@@ -299,3 +299,9 @@ def test_learner_is_removed_even_without_a_quorum_of_healthy_voters() -> None:
 def test_remedy_names_only_the_other_voters_that_are_down() -> None:
     now = cluster(LEADER, row(2, "unreachable"), row(3, "unreachable"), row(4, "unreachable", is_learner=True))
     assert re.findall(r"n\d", decide(DesiredMember("absent", id="a2"), now).remedy) == ["n3"]
+
+
+def test_reason_says_whether_an_unconfirmed_learner_is_healthy() -> None:
+    desired = DesiredMember("voter", id="a4")
+    unhealthy = dataclasses.replace(LEARNER, healthy=False)
+    assert "(a4)" not in decide(desired, cluster(LEADER, unhealthy)).reason, "its identity is not the problem"

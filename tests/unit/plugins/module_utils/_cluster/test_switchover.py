@@ -12,7 +12,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient
+from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient, ObservedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import switchover as _switchover
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover, VoteChange, next_change
@@ -205,14 +205,6 @@ def test_switchover_that_has_passed_the_majority_finishes_at_once_despite_an_ala
     assert cluster.now == 0.0
 
 
-def test_switchover_does_not_start_without_a_leader() -> None:
-    cluster = two_sides(is_learner=False)
-    cluster.leader = None
-    with pytest.raises(Refused, match="leader"):
-        change(cluster)
-    assert len(cluster.members) == 6
-
-
 def test_member_that_fails_during_the_first_wait_prevents_the_switchover(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = two_sides()
 
@@ -231,3 +223,51 @@ def test_changes_go_to_the_leader_and_then_to_the_coming_members() -> None:
     cluster.leader, cluster.hangs = "n3", ["Cluster/MemberRemove"]
     change(cluster)
     assert [name for name, rpc in cluster.asked if rpc == "Cluster/MemberRemove"][:2] == ["n3", "n4"]
+
+
+def test_lock_is_requested_through_all_members() -> None:
+    lock = FakeLock()
+    change(two_sides(), lock)
+    assert (lock.log[0], lock.log[-1]) == ("take 6", "release")
+
+
+def test_obstacle_is_reported_within_the_timeout() -> None:
+    cluster = two_sides()
+    cluster.members["n6"].up = False
+    with pytest.raises(Refused, match="n6"):
+        change(cluster)
+    assert cluster.now < _switchover.MIN_CONNECTED_SECONDS
+
+
+def test_switchover_is_refused_if_no_server_answers() -> None:
+    cluster = two_sides()
+    cluster.members["n1"].up = False
+    with pytest.raises(Refused, match="a4"):
+        change(cluster)
+
+
+def test_coming_learners_must_be_healthy_even_if_the_leaving_members_have_no_majority() -> None:
+    cluster = two_sides()
+    cluster.members.update({f"n{number}": FakeMember(0xA0 + number, f"n{number}") for number in (7, 8, 9)})
+    cluster.members["n6"].up = False
+    with pytest.raises(Refused, match="n6"):
+        change(cluster)
+    assert cluster.members["n4"].is_learner
+
+
+@pytest.mark.parametrize("is_linearizable", [False, True], ids=["outdated member list", "unknown leader"])
+def test_switchover_needs_a_current_member_list_and_a_leader(
+    monkeypatch: pytest.MonkeyPatch, is_linearizable: bool
+) -> None:
+    cluster, observe = two_sides(is_learner=False), ClusterClient.observe
+
+    def observe_partly(client: ClusterClient, **options: t.Any) -> ObservedCluster:
+        endpoints, members, _linearizable = observe(client, **options)
+        if is_linearizable:
+            endpoints = tuple(dataclasses.replace(endpoint, status=None) for endpoint in endpoints)
+        return ObservedCluster(endpoints, members, is_linearizable)
+
+    monkeypatch.setattr(ClusterClient, "observe", observe_partly)
+    with pytest.raises(Refused, match="leader"):
+        change(cluster)
+    assert len(cluster.members) == 6

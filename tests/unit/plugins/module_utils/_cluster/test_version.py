@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from unittest import mock
 
 import pytest
 
@@ -337,3 +338,16 @@ def test_timeout_names_what_the_downgrade_waits_for(cluster: str, target: str, n
     with pytest.raises(Refused, match=named):
         etcd.version_change().prepare_downgrade("3.6")
     assert etcd.calls == []
+
+
+def test_cancellation_skips_unhealthy_members_unless_no_member_is_healthy() -> None:
+    downgrading = Status("a", "cc", "3.7.3", downgrade="3.6.0")
+
+    def asked(*health: bool) -> list[bool]:
+        clients = [mock.Mock() for _healthy in health]
+        observed = tuple(ObservedEndpoint("url", healthy, status=downgrading) for healthy in health)
+        VersionChange(clients, lambda _clients, _timeout: observed, Etcd("3.7.3"), LIMIT).cancel_downgrade()
+        return [client.downgrade.called for client in clients]
+
+    assert asked(False, True) == [False, True]
+    assert asked(False, False) == [True, False]

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from unittest import mock
+
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import KeyValue, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
     Difference,
@@ -64,3 +66,10 @@ def test_batches_are_limited_by_number_and_size() -> None:
     assert [len(batch) for batch in batches(large)] == [2, 1, 1, 1]
     assert [write for batch in batches(iter(large)) for write in batch] == large
     assert not list(batches([]))
+    assert list(batches([large[3]])) == [[large[3]]]
+
+
+def test_value_of_another_size_is_not_read_from_the_snapshot() -> None:
+    read_value = mock.Mock()
+    assert list(differences([stored(b"/a", 1)], [KeyValue(b"/a", b"longer", 1, 7, 2)], read_value))
+    assert not read_value.called

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import restore as _restore
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
+    Keys,
     Restored,
     Restorer,
     distinct_prefixes,
@@ -183,3 +184,8 @@ def test_all_keys_are_counted_but_only_the_first_are_named(cluster: FakeCluster,
     restored = restore(cluster, snapshot)
     assert (restored.created.count, len(restored.created.names)) == (101, 100)
     assert format_restored(restored, check_mode=False).startswith("101 ")
+
+
+@pytest.mark.parametrize(("count", "text"), [(5, "0, 1, 2, 3, 4"), (6, "0, 1, 2, 3, 4, …")])
+def test_ellipsis_means_that_there_are_more_keys(count: int, text: str) -> None:
+    assert str(Keys(count, [str(number) for number in range(count)])) == text

@@ -51,6 +51,7 @@ def test_prefix_is_omitted_if_a_longer_prefix_has_most_of_its_space() -> None:
         ("/registry/pods/", 300),
         ("/service/batman/", 80),
     ]
+    assert prefixes_of({"/a/b/1": 90, "/a/2": 10}) == [("/a/b/", 90)]
     assert prefixes_of({"a": 1, "/b": 2}) == []
     assert prefixes_of({}) == []
 
@@ -72,8 +73,8 @@ def test_many_prefixes_are_forgotten_and_large_ones_are_not() -> None:
     sizes = {f"/{chance.random()}/{number}": 1 for number in range(20_000)}
     sizes["/0.5/large"] = 3000
     summary = Summary(keys_of(sizes))
-    assert [prefix for prefix, _usage in summary.prefixes()] == [b"/0.5/"]
     assert len(summary._closed) < 1100
+    assert [prefix for prefix, _usage in summary.prefixes()] == [b"/0.5/"]
 
 
 def test_old_revisions_count_as_history() -> None:
@@ -124,6 +125,7 @@ def test_long_names_are_shortened_in_the_table() -> None:
     text = format_usage(result)
     assert max(map(len, text.splitlines())) < 120
     assert "MOST OFTEN WRITTEN" not in text
+    assert "snapshot" in text, "it says how to see the history"
     assert re.search(r"4\.0 KiB.*19\.4 KiB", text)
 
 
@@ -180,3 +182,7 @@ def test_complete_report_of_a_snapshot() -> None:
         "leases: 1, keys with a lease: 1",
         "file: 8.0 KiB, of which a defragmentation would free 2.0 KiB, and after a compaction 3.0 KiB",
     ]
+
+
+def test_prefix_with_five_percent_of_the_space_is_reported() -> None:
+    assert prefixes_of({"/a/1": 91, "/b/1": 5, "/c/1": 4}) == [("/a/", 91), ("/b/", 5)]

@@ -45,14 +45,15 @@ def test_every_key_is_read_once(keys: set[bytes], prefix: bytes) -> None:
     assert read == sorted(key for key in keys if key.startswith(prefix))
 
 
-def test_the_server_counts_few_keys_more_than_once(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("prefix", [b"/", b""])
+def test_the_server_counts_few_keys_more_than_once(monkeypatch: pytest.MonkeyPatch, prefix: bytes) -> None:
     """Twice as many keys cost twice as much."""
     monkeypatch.setattr(_restore, "_MAX_PAGE_KEYS", 10)
     monkeypatch.setattr(_restore, "_MAX_COUNTED_KEYS", 100)
     counted = []
     for length in (5_000, 10_000):
         server = Server(b"/registry/pods/%06d" % number for number in range(length))
-        assert sum(1 for _entry in walk(server.read, KeyRange.of_prefix(b"/"))) == length
+        assert sum(1 for _entry in walk(server.read, KeyRange.of_prefix(prefix))) == length
         counted.append(server.counted / length)
     assert counted[1] < 1.3 * counted[0], counted
 

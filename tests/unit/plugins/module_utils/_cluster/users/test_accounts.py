@@ -67,6 +67,7 @@ def test_user_is_created_once(cluster: ClusterWithUsers) -> None:
     result = change_user(cluster, "app", password="p", roles=("reader",))
     assert result["diff"] == {"before": {}, "after": {"app": {"roles": ["reader"], "password": "changed"}}}
     assert cluster.accounts["app"] == FakeUser("p", ["reader"])
+    assert ("n1", "Auth/Authenticate") not in cluster.asked, "etcd would log a failed login"
     again = change_user(cluster, "app", password="p", roles=("reader",))
     assert (result["changed"], again["changed"]) == (True, False)
     assert again["diff"]["before"] == again["diff"]["after"]
@@ -89,7 +90,8 @@ def test_user_is_removed_once(cluster: ClusterWithUsers) -> None:
 def test_roles_are_replaced_only_if_they_are_listed_without_append(
     cluster: ClusterWithUsers, options: dict[str, t.Any], roles: list[str]
 ) -> None:
-    assert change_user(cluster, **options)["roles"] == roles
+    result = change_user(cluster, **options)
+    assert (result["roles"], result["diff"]["after"]["web"]) == (roles, {"roles": roles})
     assert cluster.accounts["web"] == FakeUser("old", roles)
 
 
@@ -102,7 +104,7 @@ def test_on_create_sets_only_the_password_of_a_new_user(cluster: ClusterWithUser
 @pytest.mark.parametrize("is_enabled", [True, False])
 def test_password_is_changed_with_and_without_authentication(cluster: ClusterWithUsers, is_enabled: bool) -> None:
     cluster.switch(on=is_enabled)
-    change_user(cluster, password="new")
+    assert change_user(cluster, password="new")["diff"]["after"]["web"]["password"] == "changed"
     assert cluster.accounts["web"] == FakeUser("new", ["reader"])
 
 
@@ -182,6 +184,25 @@ def test_check_mode_does_not_switch_authentication(cluster: ClusterWithUsers, st
     cluster.switch(on=state == "disabled")
     assert change_authentication(cluster, state=state, dry=True)["changed"]
     assert bool(cluster.users) is (state == "disabled")
+
+
+def test_users_are_managed_without_a_login_while_authentication_stays_disabled() -> None:
+    cluster = ClusterWithUsers()
+    assert change_authentication(cluster, user=None, password="", users=(APP,))["changed"]
+
+
+def test_enabling_recreates_root_but_keeps_the_permissions_of_its_role(cluster: ClusterWithUsers) -> None:
+    cluster.switch(on=False)
+    cluster.permissions["root"] = [{"key": "aw=="}]
+    change_authentication(cluster, state="enabled")
+    changes = [rpc for _member, rpc in cluster.asked if not rpc.endswith(("Get", "Authenticate"))]
+    assert changes == ["Auth/UserDelete", "Auth/UserAdd", "Auth/UserGrantRole", "Auth/AuthEnable"]
+
+
+def test_new_password_that_does_not_work_is_an_error(cluster: ClusterWithUsers) -> None:
+    cluster.after_call = lambda: cluster.users.update(root="set by another client")
+    with pytest.raises(Unauthenticated):
+        change_authentication(cluster, new_password="new")
 
 
 def test_authentication_is_disabled_once(cluster: ClusterWithUsers) -> None:

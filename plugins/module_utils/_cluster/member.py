@@ -233,7 +233,7 @@ class _Reconciler:
     def _is_confirmed(self, now: ClusterHealth) -> bool:
         """Return whether the desired member is a learner whose server is healthy and reports the member's ID."""
         row = find_desired_member(self._desired, now.rows)
-        if row is None or not row.is_learner or not row.healthy or not row.endpoint:
+        if row is None or not row.is_learner or not row.healthy:
             return False
         if row.role == "learner":
             return True
@@ -279,8 +279,8 @@ class _NoMemberList(Refused):
 
 
 def _healthy_voters(now: ClusterHealth) -> list[MemberHealth]:
-    """Return the healthy voters that have an endpoint."""
-    voters = [row for row in now.rows if row.healthy and not row.is_learner and row.endpoint]
+    """Return the healthy voters."""
+    voters = [row for row in now.rows if row.healthy and not row.is_learner]
     if not voters:
         raise Unavailable(" ".join(("No voter is healthy.", *now.problems)), remedy="Repair this, then run again.")
     return voters

@@ -189,7 +189,7 @@ def _decide_promotion(now: ClusterHealth, row: MemberHealth, *, confirmed: bool)
     where = ", ".join(row.client_urls)
     if not where:
         reason = f"{row.label} has not been started yet."
-    elif row.endpoint and row.healthy:
+    elif row.healthy:
         reason = f"{where} is healthy, but could not be identified as {row.label} ({row.id})."
     else:
         reason = f"{row.label} does not answer at {where} as a healthy learner."

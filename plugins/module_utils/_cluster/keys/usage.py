@@ -154,7 +154,7 @@ class Summary:
 
         An empty key finishes all prefixes.
         """
-        while self._open and not (key and key.startswith(self._open[-1][0])):
+        while self._open and not key.startswith(self._open[-1][0]):
             prefix, usage = self._open.pop()
             if self._open:
                 self._open[-1][1].add(usage)

@@ -452,3 +452,10 @@ def test_missing_data_is_reported_at_once_after_the_boot(machine: Machine) -> No
 def test_return_without_a_previous_boot_id_works_if_the_boot_id_is_unknown(machine: Machine) -> None:
     machine.boot = ""
     assert machine.drain().end().member_id == ME
+
+
+def test_return_does_not_wait_for_the_end_of_the_boot_if_the_data_is_there(machine: Machine) -> None:
+    machine.host.run = lambda *_arguments, **_options: (1, "starting\n", "")  # type: ignore[method-assign]
+    begun = machine.host.clock.now
+    machine.drain().end()
+    assert machine.host.clock.now == begun

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from unittest import mock
+
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import (
@@ -20,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance imp
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import fencing_update, operations
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.fencing_update import update_fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.operations import (
+    copies_data,
     protect_paths_for_removal,
     update_server,
 )
@@ -28,6 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     Host,
     first_start,
     request_for,
+    running,
     update,
 )
 
@@ -115,3 +119,18 @@ def test_only_a_configuration_of_the_collection_is_protected_before_a_removal(
     host.data_state = "absent"
     update(host, first_start(host))
     assert protected() == [host.files.config_dir]
+
+
+@pytest.mark.parametrize("is_managed", [True, False])
+def test_data_to_copy_is_found_in_the_settings_or_else_in_the_unmanaged_process(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, is_managed: bool
+) -> None:
+    running(formed).environment["ETCD_DATA_DIR"] = "/running"
+    if is_managed:
+        formed.files.write_environment({**request_for(formed).environment, "ETCD_DATA_DIR": "/written"})
+    else:
+        formed.files.clear()
+    plan_moves = mock.Mock(return_value=[mock.Mock(size=5)])
+    monkeypatch.setattr(operations, "plan_moves", plan_moves)
+    assert copies_data(formed.context(), instance_of(formed), request_for(formed))
+    assert plan_moves.call_args.args[0].data == ("/written" if is_managed else "/running")

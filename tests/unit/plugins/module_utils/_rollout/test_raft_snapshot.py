@@ -170,3 +170,40 @@ def test_unmanaged_server_must_be_adopted_before_it_can_take_a_snapshot(formed: 
         upgrade,
         adopt_first,
     )
+
+
+def test_lock_is_renewed_until_the_snapshot_is_taken(formed: Host) -> None:
+    formed.snapshots, lock = False, FakeLock()
+    taken_at = formed.clock.now + 5
+
+    def take_snapshot() -> None:
+        if formed.clock.now >= taken_at:
+            formed.snapshot_index = 50
+        assert lock.log[-1] == "renew"
+        lock.log.append("sleep")
+
+    formed.on_sleep = take_snapshot
+    update_with_lock(formed, lock, version="3.7.3", snapshot_index=50)
+    assert running(formed).version == "3.7.3"
+
+
+def test_snapshot_is_taken_where_the_data_is_now(formed: Host) -> None:
+    """A killed run has moved the data, so the directory in the previous settings is outdated."""
+    data_dir = str(formed.root / "data")
+    request = request_for(formed, "3.7.3", snapshot_index=50, settings={"ETCD_DATA_DIR": data_dir})
+    formed.process = None
+    formed.files.write_environment({**request.environment, "ETCD_DATA_DIR": str(formed.root / "old")})
+    formed.files.save_previous(unit=formed.unit())
+    formed.files.write_environment(request.environment)
+    formed.kill_at = 2
+    with pytest.raises(Killed):
+        update(formed, request)
+    assert (running(formed).version, running(formed).environment["ETCD_DATA_DIR"]) == ("3.6.14", data_dir)
+
+
+def test_no_snapshot_is_taken_without_previous_settings(formed: Host) -> None:
+    formed.process = None
+    (formed.root / "etc" / "etcd.env").unlink()
+    with pytest.raises(Refused):
+        update(formed, request_for(formed, "3.7.3", action="start", snapshot_index=50))
+    assert formed.process is None

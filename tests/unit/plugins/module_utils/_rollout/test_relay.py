@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import http.client
 import http.server
+import socket
 import threading
 import typing as t
 import urllib.request
@@ -92,3 +93,32 @@ def test_only_the_addresses_of_members_are_reached(member: str, *, is_tunnel: bo
         with contextlib.closing(connection), contextlib.nullcontext() if is_peer else pytest.raises(ConnectionError):
             connection.request("POST", "/raft" if is_tunnel else f"http://{member}/raft", b"entry")
             assert connection.getresponse().read() == b"/raft entry"
+
+
+def test_connection_without_a_complete_request_is_closed(relay: Relay) -> None:
+    relay.set_redirects({})
+    with socket.create_connection(("127.0.0.1", int(relay.url.rpartition(":")[2])), timeout=5) as connection:
+        connection.sendall(b"GET")
+        connection.shutdown(socket.SHUT_WR)
+        assert connection.recv(1) == b""
+
+
+@pytest.mark.parametrize("closes", [False, True], ids=["new redirects", "end of the relay"])
+def test_open_tunnels_are_closed_so_that_etcd_connects_again(member: str, relay: Relay, closes: bool) -> None:
+    relay.set_redirects({"etcd2.example:2380": member})
+    connection = http.client.HTTPConnection(host_and_port(relay.url), timeout=5)
+    connection.set_tunnel("etcd2.example:2380")
+    with contextlib.closing(connection):
+        connection.connect()
+        if closes:
+            relay.close()
+        else:
+            relay.set_redirects({})
+        assert connection.sock.recv(1) == b""
+
+
+def test_old_port_on_loopback_that_another_member_now_has_is_left_to_that_member(member: str, relay: Relay) -> None:
+    relay.set_redirects({member: "127.0.0.1:1", "etcd2.example:2380": member})
+    with contextlib.closing(http.client.HTTPConnection(member, timeout=5)) as connection:
+        connection.request("POST", "/raft", b"entry")
+        assert connection.getresponse().read() == b"/raft entry"

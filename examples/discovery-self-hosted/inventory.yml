@@ -4,6 +4,9 @@
 ---
 # Five machines and a self-hosted discovery service. The first three machines find each other through the service and
 # become members. The other two run proxies.
+#
+# The cluster uses TLS. The collection runs a discovery service only without TLS; the service stores nothing but the
+# members' names and peer URLs.
 etcd_discovery:
   hosts:
     registry1: {ansible_host: 192.0.2.21}
@@ -19,9 +22,6 @@ etcd:
     etcd4: {ansible_host: 192.0.2.14}
     etcd5: {ansible_host: 192.0.2.15}
   vars:
-    # Plain HTTP, like the article that this example follows. Remove this line to get TLS.
-    etcd_tls: false
-
     etcd_address: "{{ ansible_host }}"
     etcd_version: 3.7.3
 

@@ -10,9 +10,6 @@ etcd:
     etcd2: {ansible_host: 10.20.30.2}
     etcd3: {ansible_host: 10.20.30.3}
   vars:
-    # Plain HTTP, like the article that this example follows. Remove this line to get TLS.
-    etcd_tls: false
-
     etcd_version: 3.6.16
     etcd_bootstrap: dns
     etcd_dns_domain: etcd.example.com

@@ -10,9 +10,6 @@ etcd:
     etcd-node-1: {ansible_host: 10.20.30.2}
     etcd-node-2: {ansible_host: 10.20.30.3}
   vars:
-    # Plain HTTP, like the article that this example follows. Remove this line to get TLS.
-    etcd_tls: false
-
     etcd_address: "{{ ansible_host }}"
     etcd_version: 3.6.16
     etcd_bootstrap_token: my-etcd-token

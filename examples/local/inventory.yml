@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Three members on this machine, run from a Procfile. Root is not needed.
+# Three members on this machine, run from a Procfile. Root is not needed. The members listen only on loopback, so they
+# use no TLS.
 etcd:
   hosts:
     infra1: {etcd_client_port: 12379, etcd_peer_port: 12380}

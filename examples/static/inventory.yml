@@ -9,9 +9,6 @@ etcd:
     etcd2: {ansible_host: 192.0.2.12}
     etcd3: {ansible_host: 192.0.2.13}
   vars:
-    # Plain HTTP, like the article that this example follows. Remove this line to get TLS.
-    etcd_tls: false
-
     etcd_address: "{{ ansible_host }}"
     etcd_version: 3.6.16
 

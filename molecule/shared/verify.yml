@@ -5,12 +5,20 @@
 - name: Verify
   hosts: etcd
   gather_facts: false
-  vars:
-    url: http://{{ ansible_host }}:2379
+  module_defaults:
+    group/quorum.etcd.etcd:
+      endpoints: https://{{ ansible_host }}:2379
+      ca_path: /etc/verify/ca.crt
+      client_cert: /etc/verify/client.crt
+      client_key: /etc/verify/client.key
   tasks:
+    - name: Issue a client certificate
+      quorum.etcd.client_certificate:
+        authority: "{{ inventory_dir }}/.etcd/pki/etcd"
+        path: /etc/verify
+
     - name: Wait until all members are healthy
       quorum.etcd.cluster_info:
-        endpoints: "{{ url }}"
         wait_for: complete
         wait_timeout: 60
       run_once: true
@@ -19,7 +27,6 @@
 
     - name: Write through every host, including proxies
       quorum.etcd.kv:
-        endpoints: "{{ url }}"
         key: /{{ inventory_hostname }}
         value: written
 

@@ -2,12 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The tutorial writes the files of ``examples/production``."""
+"""The tutorial writes the files of ``examples/production``, and the other examples are safe to copy."""
 
 from __future__ import annotations
 
 import re
 from pathlib import Path
+
+import pytest
 
 from ansible_collections.quorum.etcd.tests.system.tutorial import page
 
@@ -26,3 +28,8 @@ def test_the_tutorial_writes_the_files_of_the_production_example() -> None:
 def test_the_tutorial_uses_one_etcd_version() -> None:
     versions = re.findall(r"(?:etcd_version: |/opt/etcd/)([\d.]+)", page.PAGE.read_text())
     assert len(set(versions)) == 1
+
+
+@pytest.mark.parametrize("inventory", sorted(EXAMPLES.glob("*/inventory.yml")), ids=lambda path: path.parent.name)
+def test_no_example_disables_tls(inventory: Path) -> None:
+    assert not re.search(r"(?m)^ *etcd_tls: (?!true)", inventory.read_text())

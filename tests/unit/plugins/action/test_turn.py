@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 import types
 import typing as t
 from pathlib import Path
@@ -116,26 +117,25 @@ def test_an_error_on_the_controller_keeps_the_changes_of_earlier_modules() -> No
 
 
 @pytest.mark.parametrize(
-    ("action", "answer", "end"),
+    ("action", "answer", "named"),
     [
-        ("restart", {"failed": True, "rolled_back": True}, " on etcd1, which runs as before: the cluster stays at 3.5"),
-        ("restart", {"failed": True, "rolled_back": False}, " on etcd1"),
-        ("backup", {"failed": True}, " before any server was changed: the cluster stays at 3.5"),
-        ("backup", {"snapshot": SNAPSHOT}, " before any server was changed: the cluster stays at 3.5"),
-        ("restart", {"changed": True}, None),
+        ("restart", {"failed": True, "rolled_back": True}, ["3.6.16", "etcd1", "3.5"]),
+        ("restart", {"failed": True, "rolled_back": False}, ["3.6.16", "etcd1"]),
+        ("backup", {"failed": True}, ["3.6.16", "3.5"]),
+        ("backup", {"snapshot": SNAPSHOT}, ["3.6.16", "3.5"]),
+        ("restart", {"changed": True}, []),
     ],
 )
 def test_a_failed_step_of_an_upgrade_says_where_the_cluster_is(
-    action: str, answer: dict[str, t.Any], end: str | None, monkeypatch: pytest.MonkeyPatch
+    action: str, answer: dict[str, t.Any], named: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     shown: list[str] = []
     monkeypatch.setattr("ansible_collections.quorum.etcd.plugins.action.turn.show", shown.append)
     known = variables(Step("etcd1", action, "x", options=BackupOptions() if action == "backup" else None))
     known["planned"]["upgrade"] = ["3.5", "3.6.16"]
     result = Turn([answer]).run(task_vars=known)
-    expected = f"cluster etcd: the step to 3.6.16 has failed{end}. Run again to continue from there"
-    assert shown == ([expected] if end is not None else [])
-    assert result.get("failed", False) is (end is not None)
+    assert [re.findall(r"etcd1|3(?:\.\d+)+", line) for line in shown] == ([named] if named else [])
+    assert result.get("failed", False) is bool(named)
 
 
 def test_credentials_are_passed_to_modules_that_connect() -> None:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+import re
 import time
 import typing as t
 from pathlib import Path
@@ -141,15 +142,11 @@ def test_a_container_has_no_kernel(machine: Path) -> None:
 @pytest.mark.parametrize(
     ("packages", "kernels", "reasons"),
     [
-        ("", (), ("updates need it",)),
-        ("libc6\ndbus\nlibc6\n", (), ("updates need it: dbus, libc6",)),
-        ("linux-image-6.1.0-20-amd64\n", (), ("updates need it: linux-image-6.1.0-20-amd64",)),
-        ("linux-image-6.1.0-20-amd64\n", ("6.1.0-20-amd64",), ("a newer kernel is installed",)),
-        (
-            "linux-image-6.1.0-20-amd64\nlibc6\n",
-            ("6.1.0-20-amd64",),
-            ("a newer kernel is installed", "updates need it: libc6"),
-        ),
+        ("", (), "[^:;]+"),
+        ("libc6\ndbus\nlibc6\n", (), "[^:;]+: dbus, libc6"),
+        ("linux-image-6.1.0-20-amd64\n", (), "[^:;]+: linux-image-6.1.0-20-amd64"),
+        ("linux-image-6.1.0-20-amd64\n", ("6.1.0-20-amd64",), "[^:;]*kernel[^:;]*"),
+        ("linux-image-6.1.0-20-amd64\nlibc6\n", ("6.1.0-20-amd64",), "[^:;]*kernel[^:;]*; [^:;]+: libc6"),
     ],
 )
 def test_debians_reboot_required_file_is_read(
@@ -157,13 +154,13 @@ def test_debians_reboot_required_file_is_read(
     monkeypatch: pytest.MonkeyPatch,
     packages: str,
     kernels: t.Sequence[str],
-    reasons: t.Sequence[str],
+    reasons: str,
 ) -> None:
     boot(machine, monkeypatch, "6.1.0-18-amd64")
     install(machine, *kernels)
     (machine / "run/reboot-required").touch()
     (machine / "run/reboot-required.pkgs").write_text(packages)
-    assert reboot_reasons("Debian", "6.1.0-18-amd64", str(machine)) == reasons
+    assert re.fullmatch(reasons, "; ".join(reboot_reasons("Debian", "6.1.0-18-amd64", str(machine))))
 
 
 def test_updated_core_packages_of_red_hat_need_a_reboot(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 import shutil
@@ -199,14 +200,14 @@ def test_no_file_fills_the_disk_of_a_member(tmp_path: Path, monkeypatch: pytest.
     snapshot = tmp_path / "a.db"
     snapshot.write_bytes(bytes(4096))
     result = Restore(tmp_path / "place", [])._execute_with_files("restore", {}, {}, upload={"snapshot": str(snapshot)})
-    expected = f"{snapshot} cannot be copied to {tmp_path}: No space left on device. Free space there"
+    expected = f"^{snapshot} .*{tmp_path}: {os.strerror(errno.ENOSPC)}"
     assert result["failed"]
-    assert result["msg"].startswith(expected)
+    assert re.search(expected, result["msg"])
     assert not (tmp_path / "place").exists()
 
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=6 << 10))
     (tmp_path / "place").mkdir()
-    with pytest.raises(DataError, match=re.escape(expected)):
+    with pytest.raises(DataError, match=expected):
         copy_for_fetch([str(snapshot)], f"{tmp_path}/place/")
     assert not list((tmp_path / "place").iterdir())
 

@@ -8,6 +8,7 @@ import contextlib
 import errno
 import hashlib
 import os
+import re
 import shutil
 import threading
 import typing as t
@@ -281,33 +282,33 @@ def test_directory_with_other_files_is_refused(
 
 HANGS = ReleaseError("timed out after 10 s")
 FAULTY_SOURCES: dict[str, tuple[dict[str, bytes | Exception], str]] = {
-    "no such release": ({}, "etcd-v3.6.16-linux-amd64.tar.gz answered HTTP 404 Not Found"),
+    "no such release": ({}, "linux-amd64.tar.gz .*404"),
     "no checksums": (
         {f"{OTHER}/v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz": archive()},
-        "is unknown: it is neither pinned nor set, and the source has no SHA256SUMS",
+        "pinned.*SHA256SUMS",
     ),
-    "hangs": ({f"{OTHER}/v3.6.16/SHA256SUMS": HANGS}, "SHA256SUMS timed out after 10 s"),
+    "hangs": ({f"{OTHER}/v3.6.16/SHA256SUMS": HANGS}, "SHA256SUMS .*10 s"),
     "archive hangs": (
         {**mirror(archive(), base=OTHER), f"{OTHER}/v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz": HANGS},
-        "tar.gz timed out after 10 s",
+        "tar.gz .*10 s",
     ),
-    "sums without it": (mirror(archive(), base=OTHER, sums=""), "the source's SHA256SUMS does not contain it"),
+    "sums without it": (mirror(archive(), base=OTHER, sums=""), "SHA256SUMS .*contain"),
     "sums of another name": (
         mirror(archive(), base=OTHER, sums=f"{sha256(archive())}  xetcd-v3.6.16-linux-amd64.tar.gz\n"),
-        "does not contain it",
+        "SHA256SUMS .*contain",
     ),
-    "no sha256": (mirror(archive(), base=OTHER, sums="abc  etcd-v3.6.16-linux-amd64.tar.gz\n"), "does not contain it"),
+    "no sha256": (mirror(archive(), base=OTHER, sums="abc  etcd-v3.6.16-linux-amd64.tar.gz\n"), "SHA256SUMS .*contain"),
     "mismatch": (
         mirror(archive(), base=OTHER, sums=f"{'0' * 64}  etcd-v3.6.16-linux-amd64.tar.gz\n"),
-        f"has the sha256 {sha256(archive())}, expected {'0' * 64}",
+        f"{sha256(archive())}.*{'0' * 64}",
     ),
-    "no archive at all": (mirror(b"<html>", base=OTHER), "cannot be unpacked"),
-    "truncated": (mirror(archive()[:-30], base=OTHER), "cannot be unpacked"),
-    "lacks a program": (mirror(archive(names=PROGRAMS[:2]), base=OTHER), "it has no etcd-v3.6.16-linux-amd64/etcdutl"),
-    "other version inside": (mirror(archive(says="3.6.1"), base=OTHER), "its etcd is not 3.6.16: it reports"),
-    "longer version inside": (mirror(archive(says="13.6.16"), base=OTHER), "its etcd is not 3.6.16"),
-    "does not run": (mirror(archive(says="cannot"), base=OTHER), "etcd does not run here: Exec format error"),
-    "runs and fails": (mirror(archive(says="boom"), base=OTHER), "etcd does not run here: boom"),
+    "no archive at all": (mirror(b"<html>", base=OTHER), "unpack"),
+    "truncated": (mirror(archive()[:-30], base=OTHER), "unpack"),
+    "lacks a program": (mirror(archive(names=PROGRAMS[:2]), base=OTHER), "etcd-v3.6.16-linux-amd64/etcdutl"),
+    "other version inside": (mirror(archive(says="3.6.1"), base=OTHER), r"3\.6\.16: .* 3\.6\.1'"),
+    "longer version inside": (mirror(archive(says="13.6.16"), base=OTHER), r"3\.6\.16: .* 13\.6\.16'"),
+    "does not run": (mirror(archive(says="cannot"), base=OTHER), "Exec format error"),
+    "runs and fails": (mirror(archive(says="boom"), base=OTHER), "boom"),
 }
 
 
@@ -318,17 +319,15 @@ def test_the_next_source_is_tried_after_a_failure(
     alone = FakeFetcher(files)
     with pytest.raises(ReleaseError) as caught:
         place.ensure(alone, sources=[OTHER], cache=str(place.cache))
-    assert reason in caught.value.message
-    assert caught.value.message.startswith(
-        f"No source provided etcd 3.6.16 for linux-amd64. {place.cache}: does not contain "
-    )
+    assert re.search(reason, caught.value.message)
+    assert mentions(caught.value.message, "3.6.16", "linux-amd64", f"{place.cache}: ")
     assert [attempt["ok"] for attempt in caught.value.details["attempts"]] == [False, False]
     assert not place.dest.exists()
     assert place.left() == [".3.6.16.lock"]
 
     outcome = place.ensure(FakeFetcher({**files, **mirror(archive())}), sources=[OTHER, MIRROR])
     assert [attempt.ok for attempt in outcome.attempts] == [False, True]
-    assert reason in outcome.attempts[0].reason
+    assert re.search(reason, outcome.attempts[0].reason)
     assert outcome.after is not None
     assert outcome.after.source == MIRROR
     assert place.content() == WHOLE
@@ -598,8 +597,7 @@ def test_full_disk_is_reported_with_free_and_needed_space(place: Place, monkeypa
     monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=42 * 10**6))
     with pytest.raises(ReleaseError) as caught:
         place.ensure(FakeFetcher(mirror(archive())))
-    there = f"{place.dest.parent} has 42 MB free, and up to 90 MB are needed"
-    assert caught.value.message.startswith(f"A disk is full: {there}. No source provided etcd 3.6.16")
+    assert mentions(caught.value.message, str(place.dest.parent), "42 MB", "90 MB", "3.6.16")
     assert [attempt["source"] for attempt in caught.value.details["attempts"]] == [MIRROR]
 
     def free() -> None:

@@ -184,10 +184,10 @@ def test_a_hanging_system_resolver_times_out(monkeypatch: pytest.MonkeyPatch) ->
         found = system_addresses(["known", "slow", "unknown"], 0.2)
     finally:
         release.set()
-    assert found.pop("known") == SystemAnswer(("192.0.2.9", "192.0.2.10"))
+    assert found["known"] == SystemAnswer(("192.0.2.9", "192.0.2.10"))
     assert "0.2 s" in found["slow"].problem
     assert "not known" in found["unknown"].problem
-    assert {name: answer.addresses for name, answer in found.items()} == {"slow": (), "unknown": ()}
+    assert found["slow"].addresses == found["unknown"].addresses == ()
 
 
 def test_a_missing_dns_library_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:

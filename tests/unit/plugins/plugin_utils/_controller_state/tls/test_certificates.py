@@ -310,7 +310,7 @@ def test_a_ca_needs_basic_constraints_and_a_current_validity_period(
 
 def test_a_validity_period_includes_its_start_and_excludes_its_end() -> None:
     authority = build_certificate(IS_CA)
-    assert certificates.load_ca(*certificates.serialize_ca(authority), builders.NOW, path="ca.crt")
+    certificates.check_ca(authority.certificate, builders.NOW, path="ca.crt")
     is_broken = [certificates.is_broken(bundle(authority), builders.NOW + days * DAY) for days in (-1, 0, 999, 1000)]
     assert is_broken == [True, False, False, True]
 

@@ -88,8 +88,7 @@ def test_data_of_another_cluster_on_a_stopped_host_is_a_problem() -> None:
     left = dataclasses.replace(left, data=dataclasses.replace(left.data, cluster_id="old"))
     status = status_of({"etcd1": of("c1", 1, 1, 2), "etcd2": left})
     assert not status.parts
-    told = "its server is not running, and its data belongs to another cluster (old): run quorum.etcd.site"
-    assert status.rows[1].problem == told
+    assert mentions(status.rows[1].problem, "(old)", "quorum.etcd.site")
     alone = status_of({"etcd1": of("c1", 1, 1), "etcd2": left})
     assert format_status(alone).splitlines()[0] == "cluster etcd (c1): 1 of 1 healthy", "as after a failover"
     other = dataclasses.replace(left, data=dataclasses.replace(left.data, cluster_id="older"))

@@ -33,8 +33,10 @@ def postpone_renames(
     """
     if find_split_clusters(view):
         return view, []
-    members = listed_members(view.observed.values())
-    current = find_current_names(view, members)
+    # The member that a package has started is not the host's member, so its name is not a current name.
+    in_use = _without_unused_servers(view)
+    members = listed_members(in_use.observed.values())
+    current = find_current_names(in_use, members)
     kept = find_names_to_keep(view.desired, current, [member.name for member in members], view.options)
     if not kept:
         return view, []
@@ -57,18 +59,16 @@ def ignore_unused_servers(view: ClusterView) -> ClusterView:
         localhost, and whose data is not in the desired data directory. The user has to decide what happens to that
         server.
     """
-    unused, refusals = [], []
+    refusals = []
     for desired in view.desired:
         observed = view.observed[desired.host]
-        if any(map(_is_local, desired.peer_urls)):
+        if observed.unused or any(map(_is_local, desired.peer_urls)):
             continue
         is_unmanaged = classify_host(observed) == "unmanaged"
         members = observed.local.members if is_unmanaged and observed.local is not None else None
         # If the variables name its data directory, the server is to be adopted, and other members are to join it.
         is_described = observed.data.path == desired.data_dir
-        if observed.unused:
-            unused.append(desired.host)
-        elif members and not is_described and all(_is_local(url) for member in members for url in member.peer_urls):
+        if members and not is_described and all(_is_local(url) for member in members for url in member.peer_urls):
             refusal = Refusal.of(
                 "local-cluster-in-use",
                 desired.host,
@@ -78,6 +78,16 @@ def ignore_unused_servers(view: ClusterView) -> ClusterView:
             )
             refusals.append(refusal)
     raise_if_refused(view, refusals)
+    return _without_unused_servers(view)
+
+
+def _without_unused_servers(view: ClusterView) -> ClusterView:
+    """Return a view in which the hosts with unused servers are blank, except for servers that are to be adopted."""
+    unused = [
+        desired.host
+        for desired in view.desired
+        if view.observed[desired.host].unused and not any(map(_is_local, desired.peer_urls))
+    ]
     view = view.with_observed({host: as_decommissioned(view.observed[host]) for host in unused})
     return dataclasses.replace(view, unused=tuple(unused))
 

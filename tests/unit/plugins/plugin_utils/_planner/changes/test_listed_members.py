@@ -246,3 +246,7 @@ def test_a_separate_wal_directory_is_only_reported_if_it_was_moved() -> None:
 def test_a_relative_data_directory_is_not_reported_as_moved() -> None:
     scene = Scene().run_with({"ETCD_DATA_DIR": "etcd2.etcd"}, 2)
     assert "/var/lib/etcd" not in step_of(scene.plan(), "etcd2").reason
+
+
+def test_the_wait_for_an_unhealthy_member_quotes_no_empty_problem() -> None:
+    assert "()" not in step_of(Scene().change(2, "local", healthy=False).plan(), "etcd2").reason

@@ -197,7 +197,7 @@ def test_a_member_with_its_data_is_not_replaced_in_old_versions() -> None:
     scene = mixed("3.5.10", "3.5.10", "3.5.10", desired="3.5.10", cluster="3.5.0")
     made = scene.plan(replace=("etcd2",))
     assert actions(made) == []
-    assert hosts_in(*made.notes) == ["etcd2"]
+    assert hosts_in(" ".join(made.notes)) == ["etcd2"]
 
 
 @pytest.mark.parametrize("list_", ["replace", "remove"])
@@ -235,3 +235,8 @@ def test_renames_are_postponed_while_a_member_is_replaced_by_its_current_name() 
     scene = Scene().wipe(2).set_desired(2, name="second")
     assert scene.plan(replace=("etcd2",)).names == {"etcd2": "etcd2"}
     assert scene.plan(replace=("second",)).names == {}
+
+
+def test_a_named_member_without_data_is_not_reported_as_having_its_data() -> None:
+    scene = Scene().down(2).change(2, "data", state="incomplete")
+    assert actions(scene.plan(replace=("etcd2",))) == [{"etcd2": "join"}]

@@ -149,7 +149,13 @@ def test_a_problem_of_several_hosts_is_shown_once() -> None:
 def test_a_release_that_fails_after_a_removal_causes_a_warning() -> None:
     scene = at_version(Scene(), 2, "3.6.3")
     assert "3.6.4" not in warned(scene.plan())
-    for options in ({"remove": ("etcd3",)}, {"replace": ("etcd3",)}, {"replace_lost": True}, {"datacenter": "ams"}):
+    removals: list[dict[str, t.Any]] = [
+        {"remove": ("etcd3",)},
+        {"replace": ("etcd3",)},
+        {"replace_lost": True},
+        {"datacenter": "ams"},
+    ]
+    for options in removals:
         assert [hosts_in(warning) for warning in warnings_with(scene.plan(**options), "3.6.4")] == [["etcd2"]]
 
 

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import other_services
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY, RESTORE, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    ELSEWHERE,
     UNHEALTHY,
     Scene,
     actions,
@@ -37,6 +38,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     step_of,
     steps_of,
     warnings_with,
+    with_standby,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.simulation import (
@@ -550,3 +552,37 @@ def test_an_unused_server_does_not_count_as_another_cluster() -> None:
 def test_a_restore_replaces_an_unused_server_without_consent() -> None:
     scene = packaged(Scene(formed=False), 1).change(1, process=None, local=None)
     assert scene.plan(operation=RESTORE, source=Source("controller", "a snapshot", "/srv/etcd.db")).kind == RESTORE
+
+
+def test_the_refusal_tells_an_unmanaged_server_from_a_lost_configuration() -> None:
+    (running,) = unmanaged(Scene()).set_desired(2, name="other").refused().refusals
+    (stopped,) = bare(Scene().down(2), 2).set_desired(2, name="other").refused().refusals
+    assert ("configuration" in running.reason, "configuration" in stopped.reason) == (False, True)
+
+
+def test_a_running_standby_without_its_configuration_is_adopted_without_a_warning() -> None:
+    assert bare(with_standby(), 4).plan().warnings == ()
+
+
+def test_a_peer_url_with_another_host_is_not_corrected_with_a_client_setting() -> None:
+    urls = ("http://localhost:2380", ELSEWHERE)
+    assert "etcd_peer_port" in unmanaged(Scene()).relist(2, peer_urls=urls).refused().remedy
+
+
+def test_an_unused_server_on_a_host_that_leaves_is_not_touched() -> None:
+    assert packaged(Scene().more(4), 4).plan(remove=("etcd4",)).turns == ()
+
+
+def test_a_new_machine_with_the_unused_etcd_of_a_package_replaces_its_member_by_name() -> None:
+    """The name of the package's member is not a name that the host has in the cluster."""
+    scene = packaged(blank(Scene().wipe(2), 2), 2)
+    assert "-e etcd_replace_members=etcd2" in scene.refused().remedy
+    made = scene.plan(replace=("etcd2",))
+    assert (step_of(made, "etcd2").remove, made.names) == (scene.ids[2], {})
+
+
+def test_an_unused_server_is_adopted_if_the_member_is_to_stay_at_localhost() -> None:
+    urls = {"peer_urls": ("http://localhost:2380",), "client_urls": ("http://localhost:2379",)}
+    scene = packaged(Scene(1, formed=False), 1)
+    scene.set_desired(1, name="host", version="3.4.23", data_dir="/var/lib/etcd/default", **urls)
+    assert actions(scene.plan()) == [{"etcd1": "restart"}]

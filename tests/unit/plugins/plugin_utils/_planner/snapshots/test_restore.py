@@ -57,7 +57,9 @@ def test_a_serving_cluster_is_only_overwritten_if_that_is_allowed() -> None:
     rehearsal = scene.plan(operation=RESTORE, source=SNAPSHOT, check_mode=True)
     assert warnings_with(rehearsal, "-e etcd_allow_data_loss=true")
     made = scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True)
-    assert re.findall(r"\d+", *made.warnings) == ["9", "4"], "the current revision, and the revisions that are lost"
+    assert re.findall(r"\d+", " ".join(made.warnings)) == ["9", "4"], (
+        "the current revision, and the revisions that are lost"
+    )
     latest = scene.plan(operation=RESTORE, source=dataclasses.replace(SNAPSHOT, kind="moment"), allow_data_loss=True)
     assert "most" in warned(latest), "the WAL archive may have later revisions"
     assert "most" not in warned(made)

@@ -102,10 +102,10 @@ def test_every_step_is_planned_and_begins_with_a_snapshot() -> None:
 
 def test_later_rounds_of_a_run_show_what_is_left() -> None:
     made = planned(Scene(version="3.5.35"), *STEPS[1:], again=True)
-    assert re.findall(r"3[.\d]+", *made.notes) == ["3.6.16", "3.7.3"]
+    assert re.findall(r"3[.\d]+", " ".join(made.notes)) == ["3.6.16", "3.7.3"]
     assert made.later == ()
     last = planned(Scene(version="3.6.16"), *STEPS[2:], again=True)
-    assert re.findall(r"3[.\d]+", *last.notes) == ["3.7.3"]
+    assert re.findall(r"3[.\d]+", " ".join(last.notes)) == ["3.7.3"]
     assert [list(turn.values()) for turn in actions(last)] == [["backup"], ["restart"], ["restart"], ["restart"]]
 
 

@@ -22,8 +22,8 @@ postgresql:
 
 all:
   vars:
-    # Put these into a vaulted file.
-    etcd_auth_password: change-me
-    patroni_etcd_password: change-me-2
-    postgresql_password: change-me-3
-    postgresql_replication_password: change-me-4
+    # Define the four variables with: ansible-vault create group_vars/all/vault.yml
+    etcd_auth_password: "{{ vault_root_password }}"
+    patroni_etcd_password: "{{ vault_patroni_password }}"
+    postgresql_password: "{{ vault_postgresql_password }}"
+    postgresql_replication_password: "{{ vault_replication_password }}"

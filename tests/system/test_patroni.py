@@ -124,7 +124,8 @@ class Applications:
 @pytest.fixture(scope="module", params=["latest", "trixie"], ids=["Debian 12", "Debian 13"])
 def applications(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> t.Iterator[Applications]:
     example = yaml.safe_load((EXAMPLE / "inventory.yml").read_text())
-    variables = {**example["all"]["vars"], **example["etcd"]["vars"], "etcd_version": "3.5.35", "etcd_tls": True}
+    passwords = {name: f"secret-{number}" for number, name in enumerate(example["all"]["vars"])}
+    variables = {**passwords, **example["etcd"]["vars"], "etcd_version": "3.5.35", "etcd_tls": True}
     variables["etcd_users"]["app"] = APPLICATION_USER
     key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
     with lab(["etcd1", "etcd2", "etcd3"], request.param) as hosts:

@@ -420,7 +420,8 @@ Data:
   member-data-lost:
     page: |
       A member's data was deleted, or its disk is not mounted. Without its data, the member could vote twice in the same
-      election, so it must be [replaced](membership.md#replace-a-member-that-lost-its-disk) instead of started.
+      election, so it is not started. Mount the disk or, if the data is gone,
+      [replace the member](membership.md#replace-a-member-that-lost-its-disk).
     member:
       reason: >-
         {loss}. It is member {member} and has joined the cluster before, so it must not start without its

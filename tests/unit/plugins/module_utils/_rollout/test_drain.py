@@ -459,3 +459,8 @@ def test_return_does_not_wait_for_the_end_of_the_boot_if_the_data_is_there(machi
     begun = machine.host.clock.now
     machine.drain().end()
     assert machine.host.clock.now == begun
+
+
+def test_drain_marker_does_not_keep_a_running_server_from_an_update(machine: Machine) -> None:
+    machine.is_drained = True
+    assert update(machine.host, request_for(machine.host, settings={"ETCD_X": "1"})).changed

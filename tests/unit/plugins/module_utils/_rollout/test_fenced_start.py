@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import math
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -62,7 +63,9 @@ def host(tmp_path: Path) -> Doubting:
 
 def test_a_passing_doubt_is_awaited(formed: Doubting) -> None:
     formed.boot(40)
+    formed.on_sleep = sleeps = mock.Mock()
     assert update(formed, request_for(formed, action="start", wait_for_quorum=False)).pid
+    assert sleeps.call_count < 55, "about one check a second is enough"
 
 
 def test_an_update_that_ends_the_doubt_is_written_at_once(formed: Doubting) -> None:

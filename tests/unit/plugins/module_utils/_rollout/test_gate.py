@@ -395,3 +395,19 @@ def test_each_member_is_checked_once_per_round(formed: Host, monkeypatch: pytest
     formed.learner = is_learner
     update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     assert checked == [ME, B, C]
+
+
+def test_leader_does_not_count_or_choose_itself_if_it_is_among_the_peers(
+    formed: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    members = tuple(Member(one, NAMES[one], (f"http://{one}:2380",), (URLS[one],)) for one in (ME, B, C))
+    monkeypatch.setattr(Host, "members", lambda _self: members)
+    formed.leader, lock = ME, FakeLock()
+    update_with_lock(formed, lock, peers=tuple(URLS.values()), transfer_to=("infra1",))
+    assert formed.calls == [f"move leader to {B}", "restart"]
+    assert "take 2" in lock.log, "the lock must outlive the server"
+
+
+def test_allow_downtime_applies_within_a_short_gate_timeout(formed: Host) -> None:
+    formed.healthy_peers = {B}
+    assert update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True, gate_timeout=0.0)).downtime

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import math
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -165,3 +166,11 @@ def test_queued_start_without_changes_leaves_no_unfinished_update(formed: Bootin
     with pytest.raises(ServerFailed):
         update(formed, request_for(formed, action="start", start_timeout=2.0))
     assert not formed.files.has_previous()
+
+
+def test_phase_wait_polls_a_queued_start_about_once_a_second_and_then_fails(formed: Booting) -> None:
+    formed.boot(math.inf)
+    formed.on_sleep = sleeps = mock.Mock()
+    with pytest.raises(ServerFailed, match=NETWORK[0]):
+        update(formed, request_for(formed, action="start", start_timeout=30.0, return_after=1.0), "wait")
+    assert 30 <= sleeps.call_count < 45

@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Change
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import service_user
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
@@ -21,6 +22,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     Killed,
     Unprivileged,
     check,
+    first_start,
     request_for,
     running,
     update,
@@ -177,3 +179,21 @@ def test_unit_is_reloaded_before_a_start_in_case_a_killed_run_has_not(formed: Ho
     formed.process = None
     update(formed, request_for(formed, action="start"))
     assert formed.calls == ["reload", "start"]
+
+
+def test_member_id_that_only_the_server_reports_is_returned(formed: Host) -> None:
+    formed.data_id = ""
+    assert update(formed, request_for(formed)).member_id == ME
+
+
+@pytest.mark.parametrize(("wal", "owns_parent"), [("", False), ("new/wal", True), ("ssd/wal", False)])
+def test_service_user_gets_the_parent_of_the_data_directory_only_if_the_wal_is_there_too(
+    host: Host, monkeypatch: pytest.MonkeyPatch, wal: str, owns_parent: bool
+) -> None:
+    """etcd creates its WAL in a temporary directory next to the WAL directory."""
+    ensure_directory = mock.Mock()
+    monkeypatch.setattr(service_user, "ensure_private_directory", ensure_directory)
+    host.data_state = "absent"
+    settings = {"ETCD_WAL_DIR": wal and str(host.root / wal)}
+    update(host, first_start(host, data_dir=str(host.root / "new/data"), settings=settings))
+    assert ensure_directory.call_args_list[0].kwargs == {"owns_parent": owns_parent}

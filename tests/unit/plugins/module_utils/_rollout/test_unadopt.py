@@ -370,3 +370,12 @@ def test_backup_schedule_is_removed_even_if_a_killed_run_has_done_the_rest(adopt
     assert unadopt_with_schedule(check_mode=True)[-1] == "unschedule"
     unadopt(adopted)
     assert unadopt_with_schedule(check_mode=False) == ["unschedule"]
+
+
+def test_certificates_are_not_tried_if_the_previous_settings_are_unknown(formed: Host) -> None:
+    """The settings of a server that was adopted while it was stopped were never seen."""
+    formed.files.clear()
+    formed.process, formed.written, formed.loaded = None, "theirs", "theirs"
+    update(formed, request_for(formed, action="start"))
+    Unadoption(dataclasses.replace(formed.context(), untrusted=lambda *_arguments: {"infra2": "no certificate"})).run()
+    assert running(formed).environment == THEIRS

@@ -45,6 +45,7 @@ def test_adopt_unmanaged_server(unmanaged: Host) -> None:
     assert unmanaged.process.environment == ENVIRONMENT
     assert not unmanaged.files.has_previous()
     assert result.member_id == ME
+    assert any("etcd1" in action for action in result.actions) is (unmanaged.keeper is not None)
     assert update(unmanaged, request_for(unmanaged)).changed is False
 
 

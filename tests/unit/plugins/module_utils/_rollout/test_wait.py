@@ -355,7 +355,7 @@ def test_old_process_must_exit_before_the_new_process_counts(formed: Host) -> No
     result = update(formed, request_for(formed, return_after=1.0))
     assert (result.waiting, result.pid) == (False, running(formed).pid)
     assert result.pid != old.pid
-    assert formed.clock.now < exits_at + wait.MAX_PAUSE_SECONDS
+    assert formed.clock.now < exits_at + 2 * wait.FIRST_PAUSE_SECONDS
 
 
 def test_failed_request_after_the_health_check_is_retried(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -426,3 +426,24 @@ def test_work_of_a_server_that_answers_is_no_progress(formed: Host, monkeypatch:
     monkeypatch.setattr(wait, "stored_size", lambda *_directories: 2**33)
     context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5, 0.0, 0))
     assert ServerUpdate(context, request_for(formed, return_after=30.0)).run().progress == ""
+
+
+def test_checks_of_a_starting_server_become_less_frequent(formed: Host) -> None:
+    formed.published = False
+    formed.on_sleep = sleeps = mock.Mock()
+    update(formed, request_for(formed, return_after=10.0))
+    assert sleeps.call_count == pytest.approx(10.0 / wait.MAX_PAUSE_SECONDS, abs=5)
+
+
+@pytest.mark.parametrize("wal", ["", "wal"])
+def test_reading_a_large_wal_is_progress(formed: Host, monkeypatch: pytest.MonkeyPatch, wal: str) -> None:
+    wal_directory = formed.root / (wal or "data/member/wal")
+    wal_directory.mkdir(parents=True, mode=0o700)
+    for name in ("0.wal", "1.wal"):
+        with open(wal_directory / name, "wb") as segment:
+            segment.truncate(2**30)
+    settings = {"ETCD_WAL_DIR": str(wal_directory)} if wal else {}
+    running(formed).environment.update(settings)
+    stay_silent(formed, monkeypatch)
+    context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5, 0.0, 0))
+    assert ServerUpdate(context, request_for(formed, return_after=30.0, settings=settings)).run().progress

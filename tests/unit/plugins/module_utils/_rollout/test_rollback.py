@@ -426,3 +426,19 @@ def test_restart_is_only_suggested_for_a_silent_server_that_is_left_running(
     with pytest.raises(ServerFailed) as caught:
         update(formed, request)
     assert "restart" not in caught.value.remedy
+
+
+def test_failed_write_of_a_running_unchanged_server_leaves_no_unfinished_update(
+    formed: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Files, "write_environment", mock.Mock(side_effect=DataError("disk full.")))
+    with pytest.raises(DataError) as caught:
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}))
+    assert (caught.value.message, formed.calls, formed.files.has_previous()) == ("disk full.", [], False)
+
+
+def test_remedy_for_damaged_data_needs_the_name_of_the_member(formed: Host) -> None:
+    formed.log_lines = ("panic: invalid database",)
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, settings={"ETCD_BEHAVE": "exit", "ETCD_NAME": ""}))
+    assert "etcd_replace_members" not in caught.value.remedy

@@ -447,3 +447,31 @@ def test_reading_a_large_wal_is_progress(formed: Host, monkeypatch: pytest.Monke
     stay_silent(formed, monkeypatch)
     context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5, 0.0, 0))
     assert ServerUpdate(context, request_for(formed, return_after=30.0, settings=settings)).run().progress
+
+
+def test_log_of_a_failed_server_begins_when_the_old_process_has_exited(formed: Host) -> None:
+    """The shutdown messages of the old process would otherwise be reported as the cause."""
+    restart, exits_at = formed.restart, formed.clock.now + 5
+    formed.restart = lambda: None  # type: ignore[method-assign]
+    formed.log = lambda since, **_options: ("new",) if since >= exits_at else ("old", "new")  # type: ignore[method-assign]
+
+    def finish_restart() -> None:
+        if formed.clock.now >= exits_at:
+            formed.restart, formed.on_sleep = restart, lambda: None  # type: ignore[method-assign]
+            restart()
+
+    formed.on_sleep = finish_restart
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, settings={"ETCD_BEHAVE": "exit"}))
+    assert caught.value.details["log"] == ["new"]
+
+
+def test_server_that_rejects_the_leader_reports_no_progress(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    stay_silent(formed, monkeypatch)
+    monkeypatch.setattr(wait, "stored_size", lambda *_directories: 2**33)
+    monkeypatch.setattr(wait, "is_term_of_healthy_member", lambda _term, _others: formed.clock.now > 1020)
+    monkeypatch.setattr(wait, "stuck_term", lambda _data: 3)
+    formed.log_lines = ('{"level":"warn","msg":"failed to publish local member to cluster"}',)
+    context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now, 0.0, 0))
+    result = ServerUpdate(context, request_for(formed, return_after=40.0)).run()
+    assert (result.waiting, result.progress) == (True, "")

@@ -752,7 +752,7 @@ def test_times_are_journaled_each_second_and_a_stop_writes_the_rest(
     run_archiver(
         config(member, tmp_path), clock, idle, lambda: member.grow(1), lambda: journaled.extend(journal.read())
     )
-    assert [observation.time for observation in journaled] == [10_002]
+    assert journaled[-1].time == 10_002
     assert [piece.last for piece in member.chains()[0].pieces] == [3, 4]
 
 

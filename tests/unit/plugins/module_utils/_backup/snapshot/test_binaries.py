@@ -140,6 +140,7 @@ def test_restic_is_found_where_sudo_hides_it(tmp_path: Path, monkeypatch: pytest
     monkeypatch.setenv("PATH", "/nowhere")
     monkeypatch.setattr(binaries, "_USUAL_PATH", f"{tmp_path}:/usr/bin:/bin")
     assert find_executable("restic") == str(tmp_path / "restic")
+    assert find_executable("no-such-binary") == ""
     assert Restic("etcd", {}).identify() == "a"
 
 

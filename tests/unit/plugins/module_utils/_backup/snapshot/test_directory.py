@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import os
 import pwd
+import stat
 import tempfile
 import typing as t
 from pathlib import Path
@@ -169,3 +170,13 @@ def test_root_takes_over_only_the_lock_and_the_wal_archives(tmp_path: Path, lock
         "cron.log": NOBODY,
         **own_lock,
     }
+
+
+@as_root
+def test_a_wal_archive_of_root_keeps_its_modes_when_the_directory_is_given_to_root(tmp_path: Path) -> None:
+    archive = tmp_path / "backups/etcd.log"
+    archive.mkdir(parents=True)
+    archive.chmod(0o750)
+    os.chown(archive.parent, NOBODY, -1)
+    directory.make_directory(str(archive.parent), "nobody")
+    assert stat.S_IMODE(archive.stat().st_mode) == 0o750

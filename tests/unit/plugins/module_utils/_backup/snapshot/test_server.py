@@ -245,3 +245,24 @@ def test_a_health_check_does_not_wait_forever(api: ApiServer, monkeypatch: pytes
     monkeypatch.setattr(server, "STALL_TIMEOUT_SECONDS", 0.01)
     api.may_answer.clear()
     assert not connect().healthy()
+
+
+@pytest.mark.parametrize("connected", [False, True])
+def test_a_server_is_isolated_and_marked_for_the_oom_killer_before_it_drops_its_privileges(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, connected: bool
+) -> None:
+    """Afterwards, the process would lack the permission for both."""
+    start, system = mock.MagicMock(), mock.MagicMock()
+    monkeypatch.setattr(subprocess, "Popen", start)
+    monkeypatch.setattr(server.TemporaryServer, "is_responding", lambda _self: True)
+    programs = Binaries("/nowhere")
+    programs.owner = None
+    with server.run_temporary_server(programs, str(tmp_path), connected=connected):
+        monkeypatch.setattr(server, "isolate_network", system.isolate)
+        monkeypatch.setattr(
+            server, "open", lambda *_arguments, **_options: contextlib.nullcontext(system), raising=False
+        )
+        monkeypatch.setattr(server, "set_user_and_parent_death_signal", system.drop_privileges)
+        start.call_args.kwargs["preexec_fn"]()
+    isolation = [] if connected else [mock.call.isolate()]
+    assert system.method_calls == [*isolation, mock.call.write("1000"), mock.call.drop_privileges(None)]

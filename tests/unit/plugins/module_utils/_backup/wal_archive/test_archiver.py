@@ -16,6 +16,7 @@ import shutil
 import signal
 import stat
 import subprocess
+import sys
 import threading
 import time
 import typing as t
@@ -39,6 +40,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ar
     archive_with_retries,
     maintain_archive,
     next_period,
+    read_applied,
     remove,
     remove_outdated,
     rotate_turn,
@@ -53,6 +55,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     read_piece,
     replaced_pieces,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     STATE,
     crc32c,
@@ -597,10 +600,12 @@ def test_a_log_that_cannot_be_read_is_not_tried_all_the_time(
 def test_sigint_stops_the_archiver_while_the_main_thread_holds_the_lock_of_the_event(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    stops: list[bool] = []
+
     def interrupted(_config: Config, stopping: threading.Event) -> None:
         with stopping._cond:  # type: ignore[attr-defined]
             signal.raise_signal(signal.SIGINT)
-        assert stopping.wait(30)
+        stops.append(stopping.wait(30))
 
     def hangs(*_received: object) -> t.NoReturn:
         raise TimeoutError
@@ -616,6 +621,7 @@ def test_sigint_stops_the_archiver_while_the_main_thread_holds_the_lock_of_the_e
         signal.alarm(0)
         for number, handler in former.items():
             signal.signal(number, handler)
+    assert stops == [True]
 
 
 def add_raft_snapshot(member: Member, index: int, *, is_whole: bool = True) -> None:
@@ -997,7 +1003,7 @@ def test_only_the_archiver_can_enter_its_directories_and_a_stop_starts_no_helper
     member: Member, tmp_path: Path, clock: FakeClock, helpers: mock.Mock
 ) -> None:
     run_archiver(config(member, tmp_path), clock)
-    assert {stat.S_IMODE(path.stat().st_mode) for path in (member.backups, member.backups / "etcd.log")} == {0o700}
+    assert {stat.S_IMODE(path.stat().st_mode) for path in (member.backups, *member.backups.glob("**/"))} == {0o700}
     assert not helpers.called
 
 
@@ -1043,3 +1049,43 @@ def test_the_chain_that_is_being_written_gets_a_base_even_if_another_chain_ends_
     monkeypatch.setattr(archiver, "has_base", has_base)
     maintain_archive(config(member, tmp_path), "1f")
     assert has_base.call_args.args[1].pieces[-1].last == 1
+
+
+def test_the_applied_index_only_counts_if_two_reads_agree(monkeypatch: pytest.MonkeyPatch) -> None:
+    """etcd may reuse a page of its database while the page is being read."""
+    database = mock.Mock()
+    database.read_index_and_revision.side_effect = [(99, 99), DataError("torn page"), (3, 2), (3, 2)]
+    monkeypatch.setattr(archiver, "Database", lambda _path: database)
+    assert read_applied("db") == (3, 2)
+
+
+def test_a_long_backlog_after_a_restart_is_one_piece(member: Member, monkeypatch: pytest.MonkeyPatch) -> None:
+    member.archive()
+    member.grow(30)
+    monkeypatch.setattr(f"{Gap.__module__}._READ_BLOCK_BYTES", 100)
+    member.archive()
+    assert [piece.last for piece in member.chains()[0].pieces] == [3, 33]
+
+
+def test_the_piece_that_ends_a_period_without_exact_times_is_not_replaced(
+    member: Member, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    member.archive()
+    member.grow(1)
+    monkeypatch.setattr(archiver, "_PIECE_BYTES", 1)  # the buffer is full before the archiver has caught up
+    own = member.open()
+    for _piece in range(3):
+        member.archive(own)
+    assert [bool(read_content(piece.path).timed_from) for piece in member.chains()[0].pieces] == [
+        False,
+        True,
+        True,
+        False,
+    ]
+
+
+def test_a_message_reaches_the_journal_at_once(monkeypatch: pytest.MonkeyPatch, clock: FakeClock) -> None:
+    stdout = mock.Mock()
+    monkeypatch.setattr(sys, "stdout", stdout)
+    retry(monkeypatch, clock, (0, SnapshotError("failure")))
+    assert stdout.method_calls == [mock.call.write("failure\n"), mock.call.flush()]

@@ -544,3 +544,42 @@ def test_entries_from_before_the_archiver_caught_up_do_not_contradict_a_snapshot
     archived.archive(500)
     assert not contradicts_snapshot(archived.chain, Position("c1", 2, 0, 2), 1)
     assert contradicts_snapshot(archived.chain, Position("c1", 3, 0, 3), 1), "the names of pieces have whole seconds"
+
+
+@pytest.mark.parametrize(
+    ("member", "url", "names"),
+    [
+        ("n1", "http://10.0.0.1:2380", ["former"]),
+        ("n1", "http://10.0.9.1:2380", []),
+        ("t1", "http://10.0.0.1:2380", []),
+    ],
+    ids=["the same member", "another address", "another member name"],
+)
+def test_a_cluster_with_another_name_is_only_similar_if_it_had_the_same_members(
+    tmp_path: Path, restic: PlainRestic, member: str, url: str, names: list[str]
+) -> None:
+    store(tmp_path, NOW, 7, cluster="former")
+    restic.entries[0]["hostname"] = "former"
+    similar = own_backups(members=(member,), addresses=(url[len("http://") :],)).list_similar_clusters()
+    assert [cluster.name for cluster in similar] == names
+
+
+@pytest.mark.usefixtures("restic")
+def test_the_newest_backup_of_a_similar_cluster_may_be_its_wal_archive(archived: ArchivedMember) -> None:
+    archived.upload_snapshot(105)
+    archived.put_times(106, 107)
+    archived.archive(110)
+    archived.upload_archive()
+    assert [cluster.revision for cluster in own_backups().list_similar_clusters()] == [3]
+
+
+def test_snapshots_of_early_releases_are_ordered_by_the_revisions_in_their_descriptions(
+    tmp_path: Path, restic: PlainRestic
+) -> None:
+    store(tmp_path, NOW - 20, 9)
+    store(tmp_path, NOW - 10, 7)
+    restic.as_released()
+    for entry in restic.entries:
+        entry["tags"] = entry["tags"][:1]
+    assert own_backups().find_own_cluster().cluster_id == "c1"
+    assert fetched(tmp_path).revision == 9

@@ -343,3 +343,17 @@ def test_a_time_is_found_in_the_first_of_two_pieces_that_end_in_the_same_second(
     (found,) = list_chains(str(tmp_path), CLUSTER)
     Path(found.pieces[2].path).write_bytes(b"damaged")
     assert [find_untimed_period(found.pieces, moment) for moment in (60.0, 100.0, 120.0)] == [None] * 3
+
+
+def test_a_piece_that_ends_with_the_raft_snapshot_is_not_replayed() -> None:
+    pieces = (piece(1, 110, 110), piece(2, 120))
+    assert pieces_to_replay(pieces, 115) == pieces[1:]
+
+
+def test_a_time_that_has_occurred_twice_has_the_entries_of_its_last_occurrence(archived: ArchivedMember) -> None:
+    archived.archive(100)
+    archived.put_times(150)
+    archived.archive(500)
+    archived.put_times(140)
+    archived.archive(200)
+    assert last_index_at(archived.chain.pieces, 160) == 3

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
     find_cluster_backups,
     list_cluster_backups,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, Branch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import History
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
@@ -90,3 +91,10 @@ def test_the_backups_of_a_former_id_end_with_the_piece_that_spans_its_end(tmp_pa
     for end, pieces, snapshots in ((200, [100, 200], [100]), (201, [100, 200, 300], [200, 100])):
         (chain,), taken = backups.within({"a": end})
         assert ([piece.until for piece in chain.pieces], [snapshot.time for snapshot in taken]) == (pieces, snapshots)
+
+
+def test_a_copy_and_its_original_in_one_directory_each_find_their_own_backups(tmp_path: Path) -> None:
+    write(tmp_path, 300, cluster_id="a")
+    write(tmp_path, 200, cluster_id="b", branches=[str(Branch("b", "a", COPY, 100))])
+    for cluster_id in "ab":
+        assert find_cluster_backups(str(tmp_path), "etcd", [cluster_id]).ids == (cluster_id,)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from pathlib import Path
 
@@ -116,3 +117,24 @@ def test_a_piece_cannot_write_outside_the_data_directory(tmp_path: Path) -> None
     with pytest.raises(SnapshotError, match="outside"):
         create_data_dir("", piece, str(tmp_path / "data"))
     assert not (tmp_path / "outside").exists()
+
+
+@pytest.mark.usefixtures("clock")
+def test_the_raft_snapshot_of_the_base_does_not_count_as_progress(
+    etcd: FakeEtcd, archived: ArchivedMember, tmp_path: Path
+) -> None:
+    etcd.server_delay_polls = 2
+    base, raft = archived.save_snapshot(105), archived.archive(110, raft_snapshot=True)
+    archived.put_times(120)
+    assert (
+        replay_archive(etcd.binaries, base.path, raft, [archived.archive(130)], 2, str(tmp_path / "data")).revision == 2
+    )
+
+
+def test_pieces_that_the_raft_snapshot_covers_are_not_read(
+    etcd: FakeEtcd, archived: ArchivedMember, tmp_path: Path
+) -> None:
+    covered = archived.archive(105)
+    base, raft = archived.save_snapshot(105), archived.archive(110, raft_snapshot=True)
+    os.unlink(covered.path)
+    assert replay_archive(etcd.binaries, base.path, raft, [covered, raft], 1, str(tmp_path / "data")).revision == 1

@@ -32,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     encode_message,
 )
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import bolt
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 
 ADD, REMOVE, UPDATE, ADD_LEARNER = range(4)
 
@@ -239,3 +240,12 @@ def test_an_empty_key_range_counts_if_the_database_has_it() -> None:
     granted = State(Access(revision=3, roles={b"reader": frozenset([(b"/c", b"/c")])}), Membership())
     assert find_applied(requests, before, granted) == {1: True}
     assert find_applied(requests, before, before) == {}
+
+
+def test_a_new_database_has_the_initial_state(archived: ArchivedMember) -> None:
+    with contextlib.closing(Database(archived.save_snapshot(110).path)) as stored:
+        assert Access.of(stored) == Access()
+
+
+def test_a_request_for_keys_changes_no_access() -> None:
+    assert not Access().apply(Request(1, 1, "root", 4, b""))

@@ -241,3 +241,27 @@ def test_an_unambiguous_write_is_yielded_before_later_requests_are_read() -> Non
     requests = iter(asked(("ann", PUT, put(b"/a", b"")), ("bob", PUT, put(b"/b", b""))))
     next(match_writes(requests, group_into_writes(revisions(database), (b"",)), {}, database.read))
     assert len(list(requests)) == 1
+
+
+def transaction(*keys: bytes) -> bytes:
+    """Return a transaction that puts the first key on success, and the second key, if there is any, on failure."""
+    return encode_message({branch: encode_message({2: put(key, b"")}) for branch, key in zip((SUCCESS, FAILURE), keys)})
+
+
+@pytest.mark.parametrize(
+    ("written", "sent", "expected"),
+    [
+        pytest.param("a", ["a", "b", "a"], [["0", "2"]], id="a request for another key"),
+        pytest.param("aa", ["a", "aa"], [["0"], ["1"]], id="both have written"),
+        pytest.param("ab", ["a", "ab", "b"], [["0", "1"], ["1", "2"]], id="either of two writes"),
+        pytest.param("ab", ["a", "b", "a"], [["0"], ["1"]], id="a request after the last write"),
+    ],
+)
+def test_a_request_is_only_named_if_all_other_requests_fit_too(
+    written: str, sent: list[str], expected: list[list[str]]
+) -> None:
+    database = StoredKeys()
+    for key in written:
+        database.put(key.encode(), b"")
+    requests = [(str(number), TXN, transaction(*map(str.encode, keys))) for number, keys in enumerate(sent)]
+    assert users(database, asked(*requests)) == expected

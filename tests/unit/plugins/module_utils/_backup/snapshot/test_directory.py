@@ -65,6 +65,8 @@ def test_only_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -
         os.chown(path, NOBODY, -1)
     with pytest.raises(SnapshotError, match=f"nobody.*`chown root: {paths[0]}`"):
         directory.make_directory(str(paths[0]), "etcd")
+    with pytest.raises(Refused, match="nobody"):
+        directory.verify_directory(str(paths[0]), "etcd")
     assert directory.verify_directory(str(paths[0]), "nobody")
     assert paths[0].stat().st_uid == NOBODY
     directory.make_directory(str(paths[0]), "nobody")

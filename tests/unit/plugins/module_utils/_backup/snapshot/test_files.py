@@ -30,9 +30,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     safe_file_name,
     verify,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.order import read_position
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch, Position
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import write_data_dir
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
+    ArchivedMember,
+    write_data_dir,
+)
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
 
@@ -250,3 +254,14 @@ def test_another_name_is_in_use_as_long_as_it_has_a_snapshot_within_the_retentio
     for moment in (50, last_use):
         write(tmp_path, moment, cluster="other")
     assert len(prune(str(tmp_path), write(tmp_path, 150), 100, 200)) == pruned_count
+
+
+def test_snapshots_are_listed_by_cluster_name(tmp_path: Path) -> None:
+    write(tmp_path, 1)
+    other = write(tmp_path, 2, cluster="events")
+    assert [snapshot.path for snapshot in list_local_snapshots(str(tmp_path), "events")] == [other.path]
+
+
+def test_the_position_of_an_unverified_snapshot_is_read_from_its_database(archived: ArchivedMember) -> None:
+    archived.put_times(110, 120)
+    assert read_position(archived.save_snapshot(130, revision=0)) == Position("c1", 3, 0, 3)

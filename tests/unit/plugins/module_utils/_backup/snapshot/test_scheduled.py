@@ -211,3 +211,11 @@ def test_a_failed_snapshot_removes_nothing_unless_pruning_can_help(
     with pytest.raises(SnapshotError):
         scheduled.take_and_prune(FakePrograms(1, {}), str(tmp_path), "etcd", keep)
     assert (len(list_local_snapshots(str(tmp_path))), take.call_count) == (3, 1)
+
+
+def test_a_base_snapshot_is_stored_in_the_repository_at_once(
+    config_path: str, etcd: FakeEtcd, restic: PlainRestic, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
+    scheduled.back_up(json.loads(Path(config_path).read_text()), etcd.binaries, 3)
+    assert len(restic.entries) == 1

@@ -10,6 +10,7 @@ import contextlib
 import ctypes
 import errno
 import os
+import pwd
 import signal
 import subprocess
 import typing as t
@@ -166,3 +167,8 @@ def test_only_abandoned_scratch_directories_of_this_user_are_removed(tmp_path: P
     with unprivileged.local_scratch_directory(str(tmp_path)):
         pass
     assert sorted(tmp_path.iterdir()) == kept
+
+
+def test_the_id_for_the_binaries_belongs_to_no_user(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(pwd, "getpwuid", {65533: "taken"}.__getitem__)
+    assert unprivileged.find_owner("") == (65532, 65532)

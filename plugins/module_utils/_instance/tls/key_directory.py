@@ -24,6 +24,7 @@ import os
 import shutil
 import signal
 import stat
+import tempfile
 import typing as t
 
 from ..._backup.snapshot.binaries import find_executable
@@ -307,7 +308,11 @@ class KeyDirectory:
         """Return the public key of the private key at ``path`` in PEM format, from openssl or else ssh-keygen."""
         if self._openssl:
             return self._call([self._openssl, "pkey", "-in", path, "-pubout"])
-        return self._call([self._ssh_keygen, "-e", "-m", "PKCS8", "-f", path])
+        # ssh-keygen refuses a key that its group may read. The copy has mode 0600, and no name in any directory.
+        with open(path, "rb") as key, tempfile.TemporaryFile() as copy:
+            shutil.copyfileobj(key, copy)
+            copy.flush()
+            return self._call([self._ssh_keygen, "-e", "-m", "PKCS8", "-f", path_for_children(copy.fileno())])
 
     def _mode(self, name: str) -> int:
         """Return the desired mode of a key or certificate file."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 import typing as t
 from pathlib import Path
@@ -81,6 +82,21 @@ def test_a_key_that_did_not_fit_on_the_disk_is_created_by_the_next_run(tmp_path:
     assert directory.create_keys(["server"]) == ["server"]
     assert directory.public_keys(["server"]) == {"server": "public key"}
     assert [path.name for path in tmp_path.iterdir()] == ["server.key"]
+
+
+@pytest.mark.skipif(shutil.which("ssh-keygen") is None, reason="needs ssh-keygen")
+def test_without_openssl_a_key_that_the_group_reads_is_usable(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """ssh-keygen refuses to load a key file with the mode that a member's keys have."""
+
+    def run(args: list[str], **_more: t.Any) -> tuple[int, str, str]:
+        done = subprocess.run(args, check=False, capture_output=True, text=True)
+        return done.returncode, done.stdout, done.stderr
+
+    monkeypatch.setattr(key_directory, "find_executable", lambda name: "" if name == "openssl" else name)
+    directory = KeyDirectory(str(tmp_path), Owner.current(), run, group_reads=True)
+    directory.create_keys(["peer"])
+    assert directory.public_keys(["peer"])["peer"].startswith("-----BEGIN PUBLIC KEY-----\n")
+    assert [(path.name, path.stat().st_mode & 0o777) for path in tmp_path.iterdir()] == [("peer.key", 0o640)]
 
 
 def test_without_programs_no_key_is_created(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

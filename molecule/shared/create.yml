@@ -1,5 +1,6 @@
 ---
 # Starts all hosts of the scenario's inventory, except those with a local connection.
+# The hosts run the image in the environment variable MOLECULE_IMAGE, or by default Debian 12.
 - name: Create
   hosts: localhost
   gather_facts: false
@@ -11,9 +12,10 @@
   tasks:
     - name: Start the hosts and wait for them
       ansible.builtin.command:
-        argv: "{{ [lab_tool, 'up', lab_name, lab_subnet] + lab_pairs }}"
+        argv: "{{ [lab_tool, 'up', '--image=' ~ lab_image, lab_name, lab_subnet] + lab_pairs }}"
       vars:
         lab_tool: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/tests/lab/hosts"
+        lab_image: "{{ lookup('env', 'MOLECULE_IMAGE') }}"
         lab_name: "{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}"
         lab_subnet: "{{ hostvars[lab_hosts | first].lab_subnet }}"
         # Hosts with the same address are one machine, named after the first of them.

@@ -161,11 +161,19 @@ def kill_kernel(process: subprocess.Popen[bytes]) -> None:
 def _check_host() -> None:
     if (platform.system(), platform.machine()) != ("Linux", "x86_64"):
         raise CannotBoot("user-mode-linux needs Linux on x86-64")
-    if os.geteuid() != 0:
-        raise CannotBoot("test machines need root")
     missing = [program for program in _HOST_PROGRAMS if shutil.which(program) is None]
     if missing:
         raise CannotBoot(f"programs are missing: {', '.join(missing)}; run tests/lab/up")
+    check_network_access()
+
+
+def check_network_access() -> None:
+    """Check that this process may create the network of the test machines.
+
+    :raises CannotBoot: the process is not root, or cannot create TAP devices.
+    """
+    if os.geteuid() != 0:
+        raise CannotBoot("test machines need root")
     command = ["unshare", "--mount", "--net", "ip", "tuntap", "add", "tap0", "mode", "tap"]
     result = subprocess.run(command, capture_output=True, text=True, check=False)
     if result.returncode != 0:

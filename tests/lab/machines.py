@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test machines that have their own kernel, page cache, clock and disks; see ``machine_image``.
+"""Test machines that have their own kernel, page cache, clock and disks; see ``machine_image`` and ``arm64_image``.
 
 A ``Machine`` is a ``Host`` of the system tests, so ``Cluster`` and ``Writer`` work with it. A power cut kills the
 kernel: everything that the machine has not written to its disks is lost. The disks have no write cache of their own.
@@ -23,6 +23,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ansible_collections.quorum.etcd.tests.lab.arm64_image import EMULATOR
 from ansible_collections.quorum.etcd.tests.lab.machine_image import Image, kernel_command, kill_kernel
 from ansible_collections.quorum.etcd.tests.system.harness import (
     DIE_WITH_PARENT,
@@ -91,7 +92,7 @@ class Machine(Host):
         shutil.rmtree(self._directory / "uml", ignore_errors=True)
         with self._console.open("ab") as console:
             self._kernel = subprocess.Popen(
-                [*kernel_command(self.image, self._directory), *self._kernel_options()],
+                self._boot_command(),
                 cwd=self._directory,
                 stdin=subprocess.DEVNULL,
                 stdout=console,
@@ -99,19 +100,25 @@ class Machine(Host):
                 start_new_session=True,
             )
 
-    def _kernel_options(self) -> list[str]:
+    def _boot_command(self) -> list[str]:
         options = [
+            *kernel_command(self.image, self._directory),
             *(f"ubd0={self.root_disk}", "rw", "mem=1G", "enforcing=1", "quiet", "net.ifnames=0"),
             f"vec0:transport=tap,ifname=tap{self._number},mac=02:00:00:00:00:{self._number:02x},depth=64,gro=1",
-            f"systemd.setenv=ADDRESS={self.address}/24",
-            f"systemd.hostname={self.name}",
-            f"systemd.machine_id={self._number:032x}",
+            *self._identity_options(),
         ]
         if self.data_disk is not None:
             options.append(f"ubd1{'r' if self.is_data_disk_read_only else ''}={self.data_disk}")
         if self.is_minimal:
             options += [f"systemd.mask={service}.service" for service in _OPTIONAL_SERVICES]
         return options
+
+    def _identity_options(self) -> list[str]:
+        return [
+            f"systemd.setenv=ADDRESS={self.address}/24",
+            f"systemd.hostname={self.name}",
+            f"systemd.machine_id={self._number:032x}",
+        ]
 
     def wait_for_ssh(self) -> None:
         """Wait until the machine accepts logins.
@@ -202,6 +209,21 @@ class Machine(Host):
         return ["ssh", *options, f"root@{self.address}", command]
 
 
+class Arm64Machine(Machine):
+    """A machine that QEMU emulates. The machine has neither SELinux nor a data disk."""
+
+    def _boot_command(self) -> list[str]:
+        kernel_options = ["root=/dev/nvme0n1", "rootwait", "rw", "console=ttyAMA0", "mitigations=off", "panic=-1"]
+        return [
+            *(*DIE_WITH_PARENT, EMULATOR, "-machine", "virt", "-cpu", "cortex-a72", "-smp", "2", "-m", "2G"),
+            *("-nodefaults", "-no-reboot", "-display", "none", "-serial", "stdio"),
+            *("-kernel", str(self.image.kernel), "-append", " ".join([*kernel_options, *self._identity_options()])),
+            *("-drive", f"id=root,if=none,format=raw,file={self.root_disk}", "-device", "nvme,drive=root,serial=root"),
+            *("-netdev", f"tap,id=lab,ifname=tap{self._number},script=no,downscript=no"),
+            *("-device", f"virtio-net-device,netdev=lab,mac=02:00:00:00:00:{self._number:02x}"),
+        ]
+
+
 class MachineCluster(Cluster):
     """A cluster of all these machines, with timeouts that suit a kernel that runs as a process on a busy host."""
 
@@ -240,7 +262,9 @@ def finish(playbook: Playbook) -> Run:
 
 
 @contextlib.contextmanager
-def machines(image: Image, count: int, log_directory: Path) -> t.Iterator[dict[str, Machine]]:
+def machines(
+    image: Image, count: int, log_directory: Path, kind: type[Machine] = Machine
+) -> t.Iterator[dict[str, Machine]]:
     """Create machines ``etcd1`` and so on, which are off, and a mirror of etcd releases. Remove them in the end.
 
     Meanwhile, the calling thread and the processes that it starts are in the machines' network namespace.
@@ -255,7 +279,7 @@ def machines(image: Image, count: int, log_directory: Path) -> t.Iterator[dict[s
         stack.callback(_close_connections, lab)
         created = {}
         for number in range(1, count + 1):
-            machine = Machine(lab, number, image, directory / str(number), log_directory / f"console{number}.log")
+            machine = kind(lab, number, image, directory / str(number), log_directory / f"console{number}.log")
             stack.callback(machine.cut_power)
             created[machine.name] = machine
         yield created

@@ -23,7 +23,7 @@ from pathlib import Path
 from . import environment, runner
 from .environment import CACHE, MAIN, ROOT, RULEBOOK
 from .runner import PASSED, Command, Outcome, Stage
-from .stages import CORES_ONLY_IN_SOAK, PREPARE_MACHINES, PYTEST, TEST_HOSTS, select_stages
+from .stages import CORES_ONLY_IN_SOAK, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
 
 PROGRESS_DIRECTORY = CACHE / "soak"
 # The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
@@ -176,6 +176,28 @@ PARTS = (
         PREPARE_MACHINES,
         _pytest("tests/machines/test_failures.py"),
         needs=TEST_HOSTS,
+    ),
+    _part(
+        "ubuntu-like",
+        "hosts with sudo-rs, uutils, systemd-resolved and a non-root login",
+        ("tests/lab/up", "ubuntu-like"),
+        _pytest("tests/system/test_ubuntu_like.py"),
+        needs=TEST_HOSTS,
+    ),
+    _part(
+        "debian-11",
+        "hosts with Debian 11",
+        ("tests/lab/up", "bullseye"),
+        _pytest("tests/system/test_debian_11.py"),
+        needs=TEST_HOSTS,
+    ),
+    _part(
+        "arm64",
+        "a backup and a restore on an emulated arm64 machine",
+        ("tests/lab/up", "--emulator"),
+        (MAIN.program("python"), "-m", "tests.lab.arm64_image"),
+        ("tests/lab/build-release", "--cross=arm64", RELEASES[0]),
+        _pytest("tests/machines/test_arm64.py"),
     ),
     *_sliced_parts("life-cycle", "sequences of the life-cycle test", 5, "tests/system/test_life_cycle.py", TEST_HOSTS),
 )

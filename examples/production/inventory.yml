@@ -37,7 +37,7 @@ etcd:
         - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
         - TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256
 
-# Members stand in for the hosts of your application and of Prometheus.
+# This tutorial runs the application on etcd1 and Prometheus on etcd2. In production, list your own hosts.
 app:
   hosts:
     etcd1:

@@ -74,7 +74,7 @@ def run_pytest(plugin: str, test_files: t.Iterable[str]) -> None:
         *("bwrap", "--die-with-parent", "--unshare-net", "--unshare-pid"),
         *("--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc", "--perms", "1777", "--tmpfs", "/tmp"),
         *("--ro-bind", str(ROOT), str(ROOT), "--bind", str(DIRECTORY), str(DIRECTORY)),
-        *("--tmpfs", str(CACHE / "hypothesis")),
+        *("--tmpfs", str(CACHE / "hypothesis"), "--tmpfs", "/run", "--dir", "/run/lock"),
     ]
     pytest = [
         *(sys.executable, "-m", "pytest", "-p", f"tests.tools.mutation.{plugin}", "-qq", "-rfE", "--tb=line"),

@@ -74,6 +74,7 @@ class _Recorder:
         self._coverage.set_option("run:disable_warnings", ["no-data-collected"])
         self._coverage.set_option("run:core", "ctrace")  # the default core of newer Pythons has no contexts
         self._passed_seconds: dict[str, float] = {}
+        self._failed_files: set[str] = set()
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtestloop(self, session: pytest.Session) -> t.Generator[None, object, object]:
@@ -84,14 +85,16 @@ class _Recorder:
         for test_id, seconds in self._passed_seconds.items():
             execution = Execution(test_id, seconds, lines[test_id])
             executions[execution.test_file].append(execution)
-        for test_file, executions_of_file in executions.items():
-            _write_record(test_file, executions_of_file)
+        for test_file in executions.keys() - self._failed_files:
+            _write_record(test_file, executions[test_file])
         return result
 
     def pytest_runtest_logstart(self, nodeid: str) -> None:
         self._coverage.switch_context(nodeid)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if report.failed:
+            self._failed_files.add(report.nodeid.partition("::")[0])
         if not report.passed:
             self._passed_seconds.pop(report.nodeid, None)
         elif report.when == "setup" or report.nodeid in self._passed_seconds:

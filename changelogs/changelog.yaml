@@ -3,106 +3,124 @@ ancestor: null
 releases:
   1.0.0:
     changes:
-      release_summary: |-
-        The first stable release. If you used a development version (0.1.0), read ``docs/upgrading-the-collection.md``.
-
-        * ``quorum.etcd.site`` creates, changes, upgrades and downgrades clusters of etcd 3.4 to 3.7, and adopts
-          existing clusters.
-        * Members run under systemd, in Docker or Podman, or from a Procfile. They bootstrap from the inventory, DNS or
-          a discovery service.
-        * The collection manages TLS certificates, authentication and users.
-        * Backups are verified snapshots, optionally stored with restic. ``quorum.etcd.restore`` recovers from a
-          snapshot or a surviving member.
-        * Modules, a lookup, an inventory plugin, Prometheus alert rules and a Grafana dashboard are included.
+      release_summary: "The first stable release. If you used a development version\
+        \ (0.1.0), read ``docs/upgrading-the-collection.md``.\n\n* ``quorum.etcd.site``\
+        \ creates, changes, upgrades and downgrades clusters of etcd 3.4 to 3.7, and\
+        \ adopts\n  existing clusters.\n* Members run under systemd, in Docker or\
+        \ Podman, or from a Procfile. They bootstrap from the inventory, DNS or\n\
+        \  a discovery service.\n* The collection manages TLS certificates, authentication\
+        \ and users.\n* Backups are verified snapshots, optionally stored with restic.\
+        \ ``quorum.etcd.restore`` recovers from a\n  snapshot or a surviving member.\n\
+        * Modules, a lookup, an inventory plugin, Prometheus alert rules and a Grafana\
+        \ dashboard are included."
     release_date: '2026-12-21'
   1.1.0:
     changes:
-      release_summary: >-
-        This release adds point-in-time recovery, standby data centers, rolling reboots and inventory generation for
-        existing clusters. It also fixes several security problems. Read ``docs/upgrading-the-collection.md`` before you
-        upgrade.
-      major_changes:
-        - >-
-          etcd role - add point-in-time recovery, such as ``etcd_restore=2026-12-21T14:05``. If backups are scheduled,
-          each member now also archives its WAL, unless ``etcd_backup_log_every`` is 0.
-        - >-
-          etcd role - add standby members in a second data center (``etcd_datacenter``), with the playbooks
-          ``switchover`` and ``failover``, and with fencing against a split brain.
-        - >-
-          adopt playbook - generate the inventory for an existing cluster, including members in Docker, Podman and
-          kubeadm's static pods. The playbook ``unadopt`` undoes an adoption.
-        - >-
-          reboot playbook - reboot the hosts of a cluster one at a time. The command ``etcd-away`` and the variable
-          ``etcd_shutdown_wait`` protect the quorum during reboots that other tools start.
-      minor_changes:
-        - etcd role - upgrade across several minor versions in one run, and downgrade from etcd 3.5 to 3.4.32 or newer.
-        - etcd role - move a member's data or WAL to another disk when ``etcd_data_dir`` or ``wal-dir`` changes.
-        - etcd role - add ``etcd_replace_lost``, which replaces a member that has lost its data automatically.
-        - etcd role - add the ``etcd_connect_*`` variables, for clusters with separate CAs for servers and clients.
-        - etcd role - support ansible-core 2.22 and the strategy ``mitogen_linear``, and use pipelining by default.
-        - restore playbook - add ``etcd_restore_keys``, which restores a key prefix into a running cluster.
-        - history and usage playbooks - show who changed which key, and which keys fill the database.
-        - status playbook - report why a cluster is slow or a member is down, and which hosts need a reboot.
-        - >-
-          etcd role - show the connected clients in ``status`` and ``server_info``, and warn in the plan if a change
-          affects them.
-        - etcd role - print what a long task is doing at least every 30 seconds.
-        - alerts rulebook - repair clusters with Event-Driven Ansible when Prometheus alerts fire.
       breaking_changes:
-        - >-
-          etcd role - refuse configuration directories, binaries and backup directories that an unrelated user can
-          modify. Files that belong to ``etcd_user`` are given to root automatically.
-        - >-
-          etcd role - require ``ANSIBLE_VAULT_ENCRYPT_IDENTITY`` to encrypt CA keys if there are several vault
-          identities, and ``etcd_tls_dir`` for TLS without an inventory file.
-      security_fixes:
-        - >-
-          etcd role - a compromised host can no longer make the controller send, include or write arbitrary files, or
-          obtain certificates for arbitrary names or from another cluster's CA.
-        - >-
-          etcd role - clusters with the same name, and copies of a project, no longer share a CA unnoticed. The next
-          runs separate existing clusters.
-        - >-
-          etcd role - the service user can no longer gain root privileges through binaries, configuration files or
-          symbolic links. Temporary etcd servers run without root privileges, and backup units run in a sandbox.
-        - etcd role - a renewed CA certificate keeps its name constraints and extended key usage.
-        - auth, release - passwords of users and mirrors no longer appear in results or logs.
-        - backup playbook - errors no longer show a part of a password with ``@`` in the URL of a restic repository.
-        - >-
-          client_certificate - an application can no longer obtain another application's private key through a symbolic
-          link.
-        - release - warn if an archive has no pinned checksum, and do not follow redirects from ``https`` to ``http``.
-        - server_info - do not return a private key that is in the same file as a certificate.
+        - etcd role - refuse configuration directories, binaries and backup directories
+          that an unrelated user can modify. Files that belong to ``etcd_user`` are
+          given to root automatically.
+        - etcd role - require ``ANSIBLE_VAULT_ENCRYPT_IDENTITY`` to encrypt CA keys
+          if there are several vault identities, and ``etcd_tls_dir`` for TLS without
+          an inventory file.
       bugfixes:
-        - >-
-          etcd role - require ``etcd_allow_downtime`` to restart an unresponsive member whose vote the cluster needs.
-          Such a restart could cost the quorum.
-        - etcd role - do not stop a member that is still receiving or reading data after ``etcd_start_timeout``.
-        - etcd role - concurrent runs that replace the same member no longer remove its data.
-        - >-
-          etcd role - new members serve at ``ansible_host`` if the host has that address, and never at a temporary IPv6
-          address.
-        - etcd role - refuse certificates and CAs that etcd would reject, and a quota below the size of the database.
-        - >-
-          etcd role - members keep running, and keep their data, when a distribution's etcd package is updated or
-          removed.
-        - etcd role - ``etcd_container_engine_install`` no longer replaces ``docker-ce``, which stopped all containers.
-        - etcd role - start the units again that stop with etcd because of ``Requires=``, ``BindsTo=`` or ``PartOf=``.
-        - Patroni example - install a Patroni version that keeps its primary when etcd rejects its token.
-        - backup playbook - back up large databases, for which ``etcdctl`` needs more than 15 seconds.
-        - backup playbook - an unmounted share or a mistyped location no longer becomes a new restic repository.
-        - >-
-          restore playbook - select the newest backup by revision instead of by the clock, and never select the backup
-          of another cluster only because it has the same name.
-        - restore playbook - a cluster that is restored on new machines keeps its CAs and its backup schedule.
+        - Patroni example - install a Patroni version that keeps its primary when
+          etcd rejects its token.
+        - backup playbook - an unmounted share or a mistyped location no longer becomes
+          a new restic repository.
+        - backup playbook - back up large databases, for which ``etcdctl`` needs more
+          than 15 seconds.
         - defragment - do not remove files in check mode.
         - dnsmasq role - do not remove the records of another inventory's members.
-        - dnsmasq role - do not remove the user's lines from the hosts file if the role's block has lost its end marker.
+        - dnsmasq role - do not remove the user's lines from the hosts file if the
+          role's block has lost its end marker.
+        - etcd role - ``etcd_container_engine_install`` no longer replaces ``docker-ce``,
+          which stopped all containers.
+        - etcd role - concurrent runs that replace the same member no longer remove
+          its data.
+        - etcd role - do not stop a member that is still receiving or reading data
+          after ``etcd_start_timeout``.
+        - etcd role - members keep running, and keep their data, when a distribution's
+          etcd package is updated or removed.
+        - etcd role - new members serve at ``ansible_host`` if the host has that address,
+          and never at a temporary IPv6 address.
+        - etcd role - refuse certificates and CAs that etcd would reject, and a quota
+          below the size of the database.
+        - etcd role - require ``etcd_allow_downtime`` to restart an unresponsive member
+          whose vote the cluster needs. Such a restart could cost the quorum.
+        - etcd role - start the units again that stop with etcd because of ``Requires=``,
+          ``BindsTo=`` or ``PartOf=``.
+        - restore playbook - a cluster that is restored on new machines keeps its
+          CAs and its backup schedule.
+        - restore playbook - select the newest backup by revision instead of by the
+          clock, and never select the backup of another cluster only because it has
+          the same name.
+      major_changes:
+        - adopt playbook - generate the inventory for an existing cluster, including
+          members in Docker, Podman and kubeadm's static pods. The playbook ``unadopt``
+          undoes an adoption.
+        - etcd role - add point-in-time recovery, such as ``etcd_restore=2026-12-21T14:05``.
+          If backups are scheduled, each member now also archives its WAL, unless
+          ``etcd_backup_log_every`` is 0.
+        - etcd role - add standby members in a second data center (``etcd_datacenter``),
+          with the playbooks ``switchover`` and ``failover``, and with fencing against
+          a split brain.
+        - reboot playbook - reboot the hosts of a cluster one at a time. The command
+          ``etcd-away`` and the variable ``etcd_shutdown_wait`` protect the quorum
+          during reboots that other tools start.
+      minor_changes:
+        - alerts rulebook - repair clusters with Event-Driven Ansible when Prometheus
+          alerts fire.
+        - etcd role - add ``etcd_replace_lost``, which replaces a member that has
+          lost its data automatically.
+        - etcd role - add the ``etcd_connect_*`` variables, for clusters with separate
+          CAs for servers and clients.
+        - etcd role - move a member's data or WAL to another disk when ``etcd_data_dir``
+          or ``wal-dir`` changes.
+        - etcd role - print what a long task is doing at least every 30 seconds.
+        - etcd role - show the connected clients in ``status`` and ``server_info``,
+          and warn in the plan if a change affects them.
+        - etcd role - support ansible-core 2.22 and the strategy ``mitogen_linear``,
+          and use pipelining by default.
+        - etcd role - upgrade across several minor versions in one run, and downgrade
+          from etcd 3.5 to 3.4.32 or newer.
+        - history and usage playbooks - show who changed which key, and which keys
+          fill the database.
+        - restore playbook - add ``etcd_restore_keys``, which restores a key prefix
+          into a running cluster.
+        - status playbook - report why a cluster is slow or a member is down, and
+          which hosts need a reboot.
+      release_summary: This release adds point-in-time recovery, standby data centers,
+        rolling reboots and inventory generation for existing clusters. It also fixes
+        several security problems. Read ``docs/upgrading-the-collection.md`` before
+        you upgrade.
+      security_fixes:
+        - auth, release - passwords of users and mirrors no longer appear in results
+          or logs.
+        - backup playbook - errors no longer show a part of a password with ``@``
+          in the URL of a restic repository.
+        - client_certificate - an application can no longer obtain another application's
+          private key through a symbolic link.
+        - etcd role - a compromised host can no longer make the controller send, include
+          or write arbitrary files, or obtain certificates for arbitrary names or
+          from another cluster's CA.
+        - etcd role - a renewed CA certificate keeps its name constraints and extended
+          key usage.
+        - etcd role - clusters with the same name, and copies of a project, no longer
+          share a CA unnoticed. The next runs separate existing clusters.
+        - etcd role - the service user can no longer gain root privileges through
+          binaries, configuration files or symbolic links. Temporary etcd servers
+          run without root privileges, and backup units run in a sandbox.
+        - release - warn if an archive has no pinned checksum, and do not follow redirects
+          from ``https`` to ``http``.
+        - server_info - do not return a private key that is in the same file as a
+          certificate.
     modules:
       - description: Show who changed which key, and when.
         name: history_info
         namespace: ''
-      - description: Restore keys from a snapshot or a point in time into a running cluster.
+      - description: Restore keys from a snapshot or a point in time into a running
+          cluster.
         name: restore_keys
         namespace: ''
       - description: Show which keys use the space in a database or a snapshot.
@@ -112,5 +130,69 @@ releases:
       callback:
         - description: Write the outcome of a run to a file.
           name: outcome
+          namespace: null
+    release_date: '2026-12-26'
+  1.2.0:
+    changes:
+      bugfixes:
+        - adopt playbook - read merge keys and escape sequences in etcd's configuration
+          file correctly.
+        - backups - do not write below a file system that is not mounted.
+        - etcd role - fence outdated members sooner, and start a voter again once
+          a failover is ruled out.
+        - etcd role - refuse cipher suites that lock out clients, and add floating
+          addresses to peer certificates.
+        - etcd role - set up TLS on hosts without ``openssl``, and replace or remove
+          hosts that have a package's unused etcd.
+        - failover playbook - take backups at once, and refuse to run while the primary
+          data center has a quorum.
+        - playbooks - respect ``etcd_inventory_group``, and leave other files in data
+          and configuration directories alone.
+        - restore and failover playbooks - do not discard v2 keys or a remaining database
+          without ``etcd_allow_data_loss``.
+        - restore and history playbooks - use the correct times after a power cut,
+          a stalled archiver or a failover.
+        - restore playbook - a restored copy no longer prunes, shadows or fences its
+          original.
+        - site and reboot playbooks - no longer change or reboot unrelated hosts in
+          a group named ``dns``.
+        - site playbook - refuse to start a damaged member, and name the recovery
+          that fits the damage.
+      minor_changes:
+        - playbooks - warn about misspelled variables, and let several Unix users
+          share a project.
+        - restore and failover playbooks - apply the inventory's users.
+        - restore playbook - add ``etcd_restore_as``, which declares a restore to
+          be a ``copy`` or a ``replacement``.
+        - restore playbook - recover damaged data from a member's database or WAL,
+          and accept data directories and compressed backups.
+        - site playbook - add ``etcd_dns_group``, and work with systemd-resolved.
+      release_summary: This release corrects recovery from damaged data, and after
+        restores, drills and failovers. It also adds a tutorial and a production example.
+        Read ``docs/upgrading-the-collection.md`` before you upgrade, because some
+        unsafe configurations are now refused.
+      security_fixes:
+        - adopt playbook, backups, server_info - do not reveal values from encrypted
+          files, or passwords in URLs.
+        - collection archive - omit inventories, CA keys and snapshots that were saved
+          in the checkout. Check archives that you have distributed.
+        - etcd role - ``auto-tls`` or ``peer-auto-tls`` set to ``false`` no longer
+          creates a cluster without TLS. Set ``etcd_tls`` for such clusters.
+        - etcd role - a host can no longer override role variables with facts, and
+          a server without a certificate can no longer fence a cluster that uses TLS.
+        - etcd role - keep your lines in the CA directory's ``.gitignore``. Check
+          that no unencrypted CA key was committed.
+        - etcd role - trust only Debian's own group ``staff``, and do not follow another
+          user's link to a file of root.
+    fragments:
+      - 1.2.0.yml
+    plugins:
+      filter:
+        - description: List the addresses of the hosts that serve DNS records
+          name: nameservers
+          namespace: null
+      lookup:
+        - description: List the hosts on which the playbooks serve DNS records
+          name: dns_hosts
           namespace: null
     release_date: '2026-12-26'

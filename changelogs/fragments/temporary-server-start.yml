@@ -1,7 +1,0 @@
-# Copyright (c) 2026, the quorum.etcd authors
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
----
-bugfixes:
-  - backups and restores - use a temporary etcd server as soon as it answers. Each start of such a server took up to a
-    second longer than necessary.

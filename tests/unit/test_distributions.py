@@ -128,7 +128,7 @@ def test_units_have_nothing_new_that_an_older_systemd_would_need() -> None:
 PLAY = """
 - hosts: web1
   gather_facts: false
-  vars: {role_path: "{{ place }}", __etcd_observed: {server: {system: {os_family: RedHat}}}}
+  vars: {role_path: ROLE, __etcd_observed: {server: {system: {os_family: RedHat}}}}
   tasks:
     - block:
         - ansible.builtin.include_tasks: ROLE/tasks/install/restic.yml

@@ -279,10 +279,13 @@ class _NoMemberList(Refused):
 
 
 def _healthy_voters(now: ClusterHealth) -> list[MemberHealth]:
-    """Return the healthy voters."""
+    """Return the members that can accept a change, or raise ``Unavailable`` if there are none."""
     voters = [row for row in now.rows if row.healthy and not row.is_learner]
     if not voters:
-        raise Unavailable(" ".join(("No voter is healthy.", *now.problems)), remedy="Repair this, then run again.")
+        raise Unavailable(
+            " ".join(("No voter is healthy.", *now.problems)),
+            remedy="Start the voters that are down, and check that they reach each other. Then run again.",
+        )
     return voters
 
 

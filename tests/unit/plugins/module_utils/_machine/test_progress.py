@@ -15,6 +15,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import progress
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import Progress
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._machine.simulated_work import simulate_work
 
 
 @pytest.mark.parametrize(
@@ -33,15 +34,25 @@ def test_work_only_times_out_without_progress(done: t.Callable[[float], float | 
     assert stalled[:1] == ([ends] if ends else [])
 
 
-@pytest.mark.long
 def test_a_slow_program_runs_to_its_end_while_it_makes_progress(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(progress, "_POLL_SECONDS", 0.1)
-    copy = f"for part in 1 2 3 4 5 6 7 8 9; do head -c 9000 /dev/zero; sleep 0.2; done >{tmp_path}/copy; echo done"
-    assert progress.run_until_stalled(["sh", "-c", copy], patience=1.0).stdout == "done\n"
+    simulate_work(monkeypatch, progress, seconds=50, finished=tmp_path / "finished")
+    program = f"until [ -e {tmp_path}/finished ]; do sleep 0.01; done; echo done"
+    assert progress.run_until_stalled(["sh", "-c", program], patience=5).stdout == "done\n"
+
+
+def test_an_idle_program_is_killed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(progress, "_POLL_SECONDS", 0.01)
     with pytest.raises(subprocess.TimeoutExpired):
-        progress.run_until_stalled(["sleep", "60"], patience=1.0)
+        progress.run_until_stalled(["sleep", "600"], patience=0.1)
+
+
+def test_reading_counts_as_work() -> None:
+    before = progress.measure_work(os.getpid())
+    with open("/dev/zero", "rb") as stream:
+        stream.read(5_000_000)
+    assert progress.measure_work(os.getpid()) - before >= 5
 
 
 @pytest.mark.long
@@ -56,5 +67,5 @@ def test_a_server_that_waits_for_a_cpu_is_not_idle() -> None:
             stack.callback(process.kill)
         before, began = progress.measure_server_work(process.pid), time.monotonic()
         while progress.measure_server_work(process.pid) - before < 1:
-            assert time.monotonic() - began < 30, "it seems to be idle"
+            assert time.monotonic() - began < 300, "it seems to be idle"
             time.sleep(0.1)

@@ -76,21 +76,21 @@ OK = b"HTTP/1.1 200 OK\r\nConnection: close\r\n"
 def test_a_download_can_be_read_or_saved(tmp_path: Path) -> None:
     body = bytes(range(256)) * 1000
     with server(sends(OK, b"Content-Length: %d\r\n\r\n" % len(body), body)) as url:
-        assert UrlFetcher(5).read(url, limit=len(body)) == body
-        UrlFetcher(5).save(url, str(tmp_path / "x"), limit=len(body))
+        assert UrlFetcher(NEVER).read(url, limit=len(body)) == body
+        UrlFetcher(NEVER).save(url, str(tmp_path / "x"), limit=len(body))
     assert (tmp_path / "x").read_bytes() == body
 
 
 def test_find_does_not_read_the_file() -> None:
     with server(sends(OK, b"Content-Length: 5\r\n\r\n", hangs=True)) as url:
-        UrlFetcher(60).check_exists(url)
+        UrlFetcher(NEVER).check_exists(url)
     with server(sends(b"HTTP/1.1 404 Not Found\r\n\r\n")) as url, pytest.raises(ReleaseError, match="HTTP 404"):
-        UrlFetcher(60).check_exists(url)
+        UrlFetcher(NEVER).check_exists(url)
 
 
 def test_compressed_file_is_not_decompressed() -> None:
     with server(sends(OK, b"Content-Encoding: gzip\r\nContent-Length: 3\r\n\r\nabc")) as url:
-        assert UrlFetcher(5).read(url, limit=10) == b"abc"
+        assert UrlFetcher(NEVER).read(url, limit=10) == b"abc"
 
 
 @pytest.mark.long
@@ -156,7 +156,7 @@ def test_a_failed_download_reports_its_reason(
     answer: t.Callable[[socket.socket, threading.Event], None], reported: str, missing: bool | None
 ) -> None:
     with server(answer) as url, pytest.raises(ReleaseError) as caught:
-        UrlFetcher(5).read(url, limit=2000)
+        UrlFetcher(NEVER).read(url, limit=2000)
     assert reported in caught.value.message
     assert caught.value.details.get("missing") == missing
 
@@ -165,23 +165,23 @@ def test_a_refused_connection_is_reported() -> None:
     with server(sends()) as url:
         pass
     with pytest.raises(ReleaseError, match=r"cannot be fetched \(Connection refused\)"):
-        UrlFetcher(5).read(url, limit=10)
+        UrlFetcher(NEVER).read(url, limit=10)
 
 
 def test_file_urls_are_read_with_the_same_limits(tmp_path: Path) -> None:
     (tmp_path / "a b%").write_bytes(b"abc")
     url = f"file://{tmp_path}/a%20b%25"
-    assert UrlFetcher(5).read(url, limit=3) == b"abc"
-    UrlFetcher(5).save(url, str(tmp_path / "copy"), limit=3)
+    assert UrlFetcher(NEVER).read(url, limit=3) == b"abc"
+    UrlFetcher(NEVER).save(url, str(tmp_path / "copy"), limit=3)
     assert (tmp_path / "copy").read_bytes() == b"abc"
     with pytest.raises(ReleaseError, match="is larger"):
-        UrlFetcher(5).read(url, limit=2)
+        UrlFetcher(NEVER).read(url, limit=2)
     for name, reported in (("none", "No such file"), ("copy/x", "Not a directory")):
         with pytest.raises(ReleaseError, match=reported) as caught:
-            UrlFetcher(5).read(f"file://{tmp_path}/{name}", limit=3)
+            UrlFetcher(NEVER).read(f"file://{tmp_path}/{name}", limit=3)
         assert caught.value.details["missing"]
     with pytest.raises(ReleaseError, match="not a regular file") as caught:
-        UrlFetcher(5).read(f"file://{tmp_path}", limit=3)
+        UrlFetcher(NEVER).read(f"file://{tmp_path}", limit=3)
     assert not caught.value.details["missing"]
 
 

@@ -157,6 +157,9 @@ class Server:
             # Keeps tests fast: no fsync, and cheap password hashing.
             "ETCD_UNSAFE_NO_FSYNC": "true",
             "ETCD_BCRYPT_COST": "4",
+            # Saves a sixth of the server's CPU time.
+            "GOMAXPROCS": "1",
+            "GOGC": "400",
         }
         if version.startswith("3.4."):
             self.environment["ETCD_LOGGER"] = "zap"

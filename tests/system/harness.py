@@ -88,8 +88,8 @@ SOAK = "SOAK" in os.environ
 soak = pytest.mark.skipif(not SOAK, reason="for make soak")
 """Marks a slow test whose faults other tests also find."""
 
-WRITER_PAUSE_SECONDS = 0.01 if SOAK else 0.05
-"""Seconds between writes. Without a pause, the writers and etcd use a quarter of two CPUs."""
+WRITER_PAUSE_SECONDS = 0.01 if SOAK else 0.15
+"""Seconds between writes. Each write costs three members about 6 ms of CPU time."""
 
 T = t.TypeVar("T")
 
@@ -717,7 +717,8 @@ def kill_at(cluster: Cluster, point: KillPoint, playbook: str = SITE, **variable
 
     :raises AssertionError: the run ended or timed out before it reached the point.
     """
-    loop = f"until {point.test or 'false'}; do sleep 0.02; done"
+    # Bash waits on an empty pipe, because starting sleep 50 times a second would take more CPU time than the playbook.
+    loop = f"exec 9<> <(:); until {point.test or 'false'}; do read -u 9 -t 0.02; done"
     watchers = [cluster.hosts[host].start(loop) for host in cluster.members] if point.test else []
     try:
         with cluster.start(playbook, f"--forks={point.forks}", **variables) as run:

@@ -44,7 +44,7 @@ def test_the_wal_moves_to_another_disk_and_back(cluster: Cluster, writer: Writer
     for log, former in ((f"{DISK}/etcd/wal", f"{DATA}/member/wal"), (f"{DATA}/member/wal", f"{DISK}/etcd/wal")):
         cluster.variables["etcd_settings"] = {"wal-dir": log} if log.startswith(DISK) else {}
         assert re.search(f"{former} .*{log} ", cluster.site("--check").output)
-        kill_at(cluster, KillPoint("a log is being copied", test=f"ls {log}/*.wal.tmp 2>/dev/null", modules=True))
+        kill_at(cluster, KillPoint("a log is being copied", test=f"compgen -G '{log}/*.wal.tmp'", modules=True))
         cluster.site()
         assert logs(cluster) == {log}
         for host in cluster.members:

@@ -73,7 +73,7 @@ def test_an_upgrade_over_three_minor_versions_survives_a_rollback_and_kills(clus
     assert "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: (none) → 500" in failed.output, "3.5 has it by this name"
 
     for version in (OLD, MIDDLE, NEW) if SOAK else (MIDDLE,):
-        kill_at(cluster, KillPoint(version, test=f"readlink /etc/etcd/release | grep -q {version} && ! pidof etcd"))
+        kill_at(cluster, KillPoint(version, test=f"[ /etc/etcd/release -ef /opt/etcd/{version} ] && ! pidof etcd"))
     run = cluster.site()
     # Nothing is installed once the first member has restarted.
     assert not any(one.action == "release" for one in run.changes)

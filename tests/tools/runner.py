@@ -32,7 +32,11 @@ SKIPPED_EXIT_STATUS = 77
 PASSED, FAILED, SKIPPED = "ok", "FAILED", "skipped"
 
 _PARALLEL_STAGES = 3
-_PLACES_FOR_CLUSTERS = 2
+# Running clusters and their clients use CPU time while they wait, so each additional stage makes the run longer.
+_PARALLEL_STAGES_WITH_CLUSTERS = 2
+CORES_PER_STAGE = max(1, (os.cpu_count() or 1) // _PARALLEL_STAGES_WITH_CLUSTERS)
+# Each worker of "pytest -n auto" collects all tests again. With 0 workers, pytest runs the tests itself.
+_AUTOMATIC_WORKERS = str(CORES_PER_STAGE if CORES_PER_STAGE > 1 else 0)
 _SHOWN_LOG_LINES = 60
 _NAME_WIDTH = 19
 _SKIPPED_BY_PYTEST = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)$", re.MULTILINE)
@@ -72,7 +76,7 @@ class Outcome:
 
 
 class Runner:
-    """Starts each stage as soon as the stages that it needs have passed, and fewer than three stages are running."""
+    """Starts the stages in their order, each as soon as the stages that it needs have passed and a place is free."""
 
     def __init__(self, stages: t.Sequence[Stage], earlier_outcomes: t.Mapping[str, Outcome] | None = None) -> None:
         """Prepare a run. Stages may also need the stages that have ``earlier_outcomes``."""
@@ -98,7 +102,7 @@ class Runner:
                     if blocked:
                         waiting.remove(stage)
                         self._record(stage, blocked)
-                    elif _has_capacity(stage, running.values(), waiting):
+                    elif _has_capacity(running.values(), waiting):
                         waiting.remove(stage)
                         running[pool.submit(self._run_stage, stage)] = stage
                 if running:
@@ -160,7 +164,11 @@ class Runner:
                 process = subprocess.Popen(
                     command,
                     cwd=ROOT,
-                    env={**environment.variables(), "NO_COLOR": "1"},
+                    env={
+                        **environment.variables(),
+                        "NO_COLOR": "1",
+                        "PYTEST_XDIST_AUTO_NUM_WORKERS": _AUTOMATIC_WORKERS,
+                    },
                     stdin=subprocess.DEVNULL,
                     stdout=log,
                     stderr=subprocess.STDOUT,
@@ -188,23 +196,9 @@ class Runner:
             print(*(f"    {line}" for line in shown), sep="\n", flush=True)
 
 
-def _has_capacity(stage: Stage, running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:
-    """Return whether a stage may start now.
-
-    Stages with clusters take longest, so their places stay free while they are being prepared. These stages often
-    wait, so another place belongs to the stages that only compute.
-    """
-    unfinished = [*running, *waiting]
-    with_clusters = {other.name for other in unfinished if other.needs}
-    preparations = {name for other in unfinished for name in other.needs}
-    running_names = {other.name for other in running}
-    if len(running) >= _PARALLEL_STAGES:
-        return False
-    if stage.name in with_clusters:
-        return len(running_names & with_clusters) < _PLACES_FOR_CLUSTERS
-    reserved_places = min(len(with_clusters), _PLACES_FOR_CLUSTERS)
-    computing = running_names - with_clusters - preparations
-    return stage.name in preparations or len(computing) < _PARALLEL_STAGES - reserved_places
+def _has_capacity(running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:
+    has_clusters = any(stage.needs for stage in (*running, *waiting))
+    return len(running) < (_PARALLEL_STAGES_WITH_CLUSTERS if has_clusters else _PARALLEL_STAGES)
 
 
 def _read_log(stage: Stage) -> str:

@@ -5,7 +5,7 @@
 """Makes this tree importable as a collection, and makes the Hypothesis tests repeatable.
 
 By default, each run tries the same examples. ``HYPOTHESIS_PROFILE=quick`` tries a fifth of them, and ``search`` tries
-more examples, which differ in each run.
+more examples, which differ in each run. ansible-test passes on no environment variables, and always uses ``quick``.
 """
 
 from __future__ import annotations
@@ -23,8 +23,10 @@ from hypothesis import HealthCheck, configuration, settings
 
 _CACHE = Path(__file__).resolve().parents[2] / ".cache"
 
-# ansible-test brings its own importer, and a copy of the tree that has no .cache
-if (_CACHE / "ansible_collections").is_dir():
+# ansible-test brings its own importer, and a copy of the tree that has no .cache.
+_IS_CHECKOUT = (_CACHE / "ansible_collections").is_dir()
+
+if _IS_CHECKOUT:
     sys.path.insert(0, str(_CACHE))
     from ansible.plugins.loader import init_plugin_loader
     from ansible.utils.collection_loader._collection_config import AnsibleCollectionConfig
@@ -71,7 +73,7 @@ settings.register_profile("quick", settings.get_profile("repeatable"), max_examp
 settings.register_profile(
     "search", settings.get_profile("untimed"), derandomize=False, max_examples=1000, database=None
 )
-settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "repeatable"))
+settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "repeatable" if _IS_CHECKOUT else "quick"))
 
 
 def pytest_configure(config: pytest.Config) -> None:

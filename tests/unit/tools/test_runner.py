@@ -37,13 +37,13 @@ def test_a_stage_starts_after_the_stages_that_it_needs(tmp_path: Path) -> None:
     assert list(statuses.values()) == [PASSED] * 5
 
 
-def test_stages_that_only_compute_leave_places_for_stages_with_clusters(tmp_path: Path) -> None:
-    """The computing stages end only after both stages with clusters have run."""
-    files = [str(tmp_path / name) for name in ("system", "integration")]
-    wait = ("timeout", "60", "sh", "-c", 'until [ -e "$0" -a -e "$1" ]; do sleep 0.01; done', *files)
-    with_clusters = [Stage(Path(file).name, (("touch", file), wait), needs=("build",)) for file in files]
+def test_a_stage_with_clusters_starts_before_later_stages_that_are_waiting(tmp_path: Path) -> None:
+    """The computing stages end only after the stage with clusters has run."""
+    file = str(tmp_path / "system")
+    wait = ("timeout", "60", "sh", "-c", 'until [ -e "$0" ]; do sleep 0.01; done', file)
+    system = Stage("system", (("touch", file),), needs=("build",))
     computing = [Stage(f"unit{number}", (wait,)) for number in range(3)]
-    assert set(run_stages(Stage("build", (PASS,)), *with_clusters, *computing).values()) == {PASSED}
+    assert set(run_stages(Stage("build", (PASS,)), system, *computing).values()) == {PASSED}
 
 
 @pytest.mark.parametrize(

@@ -88,6 +88,7 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
     "tests/unit/tools",
 )
 _UNIT_TESTS_OF_HOSTS = ("tests/unit/plugins/module_utils", "tests/unit/plugins/modules")
+_WORKERS = f"--num-workers={runner.CORES_PER_STAGE}"
 _WITH_FEW_EXAMPLES = ("env", "HYPOTHESIS_PROFILE=quick")
 
 # Other stages check the same things, and ruff has pylint's rules. The other versions of ansible-core run these tests.
@@ -157,11 +158,11 @@ _TEST_STAGES = (
     Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=TEST_HOSTS),
     Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
     Stage("targets", (_ansible_test("2.19", "integration", "--local", "--color=no"),), needs=("releases",)),
-    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "tests/unit"),)),
+    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "-p", "tests.tools.remedies", "tests/unit"),)),
     _sanity_stage("2.22", *_SKIP_REPEATED_SANITY_TESTS),
     _unit_stage("2.22"),
     _unit_stage("2.16"),
-    Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python", "3.8"),), environment=OLDEST),
+    Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS),), environment=OLDEST),
     _publishing_stage(
         "docsite",
         # Sphinx reads the same files as rstcheck.

@@ -2,23 +2,26 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds the remedies that the code prints, and checks that tests follow each remedy."""
+"""Follows the remedies that the code prints, without depending on their wording."""
 
 from __future__ import annotations
 
 import ast
-import collections
+import functools
 import importlib
 import re
+import sys
 import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
 
-ROOT = Path(__file__).resolve().parents[2]
-_ANY = "\0"
+PLUGINS = Path(__file__).resolve().parents[2] / "plugins"
 Attempt = t.Callable[[], t.Any]
+
+followed: list[tuple[str, str, str]] = []
+"""The arguments of ``note_as_followed``, which the pytest plugin ``tests.tools.remedies`` collects after each test."""
 
 
 def printed_by(attempt: Attempt) -> str | None:
@@ -35,204 +38,54 @@ def printed_by(attempt: Attempt) -> str | None:
     return str(result.get("remedy", "")) if isinstance(result, dict) and result.get("failed") else None
 
 
-def tried(file: str, remedy: str, attempt: Attempt, *ways: Attempt) -> None:
-    """Assert that ``attempt`` fails with ``remedy``, and that each of ``ways`` succeeds.
+def tried(file: str, attempt: Attempt, *ways: Attempt, mentions: t.Sequence[str] = ()) -> None:
+    """Assert that ``attempt`` fails with a remedy, and that each of ``ways`` succeeds.
 
     Each way follows the remedy as printed, and then repeats the attempt. A remedy that offers alternatives needs one
-    way for each alternative. ``file`` is the path below ``plugins`` that has the remedy, such as ``modules/kv.py``.
-    ``file`` and ``remedy`` must be literals, because ``followed`` reads them from the test's source.
+    way for each alternative.
+
+    :param file: the path below ``plugins`` that has the remedy, such as ``modules/kv.py``.
+    :param mentions: the commands, variables and values that the remedy must contain.
     """
-    assert Path(ROOT, "plugins", file).is_file()
-    first = printed_by(attempt)
-    assert first == remedy, first
-    assert ways, "Nobody follows it."
+    remedy = printed_by(attempt)
+    assert remedy, "The attempt does not fail with a remedy."
+    assert any(phrase in remedy for phrase in _read_phrases(file)), f"The remedy is not from {file}: {remedy}"
+    assert_mentions(remedy, mentions)
+    assert ways, "Nobody follows the remedy."
     for number, way in enumerate(ways, 1):
         then = printed_by(way)
         assert then is None, f"Way {number} fails, too: {then}"
+    caller = sys._getframe(1)
+    note_as_followed(file, remedy, f"{caller.f_code.co_filename}:{caller.f_lineno}")
 
 
-class Remedy(t.NamedTuple):
-    """A remedy as written in the code, with ``_ANY`` for the parts that are only known at run time."""
-
-    file: str
-    text: str
-
-    def matches(self, text: str) -> bool:
-        return bool(re.fullmatch(".*".join(map(re.escape, self.text.split(_ANY))), text, re.DOTALL))
-
-    def __str__(self) -> str:
-        return f"{self.file}: {self.text.replace(_ANY, '…')}"
+@functools.lru_cache(maxsize=None)
+def _read_phrases(file: str) -> list[str]:
+    """Return the strings with at least two words that a file below ``plugins`` contains or imports."""
+    tree = ast.parse((PLUGINS / file).read_text(encoding="utf-8"))
+    values = [*(node.value for node in ast.walk(tree) if isinstance(node, ast.Constant)), *read_globals(file).values()]
+    return [value.strip() for value in values if isinstance(value, str) and len(value.split()) > 1]
 
 
-class _Texts:
-    """A static evaluator for the strings that the expressions in a file can produce."""
-
-    def __init__(self, tree: ast.Module, names: t.Mapping[str, t.Any]) -> None:
-        self._names = names
-        self.functions = {node.name: node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)}
-        self._assigned: dict[str, list[ast.expr]] = collections.defaultdict(list)
-        for node in ast.walk(tree):
-            if isinstance(node, (ast.Assign, ast.AnnAssign)) and node.value is not None:
-                for target in node.targets if isinstance(node, ast.Assign) else [node.target]:
-                    self._assigned[getattr(target, "id", "")].append(node.value)
-
-    def of(self, node: ast.expr) -> set[str]:
-        if isinstance(node, ast.Constant):
-            return {str(node.value)}
-        if isinstance(node, ast.IfExp):
-            return self.of(node.body) | self.of(node.orelse)
-        if isinstance(node, ast.JoinedStr):
-            return self._joined([part.value if isinstance(part, ast.FormattedValue) else part for part in node.values])
-        if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Add):
-            return self._joined([node.left, node.right])
-        if isinstance(node, ast.Name) and isinstance(self._names.get(node.id), str):
-            return {self._names[node.id]}
-        if isinstance(node, ast.Subscript):
-            table = self._names.get(getattr(node.value, "id", ""))
-            rows = table.values() if isinstance(table, dict) else [_ANY]
-            return {str(row[-1] if isinstance(row, tuple) else row) for row in rows}  # a remedy comes last
-        if isinstance(node, ast.Call):
-            return self._returned(node.func, node.args)
-        return {_ANY}
-
-    def _returned(self, function: ast.expr, arguments: t.Sequence[ast.expr]) -> set[str]:
-        """Return the strings that a call can produce: a local function's results, or a dictionary's values."""
-        if isinstance(function, ast.Attribute) and function.attr == "get":
-            table = self._names.get(getattr(function.value, "id", ""))
-            return {*table.values(), *self.of(arguments[-1])} if isinstance(table, dict) else {_ANY}
-        return {text for value in self.given_by(function) for text in self.of(value)} or {_ANY}
-
-    def given_by(self, function: ast.expr) -> list[ast.expr]:
-        """Return the expressions that a function in the same file returns or yields."""
-        bodies = [self.functions[name] for name in self._called(function) if name in self.functions]
-        nodes = [node for body in bodies for node in ast.walk(body)]
-        return [node.value for node in nodes if isinstance(node, (ast.Return, ast.Yield)) and node.value]
-
-    def _called(self, function: ast.expr) -> set[str]:
-        """Return the names of the functions that a call can reach, directly or through a dictionary of functions."""
-        if isinstance(function, ast.Subscript):
-            return self._functions_in(function.value)
-        if isinstance(function, ast.Call) and isinstance(function.func, ast.Attribute):
-            return self._functions_in(function.func.value) | self._called(function.args[-1])
-        return {getattr(function, "attr", getattr(function, "id", ""))}
-
-    def _functions_in(self, table: ast.expr) -> set[str]:
-        values = self._names.get(ast.unparse(table), {}).values()
-        return {getattr(value, "__name__", "") for value in values}
-
-    def rows(self, node: ast.expr, seen: frozenset[str] = frozenset()) -> list[ast.Tuple]:
-        """Return the tuples that an expression can evaluate to or contain."""
-        if isinstance(node, (ast.Tuple, ast.List)):
-            listed = [
-                row for element in node.elts for row in self.rows(element, seen) if isinstance(element, ast.Tuple)
-            ]
-            return listed or ([node] if isinstance(node, ast.Tuple) else [])
-        parts: list[ast.expr] = []
-        if isinstance(node, ast.IfExp):
-            parts = [node.body, node.orelse]
-        elif isinstance(node, ast.BoolOp):
-            parts = node.values
-        elif isinstance(node, ast.Call):
-            parts = self.given_by(node.func)
-        elif isinstance(node, ast.Name) and node.id not in seen:
-            parts, seen = self._assigned[node.id], seen | {node.id}
-        return [row for part in parts for row in self.rows(part, seen)]
-
-    def column(self, node: ast.expr, place: int) -> list[ast.expr]:
-        """Return the element at index ``place`` of each tuple in ``rows(node)``."""
-        return [row.elts[place] for row in self.rows(node) if place < len(row.elts)]
-
-    def _joined(self, parts: t.Sequence[ast.expr]) -> set[str]:
-        texts = {""}
-        for part in parts:
-            texts = {before + text for before in texts for text in self.of(part)}
-        return texts
+def read_globals(file: str) -> dict[str, t.Any]:
+    """Import a file below ``plugins``, and return its global variables."""
+    name = file[: -len(".py")].replace("/", ".")
+    return vars(importlib.import_module(f"ansible_collections.quorum.etcd.plugins.{name}"))
 
 
-def _places(names: t.Mapping[str, t.Any], functions: t.Mapping[str, ast.FunctionDef]) -> dict[str, int]:
-    """Return the position of the parameter ``remedy`` for each class or function that a file defines or imports."""
-    fields = {name: [argument.arg for argument in body.args.args] for name, body in functions.items()}
-    fields.update((name, list(getattr(value, "__annotations__", ()))) for name, value in names.items())
-    return {name: parameters.index("remedy") for name, parameters in fields.items() if "remedy" in parameters}
+def note_as_followed(path: str, remedy: str, case: str) -> None:
+    """Record that a test follows a remedy of a file or package below ``plugins``.
 
-
-def _remedies_of(node: ast.AST, places: t.Mapping[str, int], texts: _Texts) -> list[ast.expr]:
-    """Return the expressions that a call, an assignment or a loop uses as a remedy."""
-    if isinstance(node, ast.Call):
-        named = [one.value for one in node.keywords if one.arg == "remedy"]
-        place = places.get(getattr(node.func, "id", ""))
-        if place is None:
-            return named
-        several = next((number for number, one in enumerate(node.args) if isinstance(one, ast.Starred)), place)
-        if several < place:
-            return texts.column(t.cast("ast.Starred", node.args[several]).value, place - several)
-        return [*named, *node.args[place : place + 1]]
-    if isinstance(node, (ast.Assign, ast.For)):
-        target, value = (node.targets[0], node.value) if isinstance(node, ast.Assign) else (node.target, node.iter)
-        names = [getattr(name, "id", "") for name in (target.elts if isinstance(target, ast.Tuple) else [target])]
-        if "remedy" in names:
-            return texts.column(value, names.index("remedy")) if len(names) > 1 else [value]
-    return []
-
-
-def printed() -> collections.Counter[Remedy]:
-    """Count the occurrences of each remedy in ``plugins``.
-
-    A remedy that is passed on counts only where it is created.
+    :param case: distinguishes the tests for a remedy that is written in several places.
     """
-    remedies: collections.Counter[Remedy] = collections.Counter()
-    for path in sorted((ROOT / "plugins").rglob("*.py")):
-        file = str(path.relative_to(ROOT / "plugins"))
-        source = path.read_text()
-        if not re.search("remedy|ValidationError", source):
-            continue
-        module = importlib.import_module(f"ansible_collections.quorum.etcd.plugins.{file[:-3].replace('/', '.')}")
-        remedies.update(Remedy(file, text) for text in texts_in(source, vars(module)))
-    return remedies
+    followed.append((path, remedy, case))
 
 
-def texts_in(source: str, names: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """Yield the remedies in the source of a module whose global variables are ``names``."""
-    tree = ast.parse(source)
-    texts = _Texts(tree, names)
-    places = _places(names, texts.functions)
-    for node in ast.walk(tree):
-        for value in _remedies_of(node, places, texts):
-            yield from (text for text in texts.of(value) if text.strip(_ANY + " \n"))
+def terms_of(way: str) -> list[str]:
+    """Return the commands, variables and values in the description of a way, where they are in backticks."""
+    return re.findall(r"`([^`]+)`", way)
 
 
-def followed() -> collections.Counter[tuple[str, str]]:
-    """Count how often tests call ``tried`` with each file and remedy.
-
-    The ``ways`` in the tables of each ``test_remedies.py`` also count if their key is a whole remedy. They apply to all
-    files in the package that the table tests, including its subpackages.
-    """
-    calls: collections.Counter[tuple[str, str]] = collections.Counter()
-    for path in (ROOT / "tests/unit").rglob("test_*.py"):
-        source = path.read_text()
-        for node in ast.walk(ast.parse(source)) if "tried(" in source or path.name == "test_remedies.py" else ():
-            if not isinstance(node, ast.Call):
-                continue
-            name = getattr(node.func, "id", "")
-            if name == "tried":
-                file, remedy = (ast.literal_eval(argument) for argument in node.args[:2])
-                calls[file, remedy] += 1
-            elif name == "Case":
-                folder = str(path.parent.relative_to(ROOT / "tests/unit/plugins"))
-                ways = (one for one in node.args if isinstance(one, ast.Dict))
-                calls.update(
-                    (folder, str(key.value)) for way in ways for key in way.keys if isinstance(key, ast.Constant)
-                )
-    return calls
-
-
-def not_followed() -> list[str]:
-    """Return the remedies that are printed in more places than there are tests that follow them."""
-    calls = followed()
-    left = []
-    for remedy, count in printed().items():
-        places = remedy.file, *map(str, Path(remedy.file).parents)
-        seen = sum(number for (place, text), number in calls.items() if place in places and remedy.matches(text))
-        if seen < count:
-            left.append(f"{remedy} ({count} places, {seen} followed)")
-    return left
+def assert_mentions(remedy: str, terms: t.Iterable[str]) -> None:
+    missing = [term for term in terms if term not in remedy]
+    assert not missing, f"The remedy lacks {missing}: {remedy}"

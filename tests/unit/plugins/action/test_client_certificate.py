@@ -197,10 +197,10 @@ def test_files_can_have_the_names_that_kubeadm_uses(application: Application) ->
 def test_the_certificate_and_the_ca_file_need_different_names() -> None:
     tried(
         "plugin_utils/_controller_state/tls/application.py",
-        "Set file or ca_file.",
         lambda: validate_names("", ["app1"], "ca.crt", "ca.crt"),
         lambda: validate_names("", ["app1"], "client.crt", "ca.crt"),
         lambda: validate_names("", ["app1"], "ca.crt", "authority.crt"),
+        mentions=["ca_file"],
     )
 
 

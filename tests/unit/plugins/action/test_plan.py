@@ -378,9 +378,9 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
 
     tried(
         "plugin_utils/_pipeline/plan_cluster.py",
-        "To restore only etcd, add --limit etcd1,etcd3.",
         lambda: plan_cluster.refuse_restore_of_several(cluster, made),
         limit,
+        mentions=["--limit", "etcd1,etcd3"],
     )
 
 
@@ -389,7 +389,7 @@ def test_destroying_an_unknown_cluster_is_refused() -> None:
         known = variables(hostvars(observe(world(formed=True)), **{host: {"destroy": [name]} for host in HOSTS}))
         plan_cluster.refuse_unknown_clusters(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
 
-    tried("plugin_utils/_pipeline/plan_cluster.py", "Use etcd.", lambda: destroy("ectd"), lambda: destroy("etcd"))
+    tried("plugin_utils/_pipeline/plan_cluster.py", lambda: destroy("ectd"), lambda: destroy("etcd"))
 
 
 def test_a_timer_of_another_tool_is_reported_before_anything_changes() -> None:
@@ -415,10 +415,10 @@ def test_an_empty_prefix_of_keys_to_restore_is_refused(prefixes: t.Any) -> None:
         plan_cluster.refuse_empty_keys(restoring(prefixes))
     tried(
         "plugin_utils/_pipeline/plan_cluster.py",
-        "Set it to a key prefix, such as /app/. To restore everything, leave it out.",
         lambda: plan_cluster.refuse_empty_keys(restoring(prefixes)),
         lambda: plan_cluster.refuse_empty_keys(restoring("/app/")),
         lambda: plan_cluster.refuse_empty_keys(restoring(None)),
+        mentions=["/app/"],
     )
 
 
@@ -443,9 +443,9 @@ def test_a_name_in_two_clusters_means_the_member_of_one(field: str, other: str) 
 
     tried(
         "plugin_utils/_pipeline/plan_cluster.py",
-        "To select only the member of etcd, add --limit etcd1,etcd3.",
         lambda: plan_cluster.refuse_ambiguous_member_names(cluster, everyone),
         limit,
+        mentions=["--limit", "etcd1,etcd3"],
     )
 
 

@@ -70,7 +70,6 @@ def test_invalid_variables_are_reported(name: str, value: str) -> None:
         scrape_targets(["n1"], {"n1": {"etcd_bootstrap": "discovery", name: value}})
     tried(
         "plugin_utils/_desired/scrape_targets.py",
-        "Correct it.",
         lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: value})]),
         lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: "1"})]),
     )
@@ -84,7 +83,7 @@ def test_standby_members_are_scraped_at_their_metrics_url() -> None:
     assert found["labels"]["datacenter"] == "ams"
     tried(
         "plugin_utils/_desired/scrape_targets.py",
-        "Set listen-metrics-urls in etcd_settings, for example to http://0.0.0.0:2381.",
         lambda: build_target_groups([("n1", {"etcd_datacenter": "ams"})]),
         lambda: build_target_groups([("n1", variables)]),
+        mentions=["listen-metrics-urls", "etcd_settings", "http://0.0.0.0:2381"],
     )

@@ -103,8 +103,8 @@ def test_remedies_for_a_wrong_cluster_id_and_a_missing_password(
 ) -> None:
     tried(
         "module_utils/_module_support/argspec.py",
-        "Use the ID that the module quorum.etcd.cluster_info returns.",
         lambda: call(capfd, cluster_id="etcd"),
         lambda: call(capfd, cluster_id=call(capfd)["cluster_id"]),
+        mentions=["quorum.etcd.cluster_info"],
     )
     assert call(capfd, user="root")["remedy"] == "Set password."

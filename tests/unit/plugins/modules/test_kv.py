@@ -232,64 +232,57 @@ def test_every_key_is_deleted_only_by_an_option_of_its_own(cluster: FakeCluster,
 
 def test_invalid_options_are_refused(cluster: FakeCluster, call: Call) -> None:
     assert "value" in call(key="k")["msg"]
+    tried("module_utils/_cluster/keys/write.py", lambda: call(key="", value="v"), lambda: call(key="k", value="v"))
     tried(
         "module_utils/_cluster/keys/write.py",
-        "Set key.",
-        lambda: call(key="", value="v"),
-        lambda: call(key="k", value="v"),
-    )
-    tried(
-        "module_utils/_cluster/keys/write.py",
-        "Set state to absent, or remove them.",
         lambda: call(key="k", value="v", prefix=True),
         lambda: call(key="k", value="v", prefix=True, state="absent"),
         lambda: call(key="k", value="v"),
     )
     tried(
         "module_utils/_cluster/keys/write.py",
-        "Remove key or all_keys.",
         lambda: call(key="k", state="absent", all_keys=True),
         lambda: call(state="absent", all_keys=True),
         lambda: call(key="k", state="absent"),
+        mentions=["all_keys"],
     )
     tried(
         "module_utils/_cluster/keys/write.py",
-        "Set key. To delete every key of the cluster, set all_keys=true.",
         lambda: call(key="", state="absent", prefix=True),
         lambda: call(key="k", state="absent", prefix=True),
         lambda: call(key="", state="absent", prefix=True, all_keys=True),
+        mentions=["all_keys=true"],
     )
     tried(
         "module_utils/_client/key_range.py",
-        "Remove base64 to store it as JSON.",
         lambda: call(key="k", value={"a": 1}, base64=True),
         lambda: call(key="k", value={"a": 1}),
+        mentions=["base64"],
     )
     tried(
         "module_utils/_client/key_range.py",
-        "Encode it, and set base64.",
         lambda: to_bytes("\udcff"),  # ansible-core 2.19 refuses it itself
         lambda: call(key="k", value="/w==", base64=True),
+        mentions=["base64"],
     )
     tried(
         "module_utils/_client/cluster.py",
-        "Set endpoints.",
         lambda: call(key="k", value="v", endpoints=[]),
         lambda: call(key="k", value="v", endpoints=["http://n1.example:2379"]),
     )
     tried(
         "modules/kv_info.py",
-        "Set key, or set prefix=true to read all keys.",
         lambda: call(kv_info, key=""),
         lambda: call(kv_info, key="k"),
         lambda: call(kv_info, key="", prefix=True),
+        mentions=["prefix=true"],
     )
     cluster.keys[b"k"] = (b"\xff", 1, 1, 1)
     tried(
         "module_utils/_client/keys.py",
-        "Use the format base64.",
         lambda: call(kv_info, key="k"),
         lambda: call(kv_info, key="k", format="base64"),
+        mentions=["base64"],
     )
 
 

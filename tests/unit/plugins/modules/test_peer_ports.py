@@ -82,16 +82,15 @@ def test_remedies_for_invalid_urls_and_closed_ports(
 
     tried(
         "module_utils/_rollout/port_check.py",
-        "Use http://HOST:PORT or https://HOST:PORT.",
         lambda: call("192.0.2.12:2380"),
         lambda: call("http://192.0.2.12:2380"),
         lambda: call("https://192.0.2.12:2380"),
+        mentions=["http://HOST:PORT", "https://HOST:PORT"],
     )
     tried(
         "module_utils/_rollout/port_check.py",
-        "Open the port for all members, for example with etcd_firewall: true. If you are sure that it is open, set "
-        "etcd_verify_ports: false.",
         lambda: call(closed=True),
         call,
         lambda: call(closed=True, peers={}),  # as the role gives them then
+        mentions=["etcd_firewall: true", "etcd_verify_ports: false"],
     )

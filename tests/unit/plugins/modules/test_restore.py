@@ -77,10 +77,9 @@ def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch)
 
     tried(
         "module_utils/_backup/restore/verify.py",
-        "Run quorum.etcd.site with the password from the time of the backup in etcd_auth_password, and the "
-        "current password in etcd_auth_new_password.",
         lambda: verified("present"),
         lambda: verified("former"),
+        mentions=["quorum.etcd.site", "etcd_auth_password", "etcd_auth_new_password"],
     )
 
 
@@ -144,7 +143,6 @@ def test_new_data_needs_the_members_and_a_token(tmp_path: Path, monkeypatch: pyt
 
     tried(
         "module_utils/_backup/restore/prepare.py",
-        "Set both for all members.",
         lambda: prepared(token="new"),
         lambda: prepared(token="new", initial_cluster="n1=http://192.0.2.1:2380"),
     )
@@ -155,9 +153,9 @@ def test_a_snapshot_of_unknown_size_must_fit_the_quota() -> None:
     staging.verify_quota(Space(3 << 30, 4 << 30))
     tried(
         "module_utils/_backup/restore/staging.py",
-        "Set quota-backend-bytes in etcd_settings to 3222798337 at least.",
         lambda: staging.verify_quota(Space(3 << 30, 0)),
         lambda: staging.verify_quota(Space(3 << 30, 3222798337)),
+        mentions=["quota-backend-bytes", "etcd_settings", "3222798337"],
     )
 
 
@@ -169,12 +167,7 @@ def test_without_space_nothing_is_prepared(tmp_path: Path, monkeypatch: pytest.M
         free[0] = 1 << 30
         staging.verify_space(str(tmp_path / "etcd"), 4096)
 
-    tried(
-        "module_utils/_machine/files.py",
-        "Free space there.",
-        lambda: staging.verify_space(str(tmp_path / "etcd"), 4096),
-        mend,
-    )
+    tried("module_utils/_machine/files.py", lambda: staging.verify_space(str(tmp_path / "etcd"), 4096), mend)
 
 
 def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> None:
@@ -184,12 +177,7 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
         os.mkdir(datadir.staging_path(data))
         assert staging.move_into_place(data, "", 5.0) == [f"restore {data}"]
 
-    tried(
-        "module_utils/_backup/restore/staging.py",
-        "Run again.",
-        lambda: staging.move_into_place(data, "", 5.0),
-        run_again,
-    )
+    tried("module_utils/_backup/restore/staging.py", lambda: staging.move_into_place(data, "", 5.0), run_again)
 
 
 def test_members_that_were_restored_from_different_data_are_refused() -> None:
@@ -201,7 +189,7 @@ def test_members_that_were_restored_from_different_data_are_refused() -> None:
             client.hash_kv.return_value = (found, 1)
         return verify.verify_cluster(clients, time, 1.0)
 
-    tried("module_utils/_backup/restore/verify.py", "Restore again.", lambda: compare(7, 8), lambda: compare(7, 7))
+    tried("module_utils/_backup/restore/verify.py", lambda: compare(7, 8), lambda: compare(7, 7))
 
 
 def test_leftovers_of_a_killed_restore_are_removed(tmp_path: Path) -> None:
@@ -245,11 +233,10 @@ def test_the_latest_moment_is_not_an_hour_old() -> None:
 
     tried(
         "module_utils/_backup/restore/sources.py",
-        "Check `journalctl --unit=events-backup-log` on this host. To restore anyway, add "
-        "-e etcd_restore=1970-01-01T00:10:01Z.",
         lambda: sources.verify_archive_age(600.5, 3600.0, "events"),
         lambda: sources.verify_archive_age(3599.0, 3600.0, "events"),
         all_the_same,
+        mentions=["journalctl --unit=events-backup-log", "-e etcd_restore=1970-01-01T00:10:01Z"],
     )
 
 
@@ -264,10 +251,10 @@ def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
 
     tried(
         "module_utils/_backup/restore/sources.py",
-        "Choose a state: -e etcd_restore=1970-01-01T00:10:00Z, or -e etcd_restore=1970-01-01T00:59:59Z.",
         lambda: sources.verify_timeline(furthest, 3599.0, 3600.0),
         lambda: named("1970-01-01T00:10:00Z", 600, 600.5),
         lambda: named("1970-01-01T00:59:59Z", 3599, 3599),
+        mentions=["-e etcd_restore=1970-01-01T00:10:00Z", "-e etcd_restore=1970-01-01T00:59:59Z"],
     )
 
 
@@ -281,12 +268,7 @@ def test_remedy_for_an_unknown_repository(tmp_path: Path, monkeypatch: pytest.Mo
 
     monkeypatch.setattr(sources, "write_snapshot_from_repository", stored)
     monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
-    tried(
-        "module_utils/_backup/restore/sources.py",
-        "Set it to the value that it had when the backups were taken.",
-        make,
-        lambda: make(RESTIC_REPOSITORY="/mnt/nas"),
-    )
+    tried("module_utils/_backup/restore/sources.py", make, lambda: make(RESTIC_REPOSITORY="/mnt/nas"))
 
 
 def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -303,10 +285,10 @@ def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pyt
     monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
     tried(
         "module_utils/_backup/restore/sources.py",
-        "Use an inventory with other hosts, or name another cluster: -e etcd_restore=restic@ID",
         lambda: make(on_hosts="c1", wanted="c1"),
         lambda: make(on_hosts="", wanted="c1"),
         lambda: make(on_hosts="c1", wanted="c2"),
+        mentions=["-e etcd_restore=restic@ID"],
     )
 
 

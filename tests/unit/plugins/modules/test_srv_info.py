@@ -85,13 +85,11 @@ def test_incorrect_records_fail_the_module_after_a_wait(capfd: pytest.CaptureFix
     assert result["missing"] == ["n2"]
     tried(
         "module_utils/_discovery/dns/srv_query.py",
-        "Correct the records, or wait until the resolvers' caches have expired.",
         lambda: run_module(capfd, expected=[{"name": "n2", "host": "n2.example.com"}], wait=True, wait_timeout=0),
         lambda: run_module(capfd, expected=[{"name": "n1", "host": "n1.example.com"}], wait=True, wait_timeout=0),
     )
     tried(
         "module_utils/_discovery/dns/srv_query.py",
-        "Use its IP address.",
         lambda: run_module(capfd, resolvers=["dns.example.com"]),
         lambda: run_module(capfd, resolvers=["192.0.2.53"]),
     )
@@ -141,7 +139,6 @@ def test_a_refused_query_is_not_a_missing_record(capfd: pytest.CaptureFixture[st
     assert any("Domains=~corp.local" in problem for problem in result["problems"])
     tried(
         "module_utils/_discovery/dns/srv_query.py",
-        "Make the resolvers answer queries for this domain, or use other resolvers.",
         lambda: run_module(capfd, resolvers=["127.0.0.53"], wait=True, wait_timeout=0),
         lambda: run_module(capfd, wait=True, wait_timeout=0),
     )

@@ -110,12 +110,7 @@ def test_a_moment_from_before_a_downgrade_is_read_by_the_release_of_its_time(tmp
         release(Path(needs["release"]), "3.7.3")
         assert find_compatible_binaries(present, "3.7.3").directory == needs["release"]
 
-    tried(
-        "module_utils/_backup/point_in_time.py",
-        "Install it.",
-        lambda: find_compatible_binaries(present, "3.7.3"),
-        install,
-    )
+    tried("module_utils/_backup/point_in_time.py", lambda: find_compatible_binaries(present, "3.7.3"), install)
 
 
 @pytest.mark.parametrize(

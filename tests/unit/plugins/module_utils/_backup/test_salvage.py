@@ -49,9 +49,9 @@ def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch
 
     tried(
         "module_utils/_backup/salvage.py",
-        "Stop the servers (quorum.etcd.stop).",
         lambda: copy(time.time()),
         lambda: copy(time.time() - 60),
+        mentions=["quorum.etcd.stop"],
     )
 
 
@@ -152,9 +152,9 @@ def test_a_possible_loss_needs_consent(etcd: FakeEtcd, data_dir: Path) -> None:
 
     tried(
         "module_utils/_backup/salvage.py",
-        "To restore that revision, add -e etcd_allow_data_loss=true.",
         lambda: recover(etcd, data_dir),
         recover_with_loss,
+        mentions=["-e etcd_allow_data_loss=true"],
     )
 
 
@@ -164,10 +164,9 @@ def test_another_member_is_used_if_nothing_is_left(etcd: FakeEtcd, data_dir: Pat
         recover(etcd, tmp_path / "empty")
     tried(
         "module_utils/_backup/salvage.py",
-        "If another member still has data, rename this directory and run again. Otherwise, restore a backup: run "
-        "quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true.",
         lambda: recover(etcd, tmp_path / "empty"),
         lambda: recover(etcd, data_dir),
+        mentions=["quorum.etcd.restore", "-e etcd_restore=latest", "-e etcd_allow_data_loss=true"],
     )
 
 

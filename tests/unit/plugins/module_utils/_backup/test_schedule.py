@@ -279,7 +279,6 @@ def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
     (tmp_path / "etcd").mkdir()
     tried(
         "module_utils/_backup/schedule.py",
-        "Disable its timer and remove these files, or rename them.",
         lambda: schedule.write(FILES, check_mode=False),
         rename_theirs,
         lambda: move(tmp_path),
@@ -345,9 +344,9 @@ def test_a_unit_that_systemd_does_not_start_is_an_error(tmp_path: Path) -> None:
     files = {**FILES, "log_service": UNIT}
     tried(
         "module_utils/_backup/schedule.py",
-        "Check `systemctl status 'etcd-backup*'`.",
         lambda: schedule.write(files, check_mode=False),
         mend,
+        mentions=["systemctl status 'etcd-backup*'"],
     )
 
 

@@ -170,11 +170,7 @@ def test_a_certificate_that_authentication_would_lock_out_is_refused(
 
     monkeypatch.setattr(_auto, "grpc_transport", Missing)
     tried(
-        "module_utils/_client/auto.py",
-        "Use a certificate without a common name, or gRPC. There is no etcd3. Install it.",
-        lambda: check("named"),
-        lambda: check("nameless"),
-        installed,
+        "module_utils/_client/auto.py", lambda: check("named"), lambda: check("nameless"), installed, mentions=["etcd3"]
     )
 
 

@@ -453,16 +453,16 @@ def test_remedies_for_a_server_that_requires_a_certificate(served: Serve, tmp_pa
         certificate = {"client_cert": f"{tmp_path}/own.crt", "client_key": f"{tmp_path}/own.key"}
         tried(
             "module_utils/_client/gateway.py",
-            "Set client_cert and client_key. If the server has listen-client-http-urls, use one of these.",
             lambda: gateway_of(url, validate_certs=False).call("KV/Range", {}),
             lambda: gateway_of(url, validate_certs=False, **certificate).call("KV/Range", {}),
             lambda: transport(served(OK)).call("KV/Range", {}),
+            mentions=["client_cert", "client_key", "listen-client-http-urls"],
         )
         tried(
             "module_utils/_client/gateway.py",
-            "If the server has listen-client-http-urls, use one of these.",
             lambda: gateway_of(url, validate_certs=False, **certificate).call("KV/Range", {}),
             lambda: transport(served(OK)).call("KV/Range", {}),
+            mentions=["listen-client-http-urls"],
         )
         thread.join(5)
 
@@ -481,9 +481,9 @@ def test_a_server_with_another_protocol_is_unreachable(served: Serve) -> None:
         address = f"127.0.0.1:{listener.getsockname()[1]}"
         tried(
             "module_utils/_client/gateway.py",
-            "If the server has TLS, use https://. If it has listen-client-http-urls, use one of these.",
             lambda: gateway_of(f"http://{address}").call("KV/Range", {}),
             lambda: transport(served(OK)).call("KV/Range", {}),
+            mentions=["https://", "listen-client-http-urls"],
         )
         with pytest.raises(Unreachable) as refused:
             gateway_of(f"https://{address}", validate_certs=False).call("KV/Range", {})
@@ -576,10 +576,10 @@ def test_invalid_endpoints_are_refused_without_their_password(endpoint: str) -> 
     assert "hunter2" not in str(caught.value)
     tried(
         "module_utils/_client/gateway.py",
-        "Use http://HOST:PORT or https://HOST:PORT.",
         lambda: GatewayTransport(endpoint, Connection()),
         lambda: GatewayTransport("http://h:2379", Connection()),
         lambda: GatewayTransport("https://h:2379", Connection()),
+        mentions=["http://HOST:PORT", "https://HOST:PORT"],
     )
 
 
@@ -622,17 +622,17 @@ def test_remedies_for_unreadable_certificates(tmp_path: Path) -> None:
 
     tried(
         "module_utils/_client/gateway.py",
-        "Set ca_path to a file in PEM format. `openssl x509 -inform der` converts a binary .cer file.",
         lambda: client(ca_path="own.cer"),
         lambda: client(ca_path="own.crt"),
         converted,
+        mentions=["ca_path", "openssl x509 -inform der"],
     )
     for wrong in ({}, {"client_key": "missing.key"}, {"client_key": "other.key"}, {"client_key": "encrypted.key"}):
         tried(
             "module_utils/_client/gateway.py",
-            "Set client_cert and client_key to PEM files that match. The key must not be encrypted.",
             lambda key=wrong: client(client_cert="own.crt", **key),  # type: ignore[misc]
             lambda: client(client_cert="own.crt", client_key="own.key"),
+            mentions=["client_cert", "client_key"],
         )
 
 

@@ -155,24 +155,23 @@ def test_remedies_for_grpc_errors(install: t.Callable[[], None]) -> None:
 
     tried(
         "module_utils/_client/grpc.py",
-        "Install it (Debian: python3-etcd3, otherwise: pip install etcd3; or set the role's variable "
-        "etcd_python_client).",
         lambda: call("http://h:2379"),
         installed,
+        mentions=["python3-etcd3", "pip install etcd3", "etcd_python_client"],
     )
     tried(
         "module_utils/_client/grpc.py",
-        "Set ca_path to the CA certificate instead, or set transport to gateway.",
         lambda: connect("https://h:2379", Connection(validate_certs=False), transport="grpc"),
         lambda: connect("https://h:2379", Connection(ca_path=ssl.get_default_verify_paths().cafile), transport="grpc"),
         lambda: connect("https://h:2379", Connection(validate_certs=False), transport="gateway"),
+        mentions=["ca_path"],
     )
     for scheme in ("http", "https"):
         tried(
             "module_utils/_client/grpc.py",
-            "Use a client URL of an etcd server, not one of listen-client-http-urls.",
             lambda url=f"{scheme}://h:8080": call(url),  # type: ignore[misc]
             lambda url=f"{scheme}://h:2379": call(url),  # type: ignore[misc]
+            mentions=["listen-client-http-urls"],
         )
 
 

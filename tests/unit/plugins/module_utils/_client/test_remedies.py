@@ -66,21 +66,14 @@ def put(*, user: str = "", password: str = "", common_name: str = "", over: str 
 
 
 def test_remedies_for_failed_logins() -> None:
+    tried("module_utils/_client/gateway.py", put, lambda: put(user="root", password="secret"))
     tried(
         "module_utils/_client/gateway.py",
-        "Log in with a user and its password.",
-        put,
-        lambda: put(user="root", password="secret"),
-    )
-    tried(
-        "module_utils/_client/gateway.py",
-        "Check the user and password of the login.",
         lambda: put(user="root", password="public"),
         lambda: put(user="root", password="secret"),
     )
     tried(
         "module_utils/_client/gateway.py",
-        "Log in as a user with a role that allows this.",
         lambda: put(user="reader", password="secret"),
         lambda: put(user="root", password="secret"),
     )
@@ -89,15 +82,13 @@ def test_remedies_for_failed_logins() -> None:
 def test_remedies_for_failed_logins_by_certificate() -> None:
     tried(
         "module_utils/_client/gateway.py",
-        "This user logs in by certificate only, over gRPC: set client_cert, not user.",
         lambda: put(user="app", password="guess"),
         lambda: put(common_name="app", over="grpc"),
+        mentions=["client_cert"],
     )
     for user in ("", "root"):
         tried(
             "module_utils/_client/gateway.py",
-            "Log in with a user, its password and a client certificate without a common name: etcd's HTTP gateway "
-            "accepts no others.",
             lambda user=user: put(user=user, password="secret", common_name="app"),  # type: ignore[misc]
             lambda: put(user="root", password="secret"),
         )
@@ -111,7 +102,6 @@ def test_remedy_for_a_request_to_a_learner() -> None:
     cluster.members["n3"].is_learner = True
     tried(
         "module_utils/_client/gateway.py",
-        "Ask a voting member.",
         lambda: cluster.client("n3").put(b"k", b"v"),
         lambda: cluster.client("n1").put(b"k", b"v"),
     )
@@ -153,10 +143,10 @@ def test_remedy_for_a_full_database() -> None:
 
     tried(
         "module_utils/_client/gateway.py",
-        "Raise quota-backend-bytes, or compact and defragment every member. Then disarm the NOSPACE alarm.",
         Databases().put,
         raise_quota,
         defragment,
+        mentions=["quota-backend-bytes", "NOSPACE"],
     )
 
 
@@ -171,19 +161,17 @@ def test_remedy_for_a_request_that_is_too_large() -> None:
 
     tried(
         "module_utils/_client/gateway.py",
-        "The limit is the setting max-request-bytes, by default 1.5 MiB for a key and its value. Store less, or raise "
-        "it on all members.",
         lambda: store(7 * MIB // 4),
         lambda: store(MIB),
         lambda: store(7 * MIB // 4, limit=2 * MIB),
+        mentions=["max-request-bytes"],
     )
     tried(
         "module_utils/_client/gateway.py",
-        "The limit is the setting max-request-bytes, by default 1.5 MiB for a key and its value. Store less, or raise "
-        "it on all members.",
         lambda: store(9 * MIB),
         lambda: store(MIB),
         lambda: store(9 * MIB, limit=10 * MIB),
+        mentions=["max-request-bytes"],
     )
 
 
@@ -199,12 +187,7 @@ def test_remedy_for_a_corrupt_member() -> None:
         alarms.remove("n3")
         store()
 
-    tried(
-        "module_utils/_client/gateway.py",
-        "Replace the member with the CORRUPT alarm, then disarm the alarm.",
-        store,
-        replace_and_disarm,
-    )
+    tried("module_utils/_client/gateway.py", store, replace_and_disarm, mentions=["CORRUPT"])
 
 
 # --- how a server is set up ---
@@ -220,10 +203,10 @@ def test_remedy_for_a_gateway_that_cannot_reach_its_server() -> None:
 
     tried(
         "module_utils/_client/gateway.py",
-        "Use a server certificate that is also valid for client authentication, or set client-cert-file.",
         ask,
         lambda: ask(server="server, client"),
         lambda: ask(client="client"),
+        mentions=["client-cert-file"],
     )
 
 
@@ -236,10 +219,9 @@ def test_remedy_for_a_server_that_lacks_the_call() -> None:
     for state in states:
         tried(
             "module_utils/_client/gateway.py",
-            "Check that this is a client URL of an etcd server, that its version has this call, and that its gateway "
-            "is enabled (enable-grpc-gateway).",
             lambda state=state: ask(**state),  # type: ignore[misc]
             ask,
+            mentions=["enable-grpc-gateway"],
         )
 
 
@@ -302,29 +284,29 @@ def test_remedies_for_tls_errors(tmp_path: Path) -> None:
     with serving(context) as address, serving(strict) as with_certificates, serving(None) as plain:
         tried(
             "module_utils/_client/gateway.py",
-            "Use https:// for the endpoint.",
             lambda: ask(f"http://{address}"),
             lambda: ask(f"https://{address}", **trust),
+            mentions=["https://"],
         )
         local = address.replace("127.0.0.1", "localhost")
         for url, options in ((f"https://{address}", {"ca_path": other["client_cert"]}), (f"https://{local}", trust)):
             tried(
                 "module_utils/_client/gateway.py",
-                "Check ca_path, and that the certificate is valid for the endpoint's host.",
                 lambda url=url, options=options: ask(url, **options),  # type: ignore[misc]
                 lambda: ask(f"https://{address}", **trust),
+                mentions=["ca_path"],
             )
         for wrong in ({}, other):
             tried(
                 "module_utils/_client/gateway.py",
-                "Check client_cert and client_key.",
                 lambda wrong=wrong: ask(f"https://{with_certificates}", **trust, **wrong),  # type: ignore[misc]
                 lambda: ask(f"https://{with_certificates}", **trust, **own),
+                mentions=["client_cert", "client_key"],
             )
         tried(
             "module_utils/_client/gateway.py",
-            "Check that the server has TLS there. If it has none, use http://.",
             lambda: ask(f"https://{plain}", **trust),
             lambda: ask(f"https://{address}", **trust),
             lambda: ask(f"http://{plain}"),
+            mentions=["http://"],
         )

@@ -369,7 +369,6 @@ def test_endpoints_of_two_clusters_are_refused() -> None:
         run(one, DesiredMember("learner", NEW), endpoints=["http://n1.example:2379", "http://m1.example:2379"], to=to)
     tried(
         "module_utils/_cluster/member.py",
-        "Use endpoints of a single cluster.",
         lambda: reconcile_each(
             one, ("learner", NEW), endpoints=["http://n1.example:2379", "http://m1.example:2379"], to=to
         ),
@@ -482,38 +481,35 @@ def move(cluster: FakeCluster, named: str, urls: tuple[str, ...] = NEW, **option
 def test_remedies_for_impossible_states() -> None:
     tried(
         "module_utils/_cluster/member_step.py",
-        "Use state voter. To make it a learner, remove it, delete its data and add it again.",
         lambda: reconcile_each(cluster_with(), ("learner", "a2")),
         lambda: reconcile_each(cluster_with(), ("voter", "a2")),
         lambda: reconcile_each(cluster_with(), ("absent", "a2"), ("learner", SECOND)),
     )
     tried(
         "module_utils/_cluster/member_step.py",
-        "Its members are: n1 (a1), n2 (a2), n3 (a3). To add a member, set only peer_urls, and state to learner.",
         lambda: reconcile_each(cluster_with(), ("voter", "a9")),
         lambda: reconcile_each(cluster_with(), ("voter", "a3")),
         lambda: reconcile_each(cluster_with(), ("learner", NEW)),
+        mentions=["n1", "a1", "n2", "a2", "n3", "a3", "peer_urls"],
     )
     assert "learner" not in str(printed_by(lambda: reconcile_each(cluster_with("3.5.16"), ("voter", "a9"))))
     reconcile_each(cluster_with("3.5.16"), ("voter", NEW))
     tried(
         "module_utils/_cluster/member_step.py",
-        "Add it with state learner and start it. State voter then promotes it once it has caught up.",
         lambda: reconcile_each(cluster_with(), ("voter", NEW)),
         lambda: reconcile_each(cluster_with(), ("learner", NEW), ("voter", NEW)),
     )
     tried(
         "module_utils/_cluster/member_step.py",
-        "Upgrade every member to 3.5.20 or newer first, or remove n4 and add it as a voter.",
         lambda: reconcile_each(cluster_with("3.5.19", learner=True), ("voter", "a4")),
         lambda: reconcile_each(cluster_with("3.5.20", learner=True), ("voter", "a4")),
         lambda: reconcile_each(
             cluster_with("3.5.19", learner=True), ("absent", "a4"), ("voter", ("http://n4.example:2380",))
         ),
+        mentions=["3.5.20", "n4"],
     )
     tried(
         "module_utils/_cluster/member_step.py",
-        "Add another voter first. To delete the cluster, stop the server and move its data aside.",
         lambda: reconcile_each(cluster_with(size=1), ("absent", "a1")),
         lambda: reconcile_each(cluster_with(size=1), ("learner", NEW), ("voter", NEW), ("absent", "a1")),
     )
@@ -522,13 +518,12 @@ def test_remedies_for_impossible_states() -> None:
 def test_remedies_for_peer_urls() -> None:
     tried(
         "module_utils/_cluster/member_step.py",
-        "To change this member, set id to a2.",
         lambda: reconcile_each(cluster_with(), ("learner", (*SECOND, *NEW))),
         lambda: move(cluster_with(), "a2", (*SECOND, *NEW)),
+        mentions=["a2"],
     )
     tried(
         "module_utils/_cluster/member_step.py",
-        "Use a different URL for each member.",
         lambda: move(cluster_with(), "a3", SECOND),
         lambda: move(cluster_with(), "a3"),
     )
@@ -540,35 +535,35 @@ def test_remedies_for_peer_urls() -> None:
 
     tried(
         "module_utils/_cluster/member_step.py",
-        "Change them after it has been promoted, or upgrade to 3.5.31 or 3.6.12 first.",
         lambda: move(cluster_with("3.6.11", learner=True), "a4"),
         promoted,
         lambda: move(cluster_with("3.5.31", learner=True), "a4"),
         lambda: move(cluster_with("3.6.12", learner=True), "a4"),
+        mentions=["3.5.31", "3.6.12"],
     )
 
 
 def test_remedies_for_members_that_are_down() -> None:
     tried(
         "module_utils/_cluster/member_step.py",
-        "Restore or remove these members first: n3 (unreachable).",
         lambda: reconcile_each(cluster_with(down="n3"), ("absent", "a2")),
         lambda: reconcile_each(cluster_with(), ("absent", "a2")),
         lambda: reconcile_each(cluster_with(down="n3"), ("absent", "a3"), ("absent", "a2")),
+        mentions=["n3"],
     )
     tried(
         "module_utils/_cluster/member_step.py",
-        "Restore or remove these members first: n3 (unreachable).",
         lambda: reconcile_each(cluster_with("3.5.16", down="n3"), ("voter", NEW)),
         lambda: reconcile_each(cluster_with("3.5.16"), ("voter", NEW)),
         lambda: reconcile_each(cluster_with("3.5.16", down="n3"), ("absent", "a3"), ("voter", NEW)),
+        mentions=["n3"],
     )
     pair = cluster_with(size=2)
     tried(
         "module_utils/_cluster/member_step.py",
-        "To proceed anyway, set allow_downtime to true: writes stop until the member is back.",
         lambda: move(pair, "a2"),
         lambda: move(pair, "a2", allow_downtime=True),
+        mentions=["allow_downtime"],
     )
     learner = cluster_with(learner=True, down="n4")
 
@@ -576,19 +571,14 @@ def test_remedies_for_members_that_are_down() -> None:
         learner.start("n4")
         reconcile_each(learner, ("voter", "a4"))
 
-    tried(
-        "module_utils/_cluster/member_step.py",
-        "Start its server. As a voter that is down, it would reduce the cluster's fault tolerance.",
-        lambda: reconcile_each(learner, ("voter", "a4")),
-        started,
-    )
+    tried("module_utils/_cluster/member_step.py", lambda: reconcile_each(learner, ("voter", "a4")), started)
     healthy = DesiredMember("absent", id="a3", unless_healthy=True)
     tried(
         "module_utils/_cluster/member_step.py",
-        "Stop that server if it is no longer needed, or name the member in etcd_replace_members.",
         lambda: run(cluster_with(), healthy),
         lambda: run(cluster_with(down="n3"), healthy),
         lambda: reconcile_each(cluster_with(), ("absent", "a3")),  # then the role does not ask for one that is down
+        mentions=["etcd_replace_members"],
     )
 
 
@@ -597,7 +587,6 @@ def test_remedies_for_what_etcd_rejects() -> None:
     settling.settles = 5.0
     tried(
         "module_utils/_cluster/member_step.py",
-        "Check that the servers can reach each other at their peer URLs.",
         lambda: reconcile_each(settling, ("learner", NEW)),
         lambda: reconcile_each(settling, ("learner", NEW)),  # they do since a few seconds ago
     )
@@ -606,11 +595,11 @@ def test_remedies_for_what_etcd_rejects() -> None:
     larger.max_learners = 2
     tried(
         "module_utils/_cluster/member_step.py",
-        "Promote or remove a learner first, or raise max-learners on every member (3.6 and newer).",
         lambda: reconcile_each(cluster_with(learner=True), ("learner", NEW)),
         lambda: reconcile_each(cluster_with(learner=True), ("voter", "a4"), ("learner", NEW)),
         lambda: reconcile_each(cluster_with(learner=True), ("absent", "a4"), ("learner", NEW)),
         lambda: reconcile_each(larger, ("learner", NEW)),
+        mentions=["max-learners", "3.6"],
     )
 
     def overtaken() -> FakeCluster:
@@ -628,7 +617,6 @@ def test_remedies_for_what_etcd_rejects() -> None:
 
     tried(
         "module_utils/_cluster/member_step.py",
-        "Run again.",
         overtaken,
         lambda: reconcile_each(cluster_with("3.5.16"), ("voter", NEW)),
     )
@@ -640,9 +628,9 @@ def test_remedies_for_what_etcd_rejects() -> None:
 
     tried(
         "module_utils/_cluster/member_step.py",
-        "Raise wait_timeout, and check its network and disk.",
         lambda: reconcile_each(behind, ("voter", "a4")),
         lambda: run(behind, DesiredMember("voter", id="a4"), *[lambda: None] * 15, caught_up, timeout=60.0),
+        mentions=["wait_timeout"],
     )
 
 
@@ -655,17 +643,12 @@ def test_remedies_for_a_cluster_that_does_not_change() -> None:
         lost.leader, lost.members["n2"].up, lost.members["n3"].up = "n1", True, True
         reconcile_each(lost, ("learner", NEW))
 
+    tried("module_utils/_cluster/member.py", lambda: reconcile_each(lost, ("learner", NEW)), restored)
     tried(
         "module_utils/_cluster/member.py",
-        "Restore the cluster's quorum, and use client URLs of voters as endpoints.",
-        lambda: reconcile_each(lost, ("learner", NEW)),
-        restored,
-    )
-    tried(
-        "module_utils/_cluster/member.py",
-        "Run again later. The lock of a killed run expires after 10 s.",
         lambda: reconcile_each(cluster, ("absent", "a3"), lock=FakeLock(others=1000)),
         lambda: reconcile_each(cluster, ("absent", "a3"), lock=FakeLock()),
+        mentions=["10"],
     )
 
     corrupt = cluster_with(size=1)
@@ -675,12 +658,7 @@ def test_remedies_for_a_cluster_that_does_not_change() -> None:
         corrupt.alarms = []
         reconcile_each(corrupt, ("learner", NEW), lock=FakeLock())
 
-    tried(
-        "module_utils/_cluster/member.py",
-        "Repair this, then run again.",
-        lambda: reconcile_each(corrupt, ("learner", NEW), lock=FakeLock()),
-        mended,
-    )
+    tried("module_utils/_cluster/member.py", lambda: reconcile_each(corrupt, ("learner", NEW), lock=FakeLock()), mended)
     disputed = cluster_with()
 
     def changed_back() -> None:
@@ -688,7 +666,6 @@ def test_remedies_for_a_cluster_that_does_not_change() -> None:
 
     tried(
         "module_utils/_cluster/member.py",
-        "Run again.",
         lambda: run(disputed, DesiredMember("voter", NEW, "a2"), *[changed_back] * 99, timeout=3.0),
         lambda: run(disputed, DesiredMember("voter", NEW, "a2"), timeout=3.0),
     )

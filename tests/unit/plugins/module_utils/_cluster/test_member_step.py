@@ -268,17 +268,17 @@ def test_invalid_options() -> None:
             desired_by("voter", id=number)
     tried(
         "module_utils/_cluster/member_step.py",
-        "Set peer_urls or id.",
         lambda: desired_by("voter", peer_urls=[""]),
         lambda: desired_by("voter", peer_urls=["http://h:2380"]),
         lambda: desired_by("voter", peer_urls=[""], id="a1"),
+        mentions=["peer_urls"],
     )
     tried(
         "module_utils/_cluster/member_step.py",
-        "Use http://HOST:PORT or https://HOST:PORT.",
         lambda: desired_by("voter", peer_urls=["h:2380"]),
         lambda: desired_by("voter", peer_urls=["http://h:2380"]),
         lambda: desired_by("voter", peer_urls=["https://h:2380"]),
+        mentions=["http://HOST:PORT", "https://HOST:PORT"],
     )
 
 

@@ -158,15 +158,14 @@ def test_remedies_for_a_switchover_that_cannot_start_or_finish() -> None:
 
     tried(
         "module_utils/_cluster/switchover.py",
-        "Repair this, then run again.",
         lambda: change(of(up=False), coming=["a4"]),
         lambda: change(of(), coming=["a4"]),
     )
     tried(
         "module_utils/_cluster/switchover.py",
-        "Run again later. The lock of a killed run expires after 10 s.",
         lambda: change(of(), FakeLock(others=1000), ["a4"]),
         lambda: change(of(), FakeLock(), ["a4"]),
+        mentions=["10"],
     )
     stuck = of(in_sync=False)
 
@@ -174,12 +173,7 @@ def test_remedies_for_a_switchover_that_cannot_start_or_finish() -> None:
         stuck.members["n4"].in_sync = True
         change(stuck, coming=["a4"])
 
-    tried(
-        "module_utils/_cluster/switchover.py",
-        "Run the same command again to continue the switchover.",
-        lambda: change(stuck, coming=["a4"]),
-        again,
-    )
+    tried("module_utils/_cluster/switchover.py", lambda: change(stuck, coming=["a4"]), again)
     assert list(stuck.members) == ["n4"]
 
 

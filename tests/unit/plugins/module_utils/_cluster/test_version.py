@@ -129,9 +129,9 @@ def test_upgrade_times_out_while_a_member_is_down() -> None:
 
     tried(
         "module_utils/_cluster/version.py",
-        "Upgrade every member to 3.6 first. All must be running, including learners.",
         lambda: etcd.version_change().wait_for_upgrade(Version.parse("3.7.3")),
         upgraded,
+        mentions=["3.6"],
     )
 
 
@@ -210,12 +210,7 @@ def test_downgrade_is_cancelled_if_a_member_is_down() -> None:
         etcd.down = set()
         etcd.version_change().prepare_downgrade("3.6")
 
-    tried(
-        "module_utils/_cluster/version.py",
-        "Bring all members back, including learners, and run again.",
-        lambda: etcd.version_change().prepare_downgrade("3.6"),
-        back,
-    )
+    tried("module_utils/_cluster/version.py", lambda: etcd.version_change().prepare_downgrade("3.6"), back)
 
 
 def test_downgrade_enabled_by_another_run_is_not_cancelled() -> None:
@@ -257,9 +252,9 @@ def test_rejected_downgrade_fails_at_once() -> None:
 
     tried(
         "module_utils/_cluster/version.py",
-        "Check with quorum.etcd.cluster_info that all members run the same minor version.",
         lambda: etcd.version_change().validate("3.6"),
         upgraded,
+        mentions=["quorum.etcd.cluster_info"],
     )
     etcd.refusal = Unauthenticated("user name is empty", remedy="Log in.")
     for ask in (etcd.version_change().prepare_downgrade, etcd.version_change().validate):

@@ -112,9 +112,9 @@ def test_names_are_normalized_for_dns() -> None:
 
     tried(
         "module_utils/_core/address.py",
-        "In DNS this name is xn--bcher-kva.example.",
         lambda: check("bücher.example"),
         lambda: check("xn--bcher-kva.example"),
+        mentions=["xn--bcher-kva.example"],
     )
 
 

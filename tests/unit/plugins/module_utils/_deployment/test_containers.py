@@ -163,12 +163,7 @@ def test_engine_times_out(ask: t.Callable[[Engine], object], call: str, code: in
         ask(engine)
     assert caught.value.message == f"`{call}` timed out after 30 s."
     mended = Answers(inspect=CONTAINERS["docker"], stop="", image_ls="", image_inspect=INSPECTED["docker"], run="")
-    tried(
-        "module_utils/_deployment/containers.py",
-        "Check the service, locks and storage of docker on this host.",
-        lambda: ask(engine),
-        lambda: ask(Engine("docker", mended)),
-    )
+    tried("module_utils/_deployment/containers.py", lambda: ask(engine), lambda: ask(Engine("docker", mended)))
 
 
 def test_stop_times_out() -> None:
@@ -185,9 +180,9 @@ def test_stop_container_that_outlived_its_client() -> None:
         Engine("docker", Answers(inspect=CONTAINERS["docker"], stop=(1, "", "no such luck"))).stop("etcd")
     tried(
         "module_utils/_deployment/containers.py",
-        "Check `docker ps` and the log of docker.",
         lambda: Engine("docker", Answers(inspect=CONTAINERS["docker"], stop=(1, "", "no such luck"))).stop("etcd"),
         lambda: Engine("docker", run).stop("etcd"),
+        mentions=["docker ps"],
     )
     run = Answers()
     Engine("docker", run).stop("etcd")

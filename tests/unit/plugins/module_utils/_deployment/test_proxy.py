@@ -115,12 +115,7 @@ def test_changed_certificates_restart_the_proxy(host: Host) -> None:
         host.files["/pki/100%.key"] = b"first"
         return run(host.world(), unit, LISTEN, timeout=5)
 
-    tried(
-        "module_utils/_deployment/proxy.py",
-        "Create a file there that this user can read.",
-        lambda: run(host.world(), unit, LISTEN, timeout=5),
-        create,
-    )
+    tried("module_utils/_deployment/proxy.py", lambda: run(host.world(), unit, LISTEN, timeout=5), create)
     assert run(host.world(), unit, LISTEN, timeout=5).actions == []
     host.files["/pki/100%.key"] = b"second"
     assert run(host.world(), unit, LISTEN, timeout=5).actions == ["define", "restart"]
@@ -141,9 +136,9 @@ def test_a_proxy_that_does_not_start_is_rolled_back(host: Host, why: str, unit: 
 
     tried(
         "module_utils/_deployment/stateless.py",
-        "Check the service's log, and whether another process listens at 192.0.2.1:2379.",
         lambda: run(host.world(), bad, LISTEN, timeout=5),
         correct,
+        mentions=["192.0.2.1:2379"],
     )
     remove(host.world())
     getattr(host, why).add("--bad")
@@ -211,11 +206,10 @@ def test_a_proxy_of_another_tool_stays(host: Host, unit: str | None) -> None:
 
     tried(
         "module_utils/_deployment/stateless.py",
-        "If nothing needs it, run `systemctl disable --now etcd-proxy` and remove its unit. "
-        "Otherwise use another name for this service.",
         lambda: run(host.world(), UNIT, LISTEN, timeout=5),
         lambda: run(Host().world(), UNIT, LISTEN, timeout=5),
         disable_and_remove,
+        mentions=["systemctl disable --now etcd-proxy"],
     )
 
 
@@ -227,9 +221,9 @@ def test_an_invalid_unit_is_refused(host: Host, text: str) -> None:
         run(host.world(), text, LISTEN, timeout=5)
     tried(
         "module_utils/_deployment/stateless.py",
-        "Use exactly one section [Service], and do not set QUORUM_CONFIG_DIGEST.",
         lambda: run(host.world(), text, LISTEN, timeout=5),
         lambda: run(host.world(), "[Service]\n", LISTEN, timeout=5),
+        mentions=["QUORUM_CONFIG_DIGEST"],
     )
 
 
@@ -284,22 +278,22 @@ def test_remedies_for_unusable_addresses() -> None:
 
     tried(
         "module_utils/_deployment/proxy.py",
-        "Remove it from proxy_endpoints, or set proxy_port.",
         lambda: start("--endpoints=192.0.2.7:2379,localhost:2379"),
         lambda: start("--endpoints=192.0.2.7:2379"),
         lambda: start("--endpoints=192.0.2.7:2379,localhost:2379", 2381),
+        mentions=["proxy_endpoints", "proxy_port"],
     )
     tried(
         "module_utils/_deployment/proxy.py",
-        "Set proxy_advertise_url to a URL that clients can reach.",
         lambda: start("--advertise-client-url=http://0.0.0.0:2379"),
         lambda: start("--advertise-client-url=http://192.0.2.1:2379"),
+        mentions=["proxy_advertise_url"],
     )
     tried(
         "module_utils/_deployment/proxy.py",
-        "Correct the quoting in ExecStart.",
         lambda: start('--endpoints="192.0.2.7:2379'),
         lambda: start('--endpoints="192.0.2.7:2379"'),
+        mentions=["ExecStart"],
     )
 
 

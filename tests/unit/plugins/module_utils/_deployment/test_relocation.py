@@ -214,10 +214,10 @@ def test_obstacles_prevent_a_move(machine: Machine, data: str, wal: str, made: s
 
         tried(
             "module_utils/_deployment/relocation.py",
-            "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories.",
             lambda: machine.carry(after),
             lambda: machine.carry(machine.before),
             *[correct] * bool(made),
+            mentions=["etcd_data_dir", "wal-dir", "etcd_settings"],
         )
 
 
@@ -248,12 +248,7 @@ def test_a_copy_that_differs_from_the_original_is_rejected(machine: Machine, mon
         monkeypatch.setattr(os, "posix_fadvise", lambda *_arguments: None)
         machine.carry(machine.places("old", "ssd/wal"))
 
-    tried(
-        "module_utils/_deployment/relocation.py",
-        "Check the disk.",
-        lambda: machine.carry(machine.places("old", "ssd/wal")),
-        mend,
-    )
+    tried("module_utils/_deployment/relocation.py", lambda: machine.carry(machine.places("old", "ssd/wal")), mend)
 
 
 def test_data_in_use_is_not_moved(machine: Machine) -> None:
@@ -268,7 +263,7 @@ def test_data_in_use_is_not_moved(machine: Machine) -> None:
             database.close()
             lock()
 
-        tried("module_utils/_deployment/relocation.py", "Stop it, and run again.", lock, stop)
+        tried("module_utils/_deployment/relocation.py", lock, stop)
 
 
 # --- data that a person has moved -----------------------------------------------------------------------------------

@@ -214,10 +214,12 @@ def test_a_failed_start_is_reported(root: Path, monkeypatch: pytest.MonkeyPatch)
         unit(root, run).start()
 
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    tried("module_utils/_deployment/systemd.py", "Check `systemctl status etcd.service`.", unit(root, run).start, mend)
+    tried(
+        "module_utils/_deployment/systemd.py", unit(root, run).start, mend, mentions=["systemctl status etcd.service"]
+    )
     run.answers["start"] = (1, "", "Interactive authentication required.")
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
-    tried("module_utils/_deployment/systemd.py", "Set become: true.", unit(root, run).start, mend)
+    tried("module_utils/_deployment/systemd.py", unit(root, run).start, mend, mentions=["become: true"])
 
 
 @pytest.mark.parametrize(
@@ -237,7 +239,10 @@ def test_stop_calls_systemctl_and_reports_a_failure(root: Path, shown: str, fail
             unit(root, run).stop()
 
         tried(
-            "module_utils/_deployment/systemd.py", "Check `systemctl status etcd.service`.", unit(root, run).stop, mend
+            "module_utils/_deployment/systemd.py",
+            unit(root, run).stop,
+            mend,
+            mentions=["systemctl status etcd.service"],
         )
     else:
         unit(root, run).stop()
@@ -269,13 +274,7 @@ def test_systemd_is_not_running(tmp_path: Path) -> None:
         procfile.write_unit("etcd: exec etcd")
         procfile.start()
 
-    tried(
-        "module_utils/_deployment/systemd.py",
-        "Use a machine or container that is booted with systemd, or set etcd_deployment to procfile.",
-        service.start,
-        use_a_procfile,
-        boot,
-    )
+    tried("module_utils/_deployment/systemd.py", service.start, use_a_procfile, boot, mentions=["etcd_deployment"])
 
 
 def test_the_log_is_read_from_the_journal(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -88,9 +88,9 @@ def test_a_path_of_someone_else_is_refused_before_anything_changes(root: Path) -
 
     tried(
         "module_utils/_deployment/unsafe_paths.py",
-        "Verify its content, then run `chown -h root: /opt` and `chmod go-w /opt`.",
         correct,
         give_to_root,
+        mentions=["chown -h root: /opt", "chmod go-w /opt"],
     )
 
 

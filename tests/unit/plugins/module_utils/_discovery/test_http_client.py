@@ -95,8 +95,7 @@ def test_remedy_for_an_untrusted_discovery_service() -> None:
 
     tried(
         "module_utils/_discovery/v2.py",
-        "Check ca_path, and that the certificate is valid for the URL's host. Members only trust the CAs in their "
-        "system's trust store.",
         lambda: UrlHttp(opener, Connection())("GET", "https://192.0.2.1/t"),
         lambda: UrlHttp(opener, Connection(ca_path="own.crt"))("GET", "https://h/t"),
+        mentions=["ca_path"],
     )

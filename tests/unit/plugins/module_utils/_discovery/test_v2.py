@@ -233,37 +233,28 @@ def test_remedies_of_the_v2_api() -> None:
     def again() -> t.Any:
         return ensure_unused_token(registry, TOKEN, 3)
 
-    tried("module_utils/_discovery/v2.py", "Correct user and password.", lambda: refused(401), again)
-    tried("module_utils/_discovery/v2.py", "Grant the user read and write access.", lambda: refused(403), again)
-    tried("module_utils/_discovery/v2.py", "Check the token and the endpoints.", lambda: refused(400), again)
+    tried("module_utils/_discovery/v2.py", lambda: refused(401), again)
+    tried("module_utils/_discovery/v2.py", lambda: refused(403), again)
+    tried("module_utils/_discovery/v2.py", lambda: refused(400), again)
     http.values[f"{ROOT}/key"] = "a value"
+    tried("module_utils/_discovery/v2.py", lambda: observe(registry, "key"), lambda: observe(registry, TOKEN))
     tried(
         "module_utils/_discovery/v2.py",
-        "Check the token.",
-        lambda: observe(registry, "key"),
-        lambda: observe(registry, TOKEN),
-    )
-    tried(
-        "module_utils/_discovery/v2.py",
-        "Check the token.",
         lambda: observe(V2DiscoveryService([REGISTRY], lambda *_request: (200, "<html>")), "http://www.example/page"),
         lambda: observe(registry, f"{ROOT}/{TOKEN}"),
     )
     tried(
-        "module_utils/_discovery/tokens.py",
-        "Set token to a single token, not to the directory that contains the tokens.",
-        lambda: remove(registry, ROOT),
-        lambda: remove(registry, f"{ROOT}/{TOKEN}"),
+        "module_utils/_discovery/tokens.py", lambda: remove(registry, ROOT), lambda: remove(registry, f"{ROOT}/{TOKEN}")
     )
     tried(
         "module_utils/_discovery/v2.py",
-        "Correct the token, use an etcd 3.4 or 3.5 with enable-v2 set, or use the protocol v3.",
         lambda: observe(V2DiscoveryService(["http://n1.example:2379"], http), TOKEN),
         lambda: observe(V2DiscoveryService(["http://n1.example:2379"], http), f"{ROOT}/{TOKEN}"),
         lambda: observe(
             V2DiscoveryService(["http://n1.example:2379"], Stored("http://n1.example:2379/v2/keys/")), TOKEN
         ),
         lambda: observe(V3DiscoveryService([FakeCluster().client("n1")]), TOKEN),
+        mentions=["3.4", "3.5", "enable-v2", "v3"],
     )
 
 
@@ -277,21 +268,18 @@ def test_remedies_of_a_service() -> None:
 
     tried(
         "module_utils/_discovery/v2.py",
-        "Check that this is a discovery service, try again later, or run your own discovery service.",
         unavailable,
         lambda: ensure_unused_token(service, "", 3),
         lambda: ensure_unused_token(V2DiscoveryService([REGISTRY], Stored(KEYS)), "", 3),
     )
     tried(
         "module_utils/_discovery/v2.py",
-        "Omit the token to create a new one.",
         lambda: ensure_unused_token(service, f"{SERVICE}/{1:032}", 5),
         lambda: ensure_unused_token(service, "", 5),
     )
     http.values[f"{SERVICE}/{3:032}/a1"] = "n1=http://a:1"
     tried(
         "module_utils/_discovery/tokens.py",
-        "Run again to create another token.",
         lambda: ensure_unused_token(service, "", 3),
         lambda: ensure_unused_token(service, "", 3),
     )

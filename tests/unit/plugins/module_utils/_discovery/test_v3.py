@@ -71,7 +71,6 @@ def test_a_missing_token_is_created(cluster: FakeCluster, v3: V3DiscoveryService
     assert refused.value.details == token_result_fields(found)
     tried(
         "module_utils/_discovery/tokens.py",
-        "Use another token, or omit the token to create a new one.",
         lambda: ensure_unused_token(v3, TOKEN, 3),
         lambda: ensure_unused_token(v3, "another", 3),
         lambda: ensure_unused_token(v3, "", 3),
@@ -174,7 +173,6 @@ def test_concurrent_changes_of_a_token_are_noticed(cluster: FakeCluster) -> None
     forever = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 99)
     tried(
         "module_utils/_discovery/tokens.py",
-        "Use another token.",
         lambda: ensure_unused_token(V3DiscoveryService([Client(forever)]), TOKEN, 4),
         lambda: ensure_unused_token(V3DiscoveryService([Client(forever)]), "another", 4),
     )
@@ -203,7 +201,6 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3DiscoveryService) 
 
     tried(
         "module_utils/_discovery/tokens.py",
-        "Start the discovery service, or correct endpoints.",
         lambda: observe(v3, TOKEN),
         lambda: observe(V3DiscoveryService([FakeCluster().client("n1")]), TOKEN),
         started,
@@ -225,9 +222,9 @@ def test_remedy_for_a_user_without_permissions(cluster: FakeCluster) -> None:
 
     tried(
         "module_utils/_discovery/tokens.py",
-        "Grant the user's role readwrite on the prefix /_etcd/registry/.",
         lambda: observe(V3DiscoveryService([Client(Limited(b"/app/"))]), TOKEN),
         lambda: observe(V3DiscoveryService([Client(Limited(b"/_etcd/registry/"))]), TOKEN),
+        mentions=["/_etcd/registry/"],
     )
 
 

@@ -21,9 +21,9 @@ def test_a_procfile_has_a_directory(tmp_path: Path) -> None:
     instance = Instance("m1", "procfile", "/etc/etcd", "/var/lib/etcd", "/opt/etcd")
     tried(
         "module_utils/_instance/instance.py",
-        "Set procfile_dir.",
         lambda: build_service(instance, no_command),
         lambda: build_service(dataclasses.replace(instance, procfile_dir=str(tmp_path)), no_command),
+        mentions=["procfile_dir"],
     )
 
 
@@ -42,9 +42,4 @@ def test_a_container_has_an_image(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
 
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
     instance = Instance("etcd", "podman", str(tmp_path), "/var/lib/etcd", "a/etcd")
-    tried(
-        "module_utils/_instance/instance.py",
-        "Pull or load it with the module quorum.etcd.image first.",
-        link,
-        pull,
-    )
+    tried("module_utils/_instance/instance.py", link, pull, mentions=["quorum.etcd.image"])

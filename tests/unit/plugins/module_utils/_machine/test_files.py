@@ -21,27 +21,11 @@ def write(number: int = 0) -> None:
 
 
 def test_remedies_for_errors_of_the_file_system(tmp_path: Path) -> None:
-    tried(
-        "module_utils/_machine/files.py",
-        "Run as a user who may do this (become: true). If that is root, check whether the file or directory is "
-        "immutable (lsattr).",
-        lambda: write(errno.EPERM),
-        write,
-    )
-    tried("module_utils/_machine/files.py", "Mount the file system writable.", lambda: write(errno.EROFS), write)
-    tried("module_utils/_machine/files.py", "Free space on the file system.", lambda: write(errno.ENOSPC), write)
-    tried(
-        "module_utils/_machine/files.py",
-        "Raise the quota, or free space on the file system.",
-        lambda: write(errno.EDQUOT),
-        write,
-    )
-    tried(
-        "module_utils/_machine/files.py",
-        "Fix the cause, and run again.",
-        lambda: write(errno.EIO),
-        write,
-    )
+    tried("module_utils/_machine/files.py", lambda: write(errno.EPERM), write, mentions=["become: true"])
+    tried("module_utils/_machine/files.py", lambda: write(errno.EROFS), write)
+    tried("module_utils/_machine/files.py", lambda: write(errno.ENOSPC), write)
+    tried("module_utils/_machine/files.py", lambda: write(errno.EDQUOT), write)
+    tried("module_utils/_machine/files.py", lambda: write(errno.EIO), write)
     lock = tmp_path / "lock"
     lock.symlink_to(tmp_path / "elsewhere")
 
@@ -54,4 +38,4 @@ def test_remedies_for_errors_of_the_file_system(tmp_path: Path) -> None:
         lock.touch()
         take()
 
-    tried("module_utils/_machine/files.py", "Replace the symbolic link with the file itself.", take, replace)
+    tried("module_utils/_machine/files.py", take, replace)

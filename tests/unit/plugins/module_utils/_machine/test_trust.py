@@ -106,10 +106,10 @@ def test_the_remedy_makes_a_path_trusted(tmp_path: Path) -> None:
 
     tried(
         "module_utils/_machine/trust.py",
-        "Run `chown root: /open` and `chmod go-w /open`, or choose another directory.",
         lambda: check("open/etcd"),
         lambda: check("other/etcd"),
         correct,
+        mentions=["chown root: /open", "chmod go-w /open"],
     )
 
 

@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.unresponsive 
     read_in_child,
     require_responsive,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._machine.simulated_work import simulate_work
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -33,16 +34,13 @@ def test_results_and_errors_come_from_the_child() -> None:
         read_in_child("/x", lambda: os.kill(os.getpid(), signal.SIGKILL))
 
 
-@pytest.mark.long
-def test_reading_may_take_as_long_as_it_makes_progress(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_reading_may_take_as_long_as_it_makes_progress(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def read() -> str:
-        for _block in range(30):
-            with open("/dev/zero", "rb") as stream:
-                stream.read(100_000)
-            time.sleep(0.05)
+        while not (tmp_path / "finished").exists():
+            time.sleep(0.01)
         return "done"
 
-    monkeypatch.setattr(unresponsive, "SILENCE_SECONDS", 1.0)
+    simulate_work(monkeypatch, unresponsive, 3 * int(unresponsive.SILENCE_SECONDS), tmp_path / "finished")
     assert read_in_child("/x", read) == "done"
 
 
@@ -60,7 +58,7 @@ def test_a_file_system_that_does_not_answer_is_named(tmp_path: Path, monkeypatch
 
     tried(
         "module_utils/_machine/unresponsive.py",
-        "Repair its server or disk, or unmount it with `umount --force --lazy`. Then run again.",
         lambda: require_responsive(["/mnt/nas"]),
         repair,
+        mentions=["umount --force --lazy"],
     )

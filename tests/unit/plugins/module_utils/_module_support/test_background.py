@@ -81,7 +81,6 @@ def test_killed_work_is_started_again_by_the_next_run(tmp_path: Path) -> None:
     os.kill(int((tmp_path / "pid").read_text()), signal.SIGKILL)
     tried(
         "module_utils/_module_support/background.py",
-        "Run again.",
         lambda: run_in_background(work, lambda: "", {**LATER, "job": first["job"]}),
         run_again,
     )

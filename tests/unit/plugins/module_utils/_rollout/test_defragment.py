@@ -99,15 +99,14 @@ def test_defragmentation_needs_space_for_the_copy(
         cluster.alarms.clear()
         run(cluster, tmp_path / "db", min_size=1 << 40)
 
-    tried("module_utils/_rollout/defragment.py", "Free space there.", lambda: run(cluster, tmp_path / "db"), free)
+    tried("module_utils/_rollout/defragment.py", lambda: run(cluster, tmp_path / "db"), free)
     cluster.alarms.append(Alarm("a1", "NOSPACE"))
     tried(
         "module_utils/_rollout/defragment.py",
-        "Free space there. To accept writes again immediately, raise quota-backend-bytes in etcd_settings and run "
-        "quorum.etcd.site.",
         lambda: run(cluster, tmp_path / "db", min_size=1 << 40),
         free,
         raise_quota,
+        mentions=["quota-backend-bytes", "etcd_settings", "quorum.etcd.site"],
     )
 
 
@@ -134,9 +133,9 @@ def test_the_member_must_be_on_this_host(cluster: FakeCluster, tmp_path: Path) -
     (tmp_path / "db").touch()
     tried(
         "module_utils/_rollout/defragment.py",
-        "Run this on the member's host, and set data_dir to its directory.",
         lambda: defragment_at(tmp_path / "nowhere"),
         lambda: defragment_at(tmp_path),
+        mentions=["data_dir"],
     )
 
 

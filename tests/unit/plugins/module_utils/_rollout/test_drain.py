@@ -119,13 +119,7 @@ def test_remedy_for_starting_a_drained_server(machine: Machine) -> None:
         machine.drain().end("one")
         return start()
 
-    tried(
-        "module_utils/_rollout/update.py",
-        "Run again once the machine has booted. If the run that stopped it was killed, run quorum.etcd.reboot again.",
-        start,
-        run_again,
-        reboot_again,
-    )
+    tried("module_utils/_rollout/update.py", start, run_again, reboot_again, mentions=["quorum.etcd.reboot"])
 
 
 def test_all_other_members_must_be_healthy(machine: Machine) -> None:
@@ -168,10 +162,9 @@ def test_remedy_for_a_failed_login_at_the_lock(machine: Machine) -> None:
 
     tried(
         "module_utils/_rollout/gate.py",
-        "Set etcd_auth_user and etcd_auth_password, or for etcd-away ETCDCTL_USER and ETCDCTL_PASSWORD, to a user with "
-        "the role root.",
         machine.drain().begin,
         log_in,
+        mentions=["etcd_auth_user", "etcd_auth_password", "etcd-away", "ETCDCTL_USER", "ETCDCTL_PASSWORD"],
     )
 
 
@@ -193,10 +186,9 @@ def test_denied_login_is_not_a_temporary_refusal(machine: Machine, monkeypatch: 
 
     tried(
         "module_utils/_rollout/gate.py",
-        "Set etcd_auth_user and etcd_auth_password, or for etcd-away ETCDCTL_USER and ETCDCTL_PASSWORD, to a user with "
-        "the role root.",
         machine.drain().begin,
         log_in,
+        mentions=["etcd_auth_user", "etcd_auth_password", "etcd-away", "ETCDCTL_USER", "ETCDCTL_PASSWORD"],
     )
 
 
@@ -230,12 +222,7 @@ def test_return_is_refused_if_the_boot_id_is_unchanged(machine: Machine) -> None
         machine.reboot()
         machine.drain().end("one")
 
-    tried(
-        "module_utils/_rollout/drain.py",
-        "Reboot it, and run again.",
-        lambda: machine.drain().end("one"),
-        reboot,
-    )
+    tried("module_utils/_rollout/drain.py", lambda: machine.drain().end("one"), reboot)
 
 
 def test_return_fails_if_the_server_stays_unhealthy(machine: Machine) -> None:
@@ -251,9 +238,9 @@ def test_return_fails_if_the_server_stays_unhealthy(machine: Machine) -> None:
 
     tried(
         "module_utils/_rollout/drain.py",
-        "Fix the cause, then run quorum.etcd.site.",
         lambda: machine.drain(start_timeout=5.0).end("one"),
         run_site,
+        mentions=["quorum.etcd.site"],
     )
 
 
@@ -277,10 +264,9 @@ def test_return_fails_if_the_data_is_missing(machine: Machine, state: str) -> No
 
     tried(
         "module_utils/_rollout/drain.py",
-        "Mount its disk if that is missing. Then run quorum.etcd.site: it starts the member, or says how to "
-        "replace it.",
         lambda: machine.drain().end("one"),
         lambda: run_site("initialised"),
+        mentions=["quorum.etcd.site"],
     )
     machine.host.process = None
     assert machine.drain().end("one").actions == ["start etcd"]
@@ -339,12 +325,7 @@ def test_server_with_a_supervisor_is_not_drained(machine: Machine) -> None:
         update(machine.host, request_for(machine.host, action="start"))
         machine.drain().begin()
 
-    tried(
-        "module_utils/_rollout/drain.py",
-        "Adopt the member first: run quorum.etcd.site.",
-        machine.drain().begin,
-        adopt,
-    )
+    tried("module_utils/_rollout/drain.py", machine.drain().begin, adopt, mentions=["quorum.etcd.site"])
 
 
 def test_stopping_unit_passes_the_gate_and_keeps_the_lock(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -63,10 +63,10 @@ def test_gate_times_out_without_changes(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/gate.py",
-        "Restore the other members, or set etcd_allow_downtime=true: writes stop until the member is back.",
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"})),
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True)),
         restore,
+        mentions=["etcd_allow_downtime=true"],
     )
 
 
@@ -94,7 +94,6 @@ def test_denied_health_check_is_not_unhealthy(formed: Host, monkeypatch: pytest.
 
     tried(
         "module_utils/_rollout/gate.py",
-        "Restore the other members, or fix what prevents this host from querying them.",
         lambda: update(formed, request),
         lambda: mend(lambda client: client.id != ME),
         lambda: mend(lambda _client: True),
@@ -244,7 +243,6 @@ def test_recovered_member_is_not_restarted_simultaneously(formed: Host, phase: s
     assert running(formed) is process
     tried(
         "module_utils/_rollout/update.py",
-        "Run again: the members are then restarted one at a time.",
         lambda: update(formed, request, phase),
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"}), phase),
     )

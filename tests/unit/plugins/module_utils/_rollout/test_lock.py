@@ -95,7 +95,6 @@ def test_no_restart_after_the_lock_expired(formed: Host) -> None:
     assert formed.files.read("etcd.env") == before
     tried(
         "module_utils/_rollout/gate.py",
-        "Run again.",
         lambda: update_with_lock(formed, lock),
         lambda: update_with_lock(formed, FakeLock()),
     )
@@ -108,9 +107,9 @@ def test_lock_holder_is_reported(formed: Host) -> None:
     assert formed.calls == []
     tried(
         "module_utils/_rollout/gate.py",
-        "Run again later. The lock of a killed run expires after 10 s.",
         lambda: update_with_lock(formed, lock, gate_timeout=2.0),
         lambda: update_with_lock(formed, FakeLock()),
+        mentions=["10"],
     )
 
 

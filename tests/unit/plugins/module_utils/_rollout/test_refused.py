@@ -47,11 +47,10 @@ def test_remedy_for_data_of_another_member(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/update.py",
-        "Run again: another run may have started it meanwhile. If that is refused, too, stop etcd and move the "
-        "directory aside: mv /var/lib/etcd/member /var/lib/etcd/.aside-member.",
         lambda: check(formed, request_for(formed, member_id=ME, data_dir="/var/lib/etcd")),
         run_again,
         move,
+        mentions=["mv /var/lib/etcd/member /var/lib/etcd/.aside-member"],
     )
 
 
@@ -64,7 +63,6 @@ def test_a_plan_from_before_another_runs_change_is_refused(formed: Host) -> None
     assert formed.calls == []
     tried(
         "module_utils/_rollout/update.py",
-        "Run again, if this run's settings are still the ones you want.",
         lambda: update(formed, wanted),
         lambda: update(formed, dataclasses.replace(wanted, last_change=1001.0)),
     )
@@ -106,7 +104,6 @@ def test_lost_data_is_refused(formed: Host, state: str) -> None:
 
     tried(
         "module_utils/_rollout/update.py",
-        "Mount or restore the data, or replace the member.",
         lambda: update(formed, request_for(formed, action="start")),
         lambda: update(formed, first_start(formed)),
         mount,
@@ -117,7 +114,6 @@ def test_remedy_for_a_server_that_has_stopped_since_the_plan(formed: Host) -> No
     formed.process = None
     tried(
         "module_utils/_rollout/update.py",
-        "Run again.",
         lambda: update(formed, request_for(formed, action="sync_files")),
         lambda: update(formed, request_for(formed, action="start")),
     )
@@ -179,16 +175,15 @@ def test_remedies_for_a_wrong_binary(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/update.py",
-        "Set etcd_version to 3.6.14, or install 3.6.16 there. To pull an image again, remove it first.",
         lambda: update(formed, request_for(formed, "3.6.16")),
         lambda: update(formed, request_for(formed, reported)),
         install,
+        mentions=["etcd_version", "3.6.14", "3.6.16"],
     )
     formed.process = None
     report("")
     tried(
         "module_utils/_rollout/update.py",
-        "Install an etcd binary there that is built for this machine and that this user may execute.",
         lambda: update(formed, request_for(formed, "3.6.16", settings={"ETCD_X": "1"})),
         install,
     )
@@ -209,12 +204,7 @@ def test_conflicting_drop_in_is_refused(formed: Host, down: bool) -> None:
         formed.drop_ins = {}
         update(formed, request_for(formed, settings={"ETCD_X": "1", "ETCD_Y": "1"}))
 
-    tried(
-        "module_utils/_rollout/update.py",
-        "Set them through the role's variables, and remove them from the drop-in.",
-        lambda: update(formed, request),
-        remove,
-    )
+    tried("module_utils/_rollout/update.py", lambda: update(formed, request), remove)
 
 
 OTHER = Listener("0.0.0.0", 2379, 8, "etcd", "old.service")
@@ -239,10 +229,10 @@ def test_port_conflict_is_refused_before_first_start(host: Host) -> None:
 
     tried(
         "module_utils/_rollout/update.py",
-        "Stop and disable the process that uses the port, or set etcd_client_port and etcd_peer_port.",
         start,
         lambda: start(2390),
         stop,
+        mentions=["etcd_client_port", "etcd_peer_port"],
     )
 
 

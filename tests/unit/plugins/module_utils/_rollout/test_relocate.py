@@ -390,8 +390,8 @@ def test_remedy_for_a_target_directory_with_other_files(member: Member) -> None:
 
     tried(
         "module_utils/_rollout/relocate.py",
-        "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories.",
         lambda: update(member, moved(member, "new")),
         lambda: update(member, moved(member, "data")),
         correct,
+        mentions=["etcd_data_dir", "wal-dir", "etcd_settings"],
     )

@@ -209,7 +209,6 @@ def test_remedy_for_a_server_that_logs_nothing(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/rollback.py",
-        "If it does not answer at all, restart its service. Then run again.",
         lambda: update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"})),
         restart,
     )
@@ -219,15 +218,14 @@ def test_remedy_names_the_log_or_the_failed_peer(formed: Host) -> None:
     bad = {"ETCD_BEHAVE": "exit"}
     tried(
         "module_utils/_rollout/rollback.py",
-        "Fix the cause that etcd reports, then run again.",
         lambda: update(formed, request_for(formed, settings=bad)),
         lambda: update(formed, request_for(formed)),
     )
     tried(
         "module_utils/_rollout/rollback.py",
-        "Fix the failure on infra2, then run again.",
         lambda: update(formed, request_for(formed, settings=bad, failed_peers=("infra2",))),
         lambda: update(formed, request_for(formed)),
+        mentions=["infra2"],
     )
 
 
@@ -246,25 +244,21 @@ def test_the_remedy_for_damaged_data_depends_on_the_other_members(formed: Host) 
 
     tried(
         "module_utils/_rollout/rollback.py",
-        "The member's data is damaged or outdated. The other members have a quorum and all the data. To replace the "
-        "member, run quorum.etcd.site -e etcd_replace_members=infra1.",
         lambda: update(formed, request_for(formed, settings=bad)),
         start_with_new_data,
+        mentions=["quorum.etcd.site", "-e etcd_replace_members=infra1"],
     )
     tried(
         "module_utils/_rollout/rollback.py",
-        "The member's data is damaged or outdated. To recover what is left of it, run quorum.etcd.restore "
-        "-e etcd_restore=survivors.",
         lambda: update(formed, request_for(formed, settings=bad, wait_for_quorum=False, peers=())),
         start_with_new_data,
+        mentions=["quorum.etcd.restore", "-e etcd_restore=survivors"],
     )
     tried(
         "module_utils/_rollout/rollback.py",
-        "The member's data is damaged or outdated, and no other member is healthy yet. To continue with the members "
-        "that have intact data, run quorum.etcd.site again. If that ends in the same way, run quorum.etcd.restore "
-        "-e etcd_restore=survivors.",
         start_without_quorum,
         start_with_new_data,
+        mentions=["quorum.etcd.site", "quorum.etcd.restore", "-e etcd_restore=survivors"],
     )
 
 

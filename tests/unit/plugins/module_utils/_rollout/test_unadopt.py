@@ -166,15 +166,7 @@ def test_remedy_if_the_previous_unit_fails_after_a_killed_run(adopted: Host, mon
         monkeypatch.delitem(THEIRS, "ETCD_BEHAVE")
         unadopt(adopted)
 
-    tried(
-        "module_utils/_rollout/unadopt.py",
-        "To run it as before, run the playbook quorum.etcd.site. Correct the previous unit or its files. Certificates "
-        "or "
-        "addresses may have changed since.",
-        lambda: unadopt(adopted),
-        site,
-        correct,
-    )
+    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(adopted), site, correct, mentions=["quorum.etcd.site"])
 
 
 def test_unadoption_is_refused_after_an_upgrade(adopted: Host) -> None:
@@ -188,12 +180,7 @@ def test_unadoption_is_refused_after_an_upgrade(adopted: Host) -> None:
         adopted.cluster_version = "3.6.0"
         unadopt(adopted)
 
-    tried(
-        "module_utils/_rollout/unadopt.py",
-        "Downgrade the cluster to 3.6 first, one minor version at a time.",
-        lambda: unadopt(adopted),
-        downgrade,
-    )
+    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(adopted), downgrade, mentions=["3.6"])
 
 
 def test_managed_unit_runs_again_if_the_previous_unit_fails(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -207,12 +194,7 @@ def test_managed_unit_runs_again_if_the_previous_unit_fails(adopted: Host, monke
         monkeypatch.delitem(THEIRS, "ETCD_BEHAVE")
         unadopt(adopted)
 
-    tried(
-        "module_utils/_rollout/unadopt.py",
-        "Correct the previous unit or its files. Certificates or addresses may have changed since.",
-        lambda: unadopt(adopted),
-        correct,
-    )
+    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(adopted), correct)
 
 
 def test_a_failed_rollback_does_not_hide_why_the_former_unit_failed(
@@ -239,13 +221,7 @@ def test_server_that_was_never_adopted_is_refused(formed: Host) -> None:
         formed.files.clear()
         unadopt(formed)
 
-    tried(
-        "module_utils/_rollout/unadopt.py",
-        "If this member joined after the others were adopted, remove it first. Otherwise, there is no unit to return "
-        "it to.",
-        lambda: unadopt(formed),
-        remove,
-    )
+    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(formed), remove)
 
 
 def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) -> None:
@@ -263,10 +239,9 @@ def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) ->
 
     tried(
         "module_utils/_rollout/unadopt.py",
-        "Restore the previous TLS mode: set etcd_tls to optional, then to false, and run the playbook quorum.etcd.site "
-        "after each.",
         lambda: unadopt(adopted),
         turn_off,
+        mentions=["etcd_tls", "quorum.etcd.site"],
     )
 
 
@@ -285,10 +260,9 @@ def test_previous_unit_with_tls_is_refused_if_peers_do_not_use_tls(
 
     tried(
         "module_utils/_rollout/unadopt.py",
-        "Restore the previous TLS mode: set etcd_tls to optional, then to true, and run the playbook quorum.etcd.site "
-        "after each.",
         lambda: turn("http"),
         lambda: turn("https"),
+        mentions=["etcd_tls", "quorum.etcd.site"],
     )
 
 
@@ -298,12 +272,7 @@ def test_previous_unit_with_certificates_of_a_replaced_ca_is_refused(adopted: Ho
         Unadoption(context).run()
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
-    tried(
-        "module_utils/_rollout/unadopt.py",
-        "Replace the certificate files of the previous unit with certificates from the current CA.",
-        Unadoption(context).run,
-        lambda: unadopt(adopted),
-    )
+    tried("module_utils/_rollout/unadopt.py", Unadoption(context).run, lambda: unadopt(adopted))
 
 
 def test_unadoption_passes_the_quorum_gate(adopted: Host) -> None:

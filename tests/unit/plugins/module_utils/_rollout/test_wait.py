@@ -133,10 +133,10 @@ def test_wait_without_start_is_refused(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/update.py",
-        "Use phase=start before phase=wait, or phase=turn.",
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"}), "wait"),
         start_first,
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "2"}), "turn"),
+        mentions=["phase=start", "phase=wait", "phase=turn"],
     )
 
 
@@ -154,12 +154,7 @@ def test_wait_after_another_run_wrote_is_refused(formed: Host) -> None:
         update(formed, request, "start")
         update(formed, request, "wait")
 
-    tried(
-        "module_utils/_rollout/update.py",
-        "Run again, and avoid concurrent runs with different variables.",
-        lambda: update(formed, request, "wait"),
-        run_again,
-    )
+    tried("module_utils/_rollout/update.py", lambda: update(formed, request, "wait"), run_again)
 
 
 @pytest.mark.parametrize(
@@ -305,11 +300,10 @@ def test_a_server_that_rejects_the_leader_is_stopped_however_much_data_it_has(
 
         tried(
             "module_utils/_rollout/rollback.py",
-            "Keep a copy of that directory before the server starts again. Then open its peer port, or replace the "
-            "member with -e etcd_replace_members=infra1.",
             attempt,
             open_the_port,
             replace,
+            mentions=["-e etcd_replace_members=infra1"],
         )
 
 

@@ -121,9 +121,9 @@ def test_remedy_for_a_manifest_whose_place_is_taken(manifest: Path, monkeypatch:
 
     tried(
         "module_utils/_unmanaged/static_pods.py",
-        "Move etcd.yaml to another directory.",
         lambda: taken_over(static_pods.find_pod_by_arguments(ARGUMENTS)),
         move,
+        mentions=["etcd.yaml"],
     )
 
 
@@ -137,9 +137,9 @@ def test_remedy_for_a_kubelet_that_is_down(manifest: Path, monkeypatch: pytest.M
 
     tried(
         "module_utils/_unmanaged/static_pods.py",
-        "Start the kubelet: systemctl start kubelet.",
         lambda: taken_over(static_pods.find_pod_by_arguments(ARGUMENTS)),
         start,
+        mentions=["systemctl start kubelet"],
     )
 
 
@@ -221,9 +221,9 @@ def test_a_container_that_cannot_be_stopped_permanently_is_a_problem(engines: En
 def test_remedy_for_a_container_of_another_unit() -> None:
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Set etcd_service to quadlet.",
         lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", Engines(unit="quadlet.service"))),
         lambda: taken_over(supervisor_search.find_supervisor(71, "quadlet", Engines(unit="quadlet.service"))),
+        mentions=["etcd_service"],
     )
 
 
@@ -237,10 +237,10 @@ def test_remedy_for_a_container_that_podman_starts_at_each_boot() -> None:
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Disable podman-restart.service (systemctl disable --now podman-restart.service), or upgrade Podman to 5.1.",
         lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", engines)),
         disable,
         lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", Engines(engine="podman"))),
+        mentions=["podman-restart.service", "systemctl disable --now podman-restart.service", "5.1"],
     )
 
 
@@ -255,12 +255,7 @@ def test_a_container_of_docker_swarm_is_refused() -> None:
 
     with pytest.raises(Refused, match=r"^Docker Swarm "):
         run_by(com_docker_swarm_task="x")
-    tried(
-        "module_utils/_unmanaged/supervisor_search.py",
-        "First run the same container directly with docker, without Nomad.",
-        lambda: run_by(com_hashicorp_nomad_job="x"),
-        run_by,
-    )
+    tried("module_utils/_unmanaged/supervisor_search.py", lambda: run_by(com_hashicorp_nomad_job="x"), run_by)
 
 
 @pytest.mark.usefixtures("server")
@@ -274,7 +269,6 @@ def test_remedy_for_data_that_is_deleted_with_its_container(monkeypatch: pytest.
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Replace the member with a new member that keeps its data in a directory of the host.",
         lambda: with_data_in(f"/var/lib/docker/volumes/{'0a' * 32}/_data"),
         lambda: with_data_in("/srv/etcd"),
     )
@@ -295,7 +289,6 @@ def test_remedy_for_a_container_in_another_containers_network(monkeypatch: pytes
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "First run the container with its own network and published ports, and the same data.",
         lambda: run_in("container:0a1b"),
         lambda: run_in("bridge", _2379=[{"HostIp": "192.0.2.1", "HostPort": "2379"}]),
     )
@@ -323,28 +316,26 @@ def test_remedies_for_a_server_that_depends_on_its_container(monkeypatch: pytest
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Replace the member with a new member that keeps its data in a directory of the host.",
         lambda: run_with("", "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Mount the same file system at a host directory, and pass that directory to the container (--volume).",
         lambda: run_with(volume, "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
+        mentions=["--volume"],
     )
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Publish the client port at an address of the host that the clients can reach, and point the clients to it. "
-        "Containers cannot reach 127.0.0.1: for them, use the address of the bridge, as in -p 172.17.0.1:2379:2379.",
         lambda: run_with("/srv/etcd"),
         lambda: run_with("/srv/etcd", "172.17.0.1:2379"),
+        mentions=["127.0.0.1", "-p", "172.17.0.1:2379:2379"],
     )
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Set hostNetwork: true in /pods/etcd.yaml.",
         lambda: run_with("/srv/etcd", in_pod=True),
         lambda: run_with("/srv/etcd", in_pod=True, own_network=False),
+        mentions=["/pods/etcd.yaml"],
     )
 
 
@@ -404,13 +395,7 @@ def test_a_container_of_an_unknown_engine_is_a_problem(monkeypatch: pytest.Monke
         contained.clear()
         adopt()
 
-    tried(
-        "module_utils/_unmanaged/supervisor_search.py",
-        "First run the server with rootful Docker or Podman, or without a container, with the data in /var/lib/etcd.",
-        adopt,
-        run_by_docker,
-        run_without,
-    )
+    tried("module_utils/_unmanaged/supervisor_search.py", adopt, run_by_docker, run_without, mentions=["/var/lib/etcd"])
 
 
 @pytest.mark.usefixtures("server")
@@ -483,12 +468,7 @@ def test_the_manifest_is_restored_if_the_server_does_not_stop(manifest: Path, mo
         monkeypatch.setattr(_process, "is_etcd", lambda _pid: False)
         control.stop(Supervisor("kubelet", str(manifest)), 8)
 
-    tried(
-        "module_utils/_unmanaged/supervisors.py",
-        "Check the log of kubelet.",
-        lambda: control.stop(Supervisor("kubelet", str(manifest)), 8),
-        mend,
-    )
+    tried("module_utils/_unmanaged/supervisors.py", lambda: control.stop(Supervisor("kubelet", str(manifest)), 8), mend)
 
 
 @pytest.mark.parametrize("managed", [False, True])

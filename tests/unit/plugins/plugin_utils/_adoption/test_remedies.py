@@ -50,9 +50,9 @@ def test_remedy_for_a_server_without_a_usable_listener() -> None:
     socket = "unix:///run/kv/kv.sock"
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Add http://127.0.0.1:2379 to its listen-client-urls, which all users of the host can reach.",
         lambda: with_settings(ETCD_LISTEN_CLIENT_URLS=socket),
         lambda: with_settings(ETCD_LISTEN_CLIENT_URLS=f"{socket},http://127.0.0.1:2379"),
+        mentions=["http://127.0.0.1:2379", "listen-client-urls"],
     )
 
 
@@ -60,9 +60,9 @@ def test_remedy_for_an_invalid_member_name() -> None:
     """In an environment file, a comment after a value is a part of it."""
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Restart it with another name (ETCD_NAME or --name). etcd then updates the member list.",
         lambda: with_settings(ETCD_NAME="kv # its name"),
         lambda: with_settings(ETCD_NAME="kv"),
+        mentions=["ETCD_NAME", "--name"],
     )
 
 
@@ -70,9 +70,9 @@ def test_remedy_for_a_command_in_a_drop_in() -> None:
     drop_ins: dict[str, tuple[str, ...]] = {"/etc/systemd/system/etcd.service.d/override.conf": ("ExecStart",)}
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Move that into the unit (systemctl edit --full etcd), delete the drop-in, and run systemctl daemon-reload.",
         lambda: adopt(service=dataclasses.replace(SERVER.observed.service, drop_ins=drop_ins)),
         adopt,
+        mentions=["systemctl edit --full etcd", "systemctl daemon-reload"],
     )
 
 
@@ -85,29 +85,23 @@ def test_remedy_for_data_that_is_deleted_with_its_server() -> None:
 
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Save the keys (etcdctl snapshot save FILE), stop it, and run quorum.etcd.restore -e etcd_restore=FILE.",
         lambda: adopt(data=dataclasses.replace(SERVER.observed.data, state="absent")),
         restore,
+        mentions=["etcdctl snapshot save FILE", "quorum.etcd.restore", "-e etcd_restore=FILE"],
     )
 
 
 def test_remedy_for_servers_without_units() -> None:
     without = dataclasses.replace(change(SERVER, process=None, local=None), services=("", ""))
-    tried(
-        "plugin_utils/_adoption/clusters.py",
-        "Run each server in its own systemd unit first.",
-        lambda: clusters_of([without]),
-        adopt,
-    )
+    tried("plugin_utils/_adoption/clusters.py", lambda: clusters_of([without]), adopt)
 
 
 def test_remedy_for_a_server_that_restricts_client_names() -> None:
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Remove allowed-cn from client-transport-security, and restart the server. "
-        "You can restrict clients with etcd's authentication instead.",
         lambda: with_settings(ETCD_ALLOWED_CN="app"),
         with_settings,
+        mentions=["allowed-cn", "client-transport-security"],
     )
 
 
@@ -115,12 +109,7 @@ def test_remedy_for_a_server_without_its_gateway() -> None:
     local = dataclasses.replace(
         t.cast("t.Any", SERVER.observed.local), healthy=False, problem="u1 did not find it: 404 page not found."
     )
-    tried(
-        "plugin_utils/_adoption/clusters.py",
-        "Install the Python library etcd3 there (Debian's python3-etcd3).",
-        lambda: adopt(local=local),
-        adopt,
-    )
+    tried("plugin_utils/_adoption/clusters.py", lambda: adopt(local=local), adopt, mentions=["etcd3", "python3-etcd3"])
 
 
 def test_remedies_for_data_of_an_unknown_or_dynamic_user() -> None:
@@ -129,15 +118,15 @@ def test_remedies_for_data_of_an_unknown_or_dynamic_user() -> None:
 
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Create it: useradd --system --uid 1001 etcd.",
         lambda: owned_by("1001"),
         lambda: owned_by("etcd"),
+        mentions=["useradd --system --uid 1001 etcd"],
     )
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Set DynamicUser=no and User=etcd (useradd --system etcd) there, and restart it: systemd moves the data.",
         lambda: with_unit(DynamicUser="yes"),
         lambda: with_unit(DynamicUser="no", User="etcd"),
+        mentions=["DynamicUser=no", "User=etcd", "useradd --system etcd"],
     )
 
 
@@ -145,10 +134,9 @@ def test_remedy_for_members_with_the_same_name() -> None:
     hosts = ("etcd1", "etcd2", "etcd3")
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Give each member a unique name (--name or ETCD_NAME) in its current configuration, and restart them one "
-        "at a time. A restart renames a member, and keeps its data and ID.",
         lambda: clusters_of(cluster(PLAIN, *hosts, names=["etcd"] * 3)),
         lambda: clusters_of(cluster(PLAIN, *hosts)),
+        mentions=["--name", "ETCD_NAME"],
     )
 
 
@@ -180,9 +168,7 @@ def test_remedy_for_members_that_accept_only_local_clients() -> None:
 
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Add a URL with the address of the host to listen-client-urls and advertise-client-urls, and restart the "
-        "members one at a time. In a container, publish the client port at that address. Use TLS, or a firewall that "
-        "admits only the members.",
         lambda: adopt_with("http://localhost:2379"),
         lambda: adopt_with("http://localhost:2379,http://{address}:2379"),
+        mentions=["listen-client-urls", "advertise-client-urls"],
     )

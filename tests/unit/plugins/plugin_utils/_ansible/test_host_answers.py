@@ -206,11 +206,10 @@ def test_facts_do_not_replace_variables_of_the_roles(monkeypatch: pytest.MonkeyP
     for name in ("etcd_tls_dir", "__etcd_operation", "proxy_release_sources", "inventory_dir", "inventory_hostname"):
         tried(
             "plugin_utils/_ansible/injected_facts.py",
-            "Find the module that returned these facts. If you trust the host, set the variables in the inventory, and "
-            "run with --flush-cache or with inject_facts_as_vars turned off.",
             lambda: check(**{name: "chosen"}),  # type: ignore[arg-type]  # noqa: B023
             check,
             lambda: check(injects=False, **{name: "chosen"}),  # noqa: B023
+            mentions=["--flush-cache", "inject_facts_as_vars"],
         )
 
 

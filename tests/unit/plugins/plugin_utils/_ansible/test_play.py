@@ -164,11 +164,10 @@ def test_facts_do_not_replace_variables_of_an_excluded_host(monkeypatch: pytest.
 
     tried(
         "plugin_utils/_ansible/injected_facts.py",
-        "Find the module that returned these facts. If you trust the host, set the variables in the inventory, and "
-        "run with --flush-cache and without --limit, or with inject_facts_as_vars turned off.",
         read,
         lambda: read(injects=False),
         lambda: read(is_cached=False),
+        mentions=["--flush-cache", "--limit", "inject_facts_as_vars"],
     )
     manager.set_host_facts("etcd2", {fact: {}})
     with pytest.raises(Refused, match=f"etcd2 has facts .*: {fact}"):

@@ -108,9 +108,8 @@ def test_a_private_directory_stays_private_until_its_owner_shares_it(project: Pa
 
     tried(
         "plugin_utils/_ansible/team_access.py",
-        "If a colleague owns that path, let them run `chmod -R g+rwX` on it, and read about teams in "
-        "docs/production.md. If a run with sudo has created the path, change its owner with `chown -R`.",
         lambda: run_site(project, BOB),
         share,
         change_owner,
+        mentions=["chmod -R g+rwX", "docs/production.md", "chown -R"],
     )

@@ -182,53 +182,44 @@ def test_remedies_for_invalid_backup_variables() -> None:
 
     tried(
         "plugin_utils/_desired/backup.py",
-        "Set it to a directory on the hosts.",
         lambda: errors(every="1h", dir="~/backups"),
         lambda: errors(every="1h", dir="/root/backups"),
     )
     tried(
         "plugin_utils/_desired/backup.py",
-        "Set it, for example to /var/backups/etcd.",
         lambda: errors(every="1h", dir=""),
         lambda: errors(every="1h", dir="/var/backups/etcd"),
+        mentions=["/var/backups/etcd"],
     )
     tried(
         "plugin_utils/_desired/backup.py",
-        "Set it, for example to 7d.",
         lambda: errors(every="1h", keep=""),
         lambda: errors(every="1h", keep="7d"),
+        mentions=["7d"],
     )
     tried(
         "plugin_utils/_desired/backup.py",
-        "Use a number with m, h, d or w.",
         lambda: errors(every="1h", keep="7"),
         lambda: errors(every="1h", keep="7m"),
         lambda: errors(every="1h", keep="7h"),
         lambda: errors(every="1h", keep="7d"),
         lambda: errors(every="1h", keep="7w"),
     )
+    assert [error.subject for error in errors(every="often")] == ["etcd_backup_every"]
     tried(
         "plugin_utils/_desired/backup.py",
-        "Use minutes that divide an hour, hours that divide a day, or 1d.",
-        lambda: errors(every="often"),
-        lambda: errors(every="30m"),
-        lambda: errors(every="12h"),
-        lambda: errors(every="1d"),
-    )
-    tried(
-        "plugin_utils/_desired/backup.py",
-        "Set RESTIC_REPOSITORY or RESTIC_REPOSITORY_FILE.",
         lambda: errors(restic={"RESTIC_PASSWORD": "x"}),
         lambda: errors(restic={"RESTIC_PASSWORD": "x", "RESTIC_REPOSITORY": "/mnt/nas"}),
         lambda: errors(restic={"RESTIC_PASSWORD": "x", "RESTIC_REPOSITORY_FILE": "/etc/place"}),
+        mentions=["RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"],
     )
     tried(
         "plugin_utils/_desired/backup.py",
-        "Set RESTIC_PASSWORD, RESTIC_PASSWORD_FILE or RESTIC_PASSWORD_COMMAND.",
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas"}),
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas", "RESTIC_PASSWORD": "x"}),
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas", "RESTIC_PASSWORD_FILE": "/etc/password"}),
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas", "RESTIC_PASSWORD_COMMAND": "pass etcd"}),
+        mentions=["RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"],
     )
 
 

@@ -19,7 +19,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     encode,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.dns_records import build_domain_records
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 DNS: dict[str, t.Any] = {"etcd_bootstrap": "dns", "etcd_dns_domain": "example.com"}
 
@@ -164,17 +163,7 @@ def test_all_errors_are_reported_at_once() -> None:
 
 
 def test_an_invalid_port_is_refused() -> None:
-    def errors(port: object) -> dict[str, t.Any]:
-        try:
-            build_domain_records([("etcd1", {**DNS, "etcd_peer_port": port})])
-        except InvalidInput as error:
-            return {"failed": True, "remedy": str(error).partition(" is not a valid port. ")[2]}
-        return {}
-
-    tried(
-        "plugin_utils/_desired/dns_records.py",
-        "Use a number from 1 to 65535.",
-        lambda: errors("x"),
-        lambda: errors(1),
-        lambda: errors("65535"),
-    )
+    with pytest.raises(InvalidInput, match="65535"):
+        build_domain_records([("etcd1", {**DNS, "etcd_peer_port": "x"})])
+    for port in (1, "65535"):
+        assert build_domain_records([("etcd1", {**DNS, "etcd_peer_port": port})])

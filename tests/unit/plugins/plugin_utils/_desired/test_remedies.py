@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each remedy of an error on the controller, followed as it is printed, leaves no error.
+"""Test that each remedy of an error on the controller leaves no error if the user follows it.
 
-``CASES`` has values for each text of ``errors.yml``, and for each way out of the error the words of the remedy with
-what a person changes then. Values that the remedy names are groups in these words.
+``CASES`` has values that cause each error in ``errors.yml``, and the ways out of that error. The key of a way describes
+what the user does. Its commands, variables and values are in backticks, and must appear in the remedy; the other words
+are not compared. The value of a way has the changed values, or is a function that gets the terms in backticks.
 """
 
 from __future__ import annotations
@@ -34,6 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedBackup,
     ObservedFiles,
+    ValidationError,
     dataclass_from_mapping,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
@@ -76,6 +78,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     Cluster,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline import test_restore_source as backups
+from ansible_collections.quorum.etcd.tests.unit.remedies import assert_mentions, note_as_followed, terms_of
 from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
 
@@ -84,7 +87,7 @@ UNSET: t.Any = object()
 
 
 class Case(t.NamedTuple):
-    """``errors`` returns those of ``given`` values. ``ways`` has other values, by words of the remedy."""
+    """``errors`` returns the errors for the ``given`` values. ``ways`` has what the user can do about them."""
 
     errors: t.Callable[..., t.Iterable[object]]
     given: Values
@@ -365,27 +368,27 @@ NAT = {number: f"etcd{number} 10.0.2.15 192.168.56.{number}" for number in (1, 2
 
 CASES: dict[str, Case] = {
     "account": Case(
-        host, {"user": "1000"}, {"Use up to 31 letters.*begin with a letter": {"user": "etcd-" + "a" * 26}}
+        host, {"user": "1000"}, {"Use up to `31` letters, and begin with a letter": {"user": "etcd-" + "a" * 26}}
     ),
-    "alerts": Case(alerts, {"text": "x"}, {r"Use (\{\{.+\}\})": rendered}),
+    "alerts": Case(alerts, {"text": "x"}, {"Use `{{ event.payload.alerts | tojson | urlencode }}`": rendered}),
     "authority/early": Case(authority, {"now": NOW - YEAR}, {"Correct the controller's clock": {"now": NOW}}),
     "authority/expired": Case(
         secured,
         {"years": 21},
         {
-            "`(openssl x509 -signkey)`": lambda command: {"openssl": command},
-            r"-e (\S+true)": lambda option: {"option": option},
+            "`openssl x509 -signkey`": lambda command: {"openssl": command},
+            "-e `etcd_tls_new_authority=true`": lambda option: {"option": option},
         },
     ),
     "authority/expired, and replaced before": Case(
         secured,
         {"years": 21, "before": NEW_AUTHORITY},
-        {r"-e (\S+true) .* If that directory contains a (\S+), move the directory aside first": anew},
+        {"`etcd_tls_new_authority=true`, after moving a directory with `previous-ca.crt` aside": anew},
     ),
     "authority/names": Case(
         company,
         {"extension": "nameConstraints=critical,permitted;DNS:example.com"},
-        {"Use a CA that may": {"extension": ""}},
+        {"Use a CA that may sign these names": {"extension": ""}},
     ),
     "authority/no-certificate": Case(
         authority, {"certificate": "x"}, {"Put a certificate there": {"certificate": OWN}}
@@ -408,7 +411,7 @@ CASES: dict[str, Case] = {
         {"extension": "keyUsage=digitalSignature", "tls": "true"},
         {
             "Use another CA": {"extension": ""},
-            "leave etcd_tls unset": {"tls": "", "settings": {"cert-file": "/a", "key-file": "/b"}},
+            "leave `etcd_tls` unset": {"tls": "", "settings": {"cert-file": "/a", "key-file": "/b"}},
         },
     ),
     "authority/unreadable-key": Case(authority, {"key": "x"}, {"must be in PEM format": {"key": KEY}}),
@@ -417,21 +420,23 @@ CASES: dict[str, Case] = {
         {"auto-compaction-mode": "revision", "auto-compaction-retention": "1h"},
         {
             "Set the number of revisions": {"auto-compaction-retention": 1000},
-            "set auto-compaction-mode to (periodic)": lambda mode: {"auto-compaction-mode": mode},
+            "set auto-compaction-mode to `periodic`": lambda mode: {"auto-compaction-mode": mode},
         },
     ),
-    "certificate": Case(settings, HTTPS, {"Set (.+) and (.+), too": lambda *names: dict.fromkeys(names, "/a")}),
+    "certificate": Case(
+        settings, HTTPS, {"Set `cert-file` and `key-file`, too": lambda *names: dict.fromkeys(names, "/a")}
+    ),
     "checkpoints": Case(
         settings,
         {"experimental-enable-lease-checkpoint-persist": True},
-        {"Enable (.+), too": lambda name: {name: True}},
+        {"Enable `experimental-enable-lease-checkpoint`, too": lambda name: {name: True}},
     ),
     "checkpoints, by feature gates": Case(
         settings,
         {"feature-gates": {"LeaseCheckpointPersist": True}},
-        {"Enable (.+), too": lambda gate: {"feature-gates": {"LeaseCheckpointPersist": True, gate: True}}},
+        {"Enable `LeaseCheckpoint`, too": lambda gate: {"feature-gates": {"LeaseCheckpointPersist": True, gate: True}}},
     ),
-    "choice": Case(host, {"deployment": "pod"}, {"Choose one of: (.+?),": lambda word: {"deployment": word}}),
+    "choice": Case(host, {"deployment": "pod"}, {"Choose one of: `systemd`": lambda word: {"deployment": word}}),
     "cipher-suites": Case(
         settings, {"tls-min-version": "TLS1.3", "cipher-suites": SUITE}, {"Remove it": {"cipher-suites": UNSET}}
     ),
@@ -439,40 +444,40 @@ CASES: dict[str, Case] = {
     "dir/hidden": Case(
         host,
         {**TIMER, "backup_dir": "/tmp/etcd"},
-        {"such as one in (.+)": lambda path: {"backup_dir": f"{path}/etcd"}},
+        {"such as one in `/var/backups`": lambda path: {"backup_dir": f"{path}/etcd"}},
     ),
     "directory/container": Case(
         host, {**CONTAINED, "data_dir": "/srv/größe"}, {"Use only letters from a to z": {"data_dir": "/srv/groesse"}}
     ),
     "directory/hidden": Case(
-        host, {"data_dir": "/home/etcd"}, {"such as one in (.+)": lambda path: {"data_dir": f"{path}/etcd"}}
+        host, {"data_dir": "/home/etcd"}, {"such as one in `/var/lib`": lambda path: {"data_dir": f"{path}/etcd"}}
     ),
     "directory/relative": Case(
-        host, {"data_dir": "srv//etcd"}, {"Begin it with /, and do not use //,": {"data_dir": "/srv/etcd"}}
+        host, {"data_dir": "srv//etcd"}, {"Begin it with /, and do not use `//`": {"data_dir": "/srv/etcd"}}
     ),
     "directory/root": Case(host, {"config_dir": "/"}, {"Use a dedicated directory": {"config_dir": "/etc/etcd"}}),
     "election-timeout/beats": Case(
         settings,
         {"election-timeout": 3},
-        {"Set it to (.+), and heartbeat-interval to at most a tenth": in_tenths},
+        {"Set it to `1000`, and heartbeat-interval to at most a tenth": in_tenths},
     ),
     "election-timeout/beats, as heartbeats are slow": Case(
         settings,
         {"heartbeat-interval": 100_000},
-        {"Set it to (.+), and heartbeat-interval to at most a tenth": in_tenths},
+        {"Set it to `50000`, and heartbeat-interval to at most a tenth": in_tenths},
     ),
     "election-timeout/long": Case(
         settings,
         {"election-timeout": 60_000, "heartbeat-interval": 12_000},
-        {"Set it to (.+) or less, and heartbeat-interval to at most a tenth": in_tenths},
+        {"Set it to `50000` or less, and heartbeat-interval to at most a tenth": in_tenths},
     ),
     "enable-log-rotation": Case(
-        settings, {"enable-log-rotation": True}, {"Set log-outputs to a file": {"log-outputs": "/var/log/etcd.log"}}
+        settings, {"enable-log-rotation": True}, {"Set `log-outputs` to a file": {"log-outputs": "/var/log/etcd.log"}}
     ),
     "enable-v2": Case(
         settings,
         {"version": "3.5.35", "enable-v2": True, "v2-deprecation": "write-only"},
-        {"Keep one of them": {"enable-v2": UNSET}, "one of them": {"v2-deprecation": UNSET}},
+        {"Keep one setting": {"enable-v2": UNSET}, "Keep the other setting": {"v2-deprecation": UNSET}},
     ),
     "etcd_address/by-dns": Case(
         role,
@@ -480,7 +485,7 @@ CASES: dict[str, Case] = {
         {
             "Use the name in the records": {"etcd_address": "a.example.com"},
             "leave the variable unset": {"etcd_address": ""},
-            "Addresses belong in (.+)": lambda name: {"etcd_address": "", name: ["192.0.2.1"]},
+            "Addresses belong in `etcd_dns_addresses`": lambda name: {"etcd_address": "", name: ["192.0.2.1"]},
         },
     ),
     "etcd_address/name": Case(
@@ -491,7 +496,7 @@ CASES: dict[str, Case] = {
     "etcd_backup_every/other-tool": Case(
         lambda units, **more: timers(*units, **more),
         {"units": ["/etc/systemd/system/etcd-backup.timer"]},
-        {"remove these files": {"units": []}, "unset etcd_backup_every": {"every": ""}},
+        {"remove these files": {"units": []}, "unset `etcd_backup_every`": {"every": ""}},
     ),
     "etcd_backup_every/procfile": Case(host, {**TIMER, "deployment": "procfile"}, {"Remove it": {"backup_every": ""}}),
     "etcd_cluster_name/several": Case(
@@ -514,7 +519,9 @@ CASES: dict[str, Case] = {
         host, {**CONTAINED, "engine_install": True}, {"set the variable to false": {"engine_install": False}}
     ),
     "etcd_container_mounts": Case(
-        host, {**CONTAINED, "container_mounts": ("/a:b",)}, {"Use plain absolute": {"container_mounts": ("/a:/b",)}}
+        host,
+        {**CONTAINED, "container_mounts": ("/a:b",)},
+        {"Use plain absolute paths": {"container_mounts": ("/a:/b",)}},
     ),
     "etcd_container_nameservers": Case(
         host,
@@ -524,7 +531,7 @@ CASES: dict[str, Case] = {
     "etcd_container_options/invalid": Case(
         host,
         {**CONTAINED, "container_options": ("memory=2g",)},
-        {"such as (--.+?),": lambda option: {"container_options": (option,)}},
+        {"such as `--memory=2g`": lambda option: {"container_options": (option,)}},
     ),
     "etcd_container_options/own": Case(
         host, {**CONTAINED, "container_options": ("--name=x",)}, {"Remove it": {"container_options": ()}}
@@ -532,12 +539,12 @@ CASES: dict[str, Case] = {
     "etcd_datacenter/bootstrap": Case(
         lambda names, **more: sides(*names, **more),
         {"names": ("fra", "ams"), **DISCOVERY},
-        {"Use etcd_bootstrap: (static)": lambda word: {"bootstrap": word}},
+        {"Use etcd_bootstrap: `static`": lambda word: {"bootstrap": word}},
     ),
     "etcd_datacenter/many": Case(
         lambda names: sides(*names),
         {"names": ("fra", "ams", "lon")},
-        {"leave etcd_datacenter unset": {"names": [""] * 3}},
+        {"leave `etcd_datacenter` unset": {"names": [""] * 3}},
     ),
     "etcd_datacenter/unset": Case(
         lambda names: sides(*names),
@@ -547,12 +554,12 @@ CASES: dict[str, Case] = {
     "etcd_datacenter/version": Case(
         lambda names, **more: sides(*names, **more),
         {"names": ("fra", "ams"), "version": "3.5.35"},
-        {"Upgrade first": {"names": ("", ""), "version": "3.6.16"}, "then set": {"version": "3.6.16"}},
+        {"Upgrade first": {"names": ("", ""), "version": "3.6.16"}, "Set it after the upgrade": {"version": "3.6.16"}},
     ),
     "etcd_deployment/proxy": Case(
         proxy,
         {"deployment": "procfile"},
-        {"Use (systemd)": lambda word: {"deployment": word}, "remove the host from the inventory": {"runs": False}},
+        {"Use `systemd`": lambda word: {"deployment": word}, "remove the host from the inventory": {"runs": False}},
     ),
     "etcd_discovery_endpoints": Case(
         host,
@@ -564,21 +571,21 @@ CASES: dict[str, Case] = {
         {**DISCOVERY, "discovery_protocol": "v9", "version": "3.5.35"},
         {
             "Leave it unset": {"discovery_protocol": ""},
-            "(v3) with etcd 3.6": lambda word: {"discovery_protocol": word, "version": "3.6.16"},
-            "(v2) or .* before 3.7": lambda word: {"discovery_protocol": word},
-            "or (public) before 3.7": lambda word: {"discovery_protocol": word},
+            "Use `v3` with etcd 3.6": lambda word: {"discovery_protocol": word, "version": "3.6.16"},
+            "Use `v2` before 3.7": lambda word: {"discovery_protocol": word},
+            "Use `public` before 3.7": lambda word: {"discovery_protocol": word},
         },
     ),
     "etcd_discovery_protocol/too-new": Case(
         host,
         {**DISCOVERY, "discovery_protocol": "v3", "version": "3.5.35"},
-        {"Use (v2)": lambda word: {"discovery_protocol": word}},
+        {"Use `v2`": lambda word: {"discovery_protocol": word}},
     ),
     "etcd_discovery_protocol/too-old": Case(
-        host, {**PUBLIC, "version": "3.7.3"}, {"Use (v3)": lambda word: {"discovery_protocol": word}}
+        host, {**PUBLIC, "version": "3.7.3"}, {"Use `v3`": lambda word: {"discovery_protocol": word}}
     ),
     "etcd_discovery_size": Case(
-        host, {**DISCOVERY, "discovery_size": -1}, {"Use (0)": lambda number: {"discovery_size": int(number)}}
+        host, {**DISCOVERY, "discovery_size": -1}, {"Use `0`": lambda number: {"discovery_size": int(number)}}
     ),
     "etcd_dns_addresses": Case(
         host, {**BY_DNS, "dns_addresses": ("etcd1",)}, {"List the addresses": {"dns_addresses": ("192.0.2.1",)}}
@@ -587,23 +594,23 @@ CASES: dict[str, Case] = {
         host, {**BY_DNS, "dns_domain": ""}, {"Set the domain": {"dns_domain": "example.com"}}
     ),
     "etcd_dns_domain/shared": Case(
-        lambda names: records(*names), {"names": ("", "")}, {"Set a different etcd_dns_service_name": {"names": "ab"}}
+        lambda names: records(*names), {"names": ("", "")}, {"Set a different `etcd_dns_service_name`": {"names": "ab"}}
     ),
     "etcd_dns_service_name": Case(
         host, {**BY_DNS, "dns_service_name": "a.b"}, {"Use letters and digits": {"dns_service_name": "a2"}}
     ),
-    "etcd_failover_to": Case(failover, {"to": "fra"}, {"Use (.+)": lambda name: {"to": name}}),
+    "etcd_failover_to": Case(failover, {"to": "fra"}, {"Use `ams`": lambda name: {"to": name}}),
     "etcd_hosts/absent": Case(planned, {"observed": False}, {"Run the whole playbook": {"observed": True}}),
     "etcd_hosts/failed": Case(
         gathered,
         {"raw": {"etcd3": {}}},
         {
             "fix the cause": {"raw": UNSET},
-            "set gather_facts: false": {"raw": {"etcd3": {"__etcd_observed": {"unreachable": True}}}},
+            "set `gather_facts: false`": {"raw": {"etcd3": {"__etcd_observed": {"unreachable": True}}}},
         },
     ),
     "etcd_hosts/incomplete": Case(
-        planned, {"names": plans.HOSTS[:2]}, {"Set etcd_hosts to all hosts": {"names": plans.HOSTS}}
+        planned, {"names": plans.HOSTS[:2]}, {"Set `etcd_hosts` to all hosts": {"names": plans.HOSTS}}
     ),
     "etcd_hosts/unknown": Case(
         gathered, {"names": [*plans.HOSTS, "etcd8"]}, {"Correct the name": {"names": plans.HOSTS}}
@@ -611,27 +618,27 @@ CASES: dict[str, Case] = {
     "etcd_image/version": Case(
         role,
         {"etcd_deployment": "podman", "etcd_version": "3.6.16", "etcd_image": "a/etcd:v3.6.14"},
-        {"Set etcd_version and leave etcd_image unset": {"etcd_version": "3.6.14", "etcd_image": UNSET}},
+        {"Set `etcd_version` and leave `etcd_image` unset": {"etcd_version": "3.6.14", "etcd_image": UNSET}},
     ),
     "etcd_install/no-package": Case(
         host,
         {"install": "package"},
         {
-            "Set it to (release)": lambda word: {"install": word},
-            "install etcd and set it to (existing)": lambda word: {"install": word},
+            "Set it to `release`": lambda word: {"install": word},
+            "install etcd and set it to `existing`": lambda word: {"install": word},
         },
     ),
     "etcd_install/proxy": Case(
         proxy,
         {"install": "package"},
-        {"Set it to (release)": lambda word: {"install": word}, "or (existing)": lambda word: {"install": word}},
+        {"Set it to `release`": lambda word: {"install": word}, "Set it to `existing`": lambda word: {"install": word}},
     ),
     "etcd_listen_address": Case(
         host,
         {"listen_address": "etcd1"},
         {
             "Use an IP address": {"listen_address": "10.0.0.1"},
-            r"or ([\d.]+) for all": lambda address: {"listen_address": address},
+            "Use `0.0.0.0`": lambda address: {"listen_address": address},
         },
     ),
     "etcd_name": Case(host, {"name": "a,b"}, {"Use letters, digits, dots and dashes": {"name": "a-b.1"}}),
@@ -639,7 +646,7 @@ CASES: dict[str, Case] = {
     "etcd_reboot/unknown": Case(
         rebooting,
         {"selected": "c"},
-        {"Use (.+?),": lambda word: {"selected": word}, "some of (.+?),": lambda name: {"selected": name}},
+        {"Use `all`": lambda word: {"selected": word}, "some of `a`": lambda name: {"selected": name}},
     ),
     "etcd_restore/clusters": Case(
         restoring,
@@ -649,27 +656,27 @@ CASES: dict[str, Case] = {
                 etcd1={"cluster_id": "aaaaaa", "last_index": 9}, etcd2={"cluster_id": "bbbbbb", "last_index": 70}
             ),
         },
-        {"-e etcd_restore=(.+@)ID": lambda word: {"setting": f"{word}aaaaaa"}},
+        {"-e etcd_restore=`survivors@`ID": lambda word: {"setting": f"{word}aaaaaa"}},
     ),
     "etcd_restore/copies": Case(
         restoring,
         {"setting": "latest", "place": "copies"},
         {
             "Make it readable": {"place": "."},
-            "set etcd_restore to a time": {"setting": "2026-12-21T14:05"},
+            "set `etcd_restore` to a time": {"setting": "2026-12-21T14:05"},
             "or a snapshot": {"setting": "snapshot.db"},
         },
     ),
     "etcd_restore/day": Case(
-        restoring, {"setting": "2026-12-21"}, {"-e etcd_restore=(.+)": lambda moment: {"setting": moment}}
+        restoring, {"setting": "2026-12-21"}, {"-e etcd_restore=`2026-12-21T14:05`": lambda moment: {"setting": moment}}
     ),
     "etcd_restore/empty": Case(
         restoring,
         {"setting": ""},
         {
-            "-e etcd_restore=(latest)": lambda word: {"setting": word},
+            "-e etcd_restore=`latest`": lambda word: {"setting": word},
             "the path of a snapshot": {"setting": "snapshot.db"},
-            "-e etcd_restore=(survivors)": lambda word: {
+            "-e etcd_restore=`survivors`": lambda word: {
                 "setting": word,
                 "observed": backups.hosts_with(etcd1={"cluster_id": "aaaaaa", "last_index": 9}),
             },
@@ -678,22 +685,24 @@ CASES: dict[str, Case] = {
     "etcd_restore/moment": Case(
         restoring,
         {"setting": "2001-01-01T00:00"},
-        {"add (restic@) before the time": lambda word: {"setting": f"{word}2001-01-01T00:00"}},
+        {"add `restic@` before the time": lambda word: {"setting": f"{word}2001-01-01T00:00"}},
     ),
     "etcd_restore/time": Case(
-        restoring, {"setting": "restic@yesterday"}, {"Write it like this: (.+)": lambda text: {"setting": text}}
+        restoring,
+        {"setting": "restic@yesterday"},
+        {"Write it like this: `restic@2026-12-21T14:05`": lambda text: {"setting": text}},
     ),
     "etcd_restore/unreadable": Case(
         restoring,
         {"setting": "missing.db"},
         {
             "Set it to a snapshot on this machine": {"setting": "snapshot.db"},
-            "to (latest)": lambda word: {"setting": word},
-            "(restic) or": lambda word: {"setting": word},
+            "Set it to `latest`": lambda word: {"setting": word},
+            "Set it to `restic`": lambda word: {"setting": word},
         },
     ),
     "etcd_service/other-tool": Case(
-        proxy, {"unmanaged": True}, {"Disable and remove that unit, or set etcd_service": {"unmanaged": False}}
+        proxy, {"unmanaged": True}, {"Disable and remove that unit, or set `etcd_service`": {"unmanaged": False}}
     ),
     "etcd_service/shared": Case(
         machine,
@@ -703,57 +712,62 @@ CASES: dict[str, Case] = {
     "etcd_shutdown_wait": Case(
         role,
         {"etcd_shutdown_wait": 60, "etcd_auth_user": "ops", "etcd_auth_password": "x"},
-        {"Set (.+?),": lambda name: {name: "1h"}, "unset etcd_shutdown_wait": {"etcd_shutdown_wait": UNSET}},
+        {
+            "Set `etcd_backup_every`": lambda name: {name: "1h"},
+            "unset `etcd_shutdown_wait`": {"etcd_shutdown_wait": UNSET},
+        },
     ),
     "etcd_switchover_to/alone": Case(
         lambda to, names: switchover(to, *names),
         {"to": "ams", "names": ("", "")},
-        {"Set etcd_datacenter for all hosts": {"names": ("fra", "ams")}},
+        {"Set `etcd_datacenter` for all hosts": {"names": ("fra", "ams")}},
     ),
     "etcd_switchover_to/unknown": Case(
         lambda to: switchover(to, "fra", "ams"),
         {"to": "lon"},
-        {"Use (.+) or": lambda name: {"to": name}, "or (.+)": lambda name: {"to": name}},
+        {"Use `fra`": lambda name: {"to": name}, "Use `ams`": lambda name: {"to": name}},
     ),
     "etcd_tls": Case(
         host,
         {"tls": "true", "settings": {"auto-tls": True}},
-        {"Remove them from etcd_settings": {"settings": {}}, "leave etcd_tls unset": {"tls": ""}},
+        {"Remove them from `etcd_settings`": {"settings": {}}, "leave `etcd_tls` unset": {"tls": ""}},
     ),
     "etcd_tls_authorities": Case(
         by_variable,
         {"option": NEW_AUTHORITY},
-        {"Run once from a machine where etcd_tls_dir is persistent": {"elsewhere": True, "option": ""}},
+        {"Run once from a machine where `etcd_tls_dir` is persistent": {"elsewhere": True, "option": ""}},
     ),
     "etcd_tls_dir/encrypted": Case(directory, {"path": "pki"}, {"Run with the vault password": {"password": "secret"}}),
     "etcd_tls_dir/lost": Case(
         as_job,
         {"path": "project/pki"},
         {
-            "Set etcd_tls_dir to a directory below": {"path": "exposed/pki"},
+            "Set `etcd_tls_dir` to a directory below": {"path": "exposed/pki"},
             "give the job the contents of the files": {"texts": True},
         },
     ),
-    "etcd_tls_dir/missing": Case(for_clients, {"path": "other"}, {"Name the cluster's etcd_tls_dir": {"path": "pki"}}),
+    "etcd_tls_dir/missing": Case(
+        for_clients, {"path": "other"}, {"Name the cluster's `etcd_tls_dir`": {"path": "pki"}}
+    ),
     "etcd_tls_dir/read-only": Case(
         creating,
         {"path": "/proc/pki"},
-        {"Set etcd_tls_dir to a persistent directory that this user can write": {"path": "pki"}},
+        {"Set `etcd_tls_dir` to a persistent directory that this user can write": {"path": "pki"}},
     ),
     "etcd_tls_dir/unsigned": Case(
         secured,
         {"years": 4, "missing": "ca.key"},
-        {"Copy it": {"missing": ""}, r"-e (\S+true)": lambda option: {"option": option}},
+        {"Copy it": {"missing": ""}, "-e `etcd_tls_new_authority=true`": lambda option: {"option": option}},
     ),
     "etcd_tls_dir/unsigned, and replaced before": Case(
         secured,
         {"years": 4, "missing": "ca.key", "before": NEW_AUTHORITY},
-        {r"-e (\S+true) .* If that directory contains a (\S+), move the directory aside first": anew},
+        {"`etcd_tls_new_authority=true`, after moving a directory with `previous-ca.crt` aside": anew},
     ),
     "etcd_tls_dir/unsigned, with authorities from a variable": Case(
         by_variable,
         {"years": 4, "missing": "ca.key"},
-        {"Copy it": {"missing": ""}, "on a machine where etcd_tls_dir is persistent": {"elsewhere": True}},
+        {"Copy it": {"missing": ""}, "on a machine where `etcd_tls_dir` is persistent": {"elsewhere": True}},
     ),
     "etcd_connect/relative": Case(
         host, {"connect_ca_path": "ca.crt"}, {"absolute path": {"connect_ca_path": "/pki/ca.crt"}}
@@ -766,32 +780,32 @@ CASES: dict[str, Case] = {
     "etcd_connect/managed": Case(
         host,
         {"connections": Connections(files=True), "connect_ca_path": "/pki/ca.crt"},
-        {"Delete it": {"connect_ca_path": UNSET}, "leave etcd_tls unset": {"connections": UNSET}},
+        {"Delete it": {"connect_ca_path": UNSET}, "leave `etcd_tls` unset": {"connections": UNSET}},
     ),
     "etcd_tls_names": Case(
         host,
         {"connections": Connections(files=True), "tls_names": ("https://größe.example.com:2379/",)},
-        {"without scheme, port and path.*xn--": {"tls_names": ("xn--gre-6ka8i.example.com",)}},
+        {"without scheme, port and path, and xn--": {"tls_names": ("xn--gre-6ka8i.example.com",)}},
     ),
     "etcd_upgrade_through": Case(
-        host, {"upgrade_through": ("3.5",)}, {"such as (.+)": lambda version: {"upgrade_through": (version,)}}
+        host, {"upgrade_through": ("3.5",)}, {"such as `3.5.35`": lambda version: {"upgrade_through": (version,)}}
     ),
     "etcd_version/apart": Case(
         hosts,
         {"etcd1": {"version": "3.5.35"}, "etcd2": {"version": "3.7.3"}},
         {"Set it for the group": {"etcd1": {"version": "3.7.3"}}},
     ),
-    "etcd_version/form": Case(host, {"version": "3.06.16"}, {"Use (.+)": lambda version: {"version": version}}),
+    "etcd_version/form": Case(host, {"version": "3.06.16"}, {"Use `3.6.16`": lambda version: {"version": version}}),
     "etcd_version/no-tls": Case(
         host,
         {**BY_DNS, "version": "3.4.23"},
         {
-            "Use a release of 3.5": {"version": "3.5.35"},
-            "etcd_bootstrap: (static)": lambda word: {"bootstrap": word},
+            "Use a release of `3.5`": {"version": "3.5.35"},
+            "etcd_bootstrap: `static`": lambda word: {"bootstrap": word},
         },
     ),
     "etcd_version/unsupported": Case(
-        host, {"version": "3.3.27"}, {"such as ([\\d.]+)": lambda version: {"version": version}}
+        host, {"version": "3.3.27"}, {"such as `3.4.23`": lambda version: {"version": version}}
     ),
     "every": Case(
         host,
@@ -799,7 +813,7 @@ CASES: dict[str, Case] = {
         {
             "Use minutes that divide an hour": {"backup_every": "15m"},
             "hours that divide a day": {"backup_every": "6h"},
-            "or (1d)": lambda period: {"backup_every": period},
+            "Use `1d`": lambda period: {"backup_every": period},
         },
     ),
     "host-whitelist": Case(
@@ -820,7 +834,7 @@ CASES: dict[str, Case] = {
         {"etcd1": {"settings": {"listen-peer-urls": "http://10.0.0.1:2390"}}, "etcd2": {}},
         {
             "Add one": {"etcd1": {"settings": {"listen-peer-urls": "http://10.0.0.1:2390,http://10.0.0.1:2380"}}},
-            "correct etcd_peer_port": {
+            "correct `etcd_peer_port`": {
                 "etcd1": {"settings": {"listen-peer-urls": "http://10.0.0.1:2390"}, "peer_port": 2390}
             },
         },
@@ -828,38 +842,41 @@ CASES: dict[str, Case] = {
     "log-outputs": Case(
         settings,
         {"log-outputs": ["default", "/var/log/etcd.log"]},
-        {"Use (.+) instead": lambda word: {"log-outputs": [word, "/var/log/etcd.log"]}},
+        {"Use `stderr` instead": lambda word: {"log-outputs": [word, "/var/log/etcd.log"]}},
     ),
     "obstacle": Case(
         unreadable,
         {"obstacle": "/pki (0700 of root:root)"},
-        {"Give the group of etcd access": {"obstacle": ""}, "set etcd_user to the owner": {"user": "root"}},
+        {"Give the group of etcd access": {"obstacle": ""}, "set `etcd_user` to the owner": {"user": "root"}},
     ),
     "one-place": Case(
-        steps, {"release": "/opt/etcd/current"}, {"Use etcd_version in the value": {"release": "/opt/etcd/{}"}}
+        steps, {"release": "/opt/etcd/current"}, {"Use `etcd_version` in the value": {"release": "/opt/etcd/{}"}}
     ),
-    "pair": Case(settings, {"cert-file": "/a"}, {"Set (.+), too": lambda name: {name: "/b"}}),
+    "pair": Case(settings, {"cert-file": "/a"}, {"Set `key-file`, too": lambda name: {name: "/b"}}),
     "peer-cert-allowed-hostname": Case(
         settings,
         {"peer-cert-allowed-cn": "a", "peer-cert-allowed-hostname": "b"},
-        {"Keep one of them": {"peer-cert-allowed-cn": UNSET}, "one of them": {"peer-cert-allowed-hostname": UNSET}},
+        {
+            "Keep one setting": {"peer-cert-allowed-cn": UNSET},
+            "Keep the other setting": {"peer-cert-allowed-hostname": UNSET},
+        },
     ),
-    "port": Case(host, {"peer_port": 65536}, {r"to (\d+)": lambda number: {"peer_port": int(number)}}),
-    "received": Case(received, {"text": "today"}, {r"Use (\{\{.+\}\})": rendered}),
+    "port": Case(host, {"peer_port": 65536}, {"Use a port up to `65535`": lambda number: {"peer_port": int(number)}}),
+    "received": Case(received, {"text": "today"}, {"Use `{{ event.meta.received_at }}`": rendered}),
     "sampling-rate": Case(
         settings,
         {"enable-distributed-tracing": True, "distributed-tracing-sampling-rate": 1_000_001},
         {"Set the number of samples per million": {"distributed-tracing-sampling-rate": 1000}},
     ),
     "service-name": Case(
-        host, {"service": "größe.service"}, {"Use letters from a to z.*without .service": {"service": "groesse"}}
+        host, {"service": "größe.service"}, {"Use letters from a to z, and without .service": {"service": "groesse"}}
     ),
     "shared": Case(hosts, {"etcd1": {}, "etcd2": {"name": "etcd1"}}, {"Use a different value": {"etcd2": {}}}),
     "shared-address": Case(
         hosts,
         {f"etcd{number}": {"address": "10.0.2.15", "machine": found} for number, found in NAT.items()},
         {
-            "etcd1 has (.+); etcd2 has (.+)": lambda *addresses: {
+            "etcd1 has `192.168.56.1`; etcd2 has `192.168.56.2`": lambda *addresses: {
                 f"etcd{number}": {"address": address, "machine": NAT[number]}
                 for number, address in enumerate(addresses, start=1)
             }
@@ -880,18 +897,18 @@ CASES: dict[str, Case] = {
         {"strategy": "free", "origin": "/etc/ansible/ansible.cfg", "configured": "free"},
         {
             "Remove this setting": {"strategy": "linear", "origin": "default", "configured": "linear"},
-            "ANSIBLE_STRATEGY=(linear)": lambda word: {"strategy": word, "origin": "env: X", "configured": word},
+            "ANSIBLE_STRATEGY=`linear`": lambda word: {"strategy": word, "origin": "env: X", "configured": word},
         },
     ),
     "strategy/play": Case(
-        playing, {"strategy": "free"}, {"Set strategy: (.+) in the play": lambda word: {"strategy": word}}
+        playing, {"strategy": "free"}, {"Set strategy: `linear` in the play": lambda word: {"strategy": word}}
     ),
     "successor": Case(
         settings,
         {"experimental-corrupt-check-time": "1h", "corrupt-check-time": "1h"},
-        {"Keep corrupt-check-time only": {"experimental-corrupt-check-time": UNSET}},
+        {"Keep `corrupt-check-time` only": {"experimental-corrupt-check-time": UNSET}},
     ),
-    "timeout": Case(host, {"start_timeout": 0}, {"Set (.+) or more": lambda number: {"start_timeout": int(number)}}),
+    "timeout": Case(host, {"start_timeout": 0}, {"Set `1` or more": lambda number: {"start_timeout": int(number)}}),
     "tls-min-version": Case(
         settings,
         {"tls-min-version": "TLS1.3", "tls-max-version": "TLS1.2"},
@@ -900,7 +917,7 @@ CASES: dict[str, Case] = {
     "upgrade": Case(
         upgrading,
         {"problem": "no space left on device"},
-        {"Remove the cause": {"problem": ""}, "set etcd_version to each minor version in turn": {"upgrade": ()}},
+        {"Remove the cause": {"problem": ""}, "set `etcd_version` to each minor version in turn": {"upgrade": ()}},
     ),
 }
 
@@ -911,11 +928,7 @@ SETTINGS: dict[str, Case] = {
     "the configuration file": Case(
         host,
         {"settings": {"config-file": "/a"}},
-        {
-            "With it etcd ignores all other settings, including the re-bootstrap guard. List the settings here.": {
-                "settings": {"log-level": "debug"}
-            }
-        },
+        {"List the settings in the variable.": {"settings": {"log-level": "debug"}}},
     ),
     "a new cluster of one": Case(
         host,
@@ -930,12 +943,12 @@ SETTINGS: dict[str, Case] = {
     "the peer URL": Case(
         host,
         {"settings": {"initial-advertise-peer-urls": "http://10.0.0.7:7001"}},
-        {"Use etcd_address and etcd_peer_port.": {"settings": {}, "address": "10.0.0.7", "peer_port": 7001}},
+        {"Use `etcd_address` and `etcd_peer_port`.": {"settings": {}, "address": "10.0.0.7", "peer_port": 7001}},
     ),
     "the members": Case(
         host,
         {"settings": {"initial-cluster": "a=http://10.0.0.1:2380"}},
-        {"The members are the hosts with the same etcd_cluster_name.": {"settings": {}}},
+        {"The members are the hosts with the same `etcd_cluster_name`.": {"settings": {}}},
     ),
     "the state": Case(
         host,
@@ -945,9 +958,9 @@ SETTINGS: dict[str, Case] = {
     "the token": Case(
         host,
         {"settings": {"initial-cluster-token": "x"}},
-        {"Use etcd_bootstrap_token.": {"settings": {}, "token": "x"}},
+        {"Use `etcd_bootstrap_token`.": {"settings": {}, "token": "x"}},
     ),
-    "the name": Case(host, {"settings": {"name": "x"}}, {"Use etcd_name.": {"settings": {}, "name": "x"}}),
+    "the name": Case(host, {"settings": {"name": "x"}}, {"Use `etcd_name`.": {"settings": {}, "name": "x"}}),
     "a proxy": Case(
         host,
         {"version": "3.5.35", "settings": {"proxy": "on"}},
@@ -956,13 +969,13 @@ SETTINGS: dict[str, Case] = {
     "discovery": Case(
         host,
         {"settings": {"discovery": "https://discovery.example.com/x"}},
-        {"Use etcd_bootstrap and the etcd_discovery_ and etcd_dns_ variables.": {"settings": {}, **DISCOVERY}},
+        {"Use `etcd_bootstrap` and the `etcd_discovery_` and `etcd_dns_` variables.": {"settings": {}, **DISCOVERY}},
     ),
     "a later name": Case(
         settings,
         {"version": "3.5.35", "warning-apply-duration": "1s"},
         {
-            "Use experimental-warning-apply-duration.": {
+            "Use `experimental-warning-apply-duration`.": {
                 "warning-apply-duration": UNSET,
                 "experimental-warning-apply-duration": "1s",
             }
@@ -974,15 +987,15 @@ SETTINGS: dict[str, Case] = {
     "a variable": Case(
         settings,
         {"ETCD_LOG_LEVEL": "debug"},
-        {"Use log-level, the flag's name without leading dashes.": {"ETCD_LOG_LEVEL": UNSET, "log-level": "debug"}},
+        {"Use `log-level`, the flag's name without leading dashes.": {"ETCD_LOG_LEVEL": UNSET, "log-level": "debug"}},
     ),
     "a typing error": Case(
         settings,
         {"heartbeat-intervall": 100},
-        {"Did you mean heartbeat-interval?": {"heartbeat-intervall": UNSET, "heartbeat-interval": 100}},
+        {"Use `heartbeat-interval`.": {"heartbeat-intervall": UNSET, "heartbeat-interval": 100}},
     ),
     "nonsense": Case(settings, {"zzz": 1}, {"Remove it.": {"zzz": UNSET}}),
-    "nothing": Case(settings, {"log-level": ""}, {"Use null to remove a setting.": {"log-level": None}}),
+    "nothing": Case(settings, {"log-level": ""}, {"Use `null` to remove a setting.": {"log-level": None}}),
     "a control character": Case(settings, {"auth-token": "simple\n"}, {"Remove them.": {"auth-token": "simple"}}),
     "a long text": Case(
         settings, {"host-whitelist": "a" * 131072}, {"Shorten it.": {"host-whitelist": "a,10.0.0.1,127.0.0.1"}}
@@ -993,53 +1006,55 @@ SETTINGS: dict[str, Case] = {
     "a gate without a boolean": Case(
         settings,
         {"feature-gates": {"CompactHashCheck": "yes"}},
-        {"Use the form {CompactHashCheck: true}.": {"feature-gates": {"CompactHashCheck": True}}},
+        {"Use the form `{CompactHashCheck: true}`.": {"feature-gates": {"CompactHashCheck": True}}},
     ),
     "an item with a comma": Case(
         settings,
         {"log-outputs": ["stderr,stdout"]},
         {"Each item must be a string without commas.": {"log-outputs": ["stderr", "stdout"]}},
     ),
-    "no boolean": Case(settings, {"pre-vote": "yes"}, {"Use true or false.": {"pre-vote": True}}),
+    "no boolean": Case(settings, {"pre-vote": "yes"}, {"Use `true` or `false`.": {"pre-vote": True}}),
     "no number": Case(
         settings, {"quota-backend-bytes": "8G"}, {"Write digits only.": {"quota-backend-bytes": 8589934592}}
     ),
     "a large number": Case(
         settings,
         {"quota-backend-bytes": 2**63},
-        {"The largest number is 9223372036854775807.": {"quota-backend-bytes": 9223372036854775807}},
+        {"The largest number is `9223372036854775807`.": {"quota-backend-bytes": 9223372036854775807}},
     ),
     "no natural number": Case(settings, {"snapshot-count": "many"}, {"Write digits only.": {"snapshot-count": 10000}}),
-    "a negative number": Case(settings, {"snapshot-count": -1}, {"Use 0 or a positive number.": {"snapshot-count": 0}}),
+    "a negative number": Case(
+        settings, {"snapshot-count": -1}, {"Use `0` or a positive number.": {"snapshot-count": 0}}
+    ),
     "a number that is too large": Case(
         settings,
         {"max-concurrent-streams": 2**32},
-        {"The largest number is 4294967295.": {"max-concurrent-streams": 4294967295}},
+        {"The largest number is `4294967295`.": {"max-concurrent-streams": 4294967295}},
     ),
     "a long time": Case(
         settings,
         {"grpc-keepalive-interval": "7200000000000s"},
-        {"etcd counts in nanoseconds, up to 292 years.": {"grpc-keepalive-interval": "2500000h"}},
+        {"etcd counts in nanoseconds, up to `292` years.": {"grpc-keepalive-interval": "2500000h"}},
     ),
     "nanoseconds": Case(
         settings,
         {"grpc-keepalive-interval": 5000000000},
-        {"Use 5s: etcd's configuration files have durations in nanoseconds.": {"grpc-keepalive-interval": "5s"}},
+        {"Use `5s`: etcd's configuration files have durations in nanoseconds.": {"grpc-keepalive-interval": "5s"}},
     ),
     "seconds": Case(
         settings,
         {"grpc-keepalive-interval": 30},
-        {"Use 30s, or another unit (ns, us, ms, s, m, h).": {"grpc-keepalive-interval": "30s"}},
+        {"Use `30s`, or another unit (ns, us, ms, s, m, h).": {"grpc-keepalive-interval": "30s"}},
     ),
     "no duration": Case(
         settings,
         {"grpc-keepalive-interval": "1d"},
-        {"Use a value such as 500ms, 30s or 1h30m.": {"grpc-keepalive-interval": "1h30m"}},
+        {"Use a value such as `500ms`, `30s` or `1h30m`.": {"grpc-keepalive-interval": "1h30m"}},
     ),
     "no choice": Case(
         settings,
         {"log-level": "verbose"},
-        {"Use debug or error or fatal or info or panic or warn.": {"log-level": "debug"}},
+        {"Use `debug`, `error`, `fatal`, `info`, `panic` or `warn`.": {"log-level": "debug"}},
     ),
     "a relative path": Case(
         settings, {"trusted-ca-file": "ca.pem"}, {"Begin it with /.": {"trusted-ca-file": "/ca.pem"}}
@@ -1048,28 +1063,28 @@ SETTINGS: dict[str, Case] = {
     "no URL": Case(
         settings,
         {"listen-metrics-urls": "http://127.0.0.1:x"},
-        {"Use the form http://10.0.0.1:2379.": {"listen-metrics-urls": "http://10.0.0.1:2379"}},
+        {"Use the form `http://10.0.0.1:2379`.": {"listen-metrics-urls": "http://10.0.0.1:2379"}},
     ),
     "no scheme": Case(
         settings,
         {"listen-metrics-urls": "10.0.0.1:2381"},
-        {"Use the form http://10.0.0.1:2379.": {"listen-metrics-urls": "http://10.0.0.1:2381"}},
+        {"Use the form `http://10.0.0.1:2379`.": {"listen-metrics-urls": "http://10.0.0.1:2381"}},
     ),
     "no port": Case(
         settings,
         {"listen-metrics-urls": "http://10.0.0.1"},
-        {"Use the form http://10.0.0.1:2379.": {"listen-metrics-urls": "http://10.0.0.1:2381"}},
+        {"Use the form `http://10.0.0.1:2379`.": {"listen-metrics-urls": "http://10.0.0.1:2381"}},
     ),
     "no host": Case(
         settings,
         {"listen-metrics-urls": "http://:2381"},
-        {"Use the form http://10.0.0.1:2379.": {"listen-metrics-urls": "http://10.0.0.1:2381"}},
+        {"Use the form `http://10.0.0.1:2379`.": {"listen-metrics-urls": "http://10.0.0.1:2381"}},
     ),
     "a slash": Case(
         settings,
         {"listen-metrics-urls": "http://10.0.0.1:2381/"},
         {
-            "Use the form http://10.0.0.1:2379, without a trailing slash.": {
+            "Use the form `http://10.0.0.1:2379`, without a trailing slash.": {
                 "listen-metrics-urls": "http://10.0.0.1:2381"
             }
         },
@@ -1077,26 +1092,28 @@ SETTINGS: dict[str, Case] = {
     "a name to listen at": Case(
         settings,
         {"listen-metrics-urls": "http://etcd1:2381"},
-        {"Use an IP address, such as 127.0.0.1 or 0.0.0.0.": {"listen-metrics-urls": "http://0.0.0.0:2381"}},
+        {"Use an IP address, such as `127.0.0.1` or `0.0.0.0`.": {"listen-metrics-urls": "http://0.0.0.0:2381"}},
     ),
     "a gate without a value": Case(
         settings,
         {"feature-gates": "CompactHashCheck"},
-        {"Use the form CompactHashCheck=true.": {"feature-gates": "CompactHashCheck=true"}},
+        {"Use the form `CompactHashCheck=true`.": {"feature-gates": "CompactHashCheck=true"}},
     ),
     "a mistyped gate": Case(
         settings,
         {"feature-gates": "CompactHash=true"},
-        {"Did you mean CompactHashCheck?": {"feature-gates": "CompactHashCheck=true"}},
+        {"Use `CompactHashCheck`.": {"feature-gates": "CompactHashCheck=true"}},
     ),
     "a negative retention": Case(
-        settings, {"auto-compaction-retention": -1}, {"Use 0 to disable compaction.": {"auto-compaction-retention": 0}}
+        settings,
+        {"auto-compaction-retention": -1},
+        {"Use `0` to disable compaction.": {"auto-compaction-retention": 0}},
     ),
     "no retention": Case(
         settings,
         {"auto-compaction-retention": "1 day"},
         {
-            "Use a duration such as 30m or 1h, or for the mode revision the number of revisions to keep.": {
+            "Use a duration such as `30m` or `1h`, or for the mode revision the number of revisions to keep.": {
                 "auto-compaction-retention": "1h"
             }
         },
@@ -1104,13 +1121,13 @@ SETTINGS: dict[str, Case] = {
     "another name of a suite": Case(
         settings,
         {"cipher-suites": "AES128-GCM"},
-        {"Use Go's names, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256.": {"cipher-suites": SUITE}},
+        {"Use Go's names, such as `TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256`.": {"cipher-suites": SUITE}},
     ),
     "no suite for HTTP/2": Case(
         settings,
         {"cipher-suites": ["TLS_RSA_WITH_AES_128_GCM_SHA256"]},
         {
-            "Add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.": {
+            "Add `TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256` or `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`.": {
                 "cipher-suites": ["TLS_RSA_WITH_AES_128_GCM_SHA256", SUITE]
             }
         },
@@ -1119,12 +1136,12 @@ SETTINGS: dict[str, Case] = {
         settings,
         {"auth-token": "kerberos"},
         {
-            "Use simple, or jwt followed by its options (jwt,pub-key=…,priv-key=…,sign-method=RS256).": {
+            "Use simple, or jwt followed by its options (`jwt,pub-key=…,priv-key=…,sign-method=RS256`).": {
                 "auth-token": "simple"
             }
         },
     ),
-    "no time": Case(settings, {"heartbeat-interval": 0}, {"Use a value above 0.": {"heartbeat-interval": 1}}),
+    "no time": Case(settings, {"heartbeat-interval": 0}, {"Use a value above `0`.": {"heartbeat-interval": 1}}),
     "a boolean": Case(
         settings,
         {"distributed-tracing-service-name": True, "enable-distributed-tracing": True},
@@ -1133,17 +1150,13 @@ SETTINGS: dict[str, Case] = {
     "no gate": Case(
         settings,
         {"version": "3.7.3", "feature-gates": "zzz=true"},
-        {
-            "It has AllAlpha, AllBeta, CompactHashCheck, FastLeaseKeepAlive, InitialCorruptCheck, "
-            "LeaseCheckpoint, LeaseCheckpointPersist, PriorityRequest, SetMemberLocalAddr, "
-            "StopGRPCServiceOnDefrag, TxnModeWriteWithSharedBuffer.": {"feature-gates": "CompactHashCheck=true"}
-        },
+        {"Use a gate of this version, such as `CompactHashCheck`.": {"feature-gates": "CompactHashCheck=true"}},
     ),
     "no retention, for revisions": Case(
         settings,
         {"auto-compaction-retention": "1 day"},
         {
-            "Use a duration such as 30m or 1h, or for the mode revision the number of revisions to keep.": {
+            "Use a duration such as `30m` or `1h`, or for the mode revision the number of revisions to keep.": {
                 "auto-compaction-mode": "revision",
                 "auto-compaction-retention": 1000,
             }
@@ -1153,7 +1166,7 @@ SETTINGS: dict[str, Case] = {
         settings,
         {"auth-token": "kerberos"},
         {
-            "Use simple, or jwt followed by its options (jwt,pub-key=…,priv-key=…,sign-method=RS256).": {
+            "Use simple, or jwt followed by its options (`jwt,pub-key=…,priv-key=…,sign-method=RS256`).": {
                 "auth-token": "jwt,pub-key=/a,priv-key=/b,sign-method=RS256"
             }
         },
@@ -1161,24 +1174,24 @@ SETTINGS: dict[str, Case] = {
     "several names": Case(
         settings,
         {"version": "3.5.14", "peer-cert-allowed-cn": "a,b"},
-        {"Set a single name, or use 3.5.15 or newer.": {"peer-cert-allowed-cn": "a"}},
+        {"Set a single name, or use `3.5.15` or newer.": {"peer-cert-allowed-cn": "a"}},
     ),
     "several names, by an upgrade": Case(
         settings,
         {"version": "3.5.14", "peer-cert-allowed-cn": "a,b"},
-        {"Set a single name, or use 3.5.15 or newer.": {"version": "3.5.15"}},
+        {"Set a single name, or use `3.5.15` or newer.": {"version": "3.5.15"}},
     ),
 }
 
 
 def pattern(text: str) -> str:
-    """What matches a text of ``errors.yml`` that is filled in."""
+    """Return a regular expression that matches a text of ``errors.yml`` with any values."""
     parts = string.Formatter().parse(text)
     return "".join(re.escape(literal) + (".*" if field is not None else "") for literal, field, *_format in parts)
 
 
 def texts() -> dict[str, dict[str, str]]:
-    """The texts of each error, by ``CODE`` or ``CODE/CASE``."""
+    """Return the texts of each error, by ``CODE`` or ``CODE/CASE``."""
     found: dict[str, dict[str, str]] = {}
     for code, entry in _errors._texts().items():
         found.update({code: entry} if "problem" in entry else {f"{code}/{case}": one for case, one in entry.items()})
@@ -1186,14 +1199,21 @@ def texts() -> dict[str, dict[str, str]]:
 
 
 def remedy_in(error: str, name: str) -> str:
-    """The remedy of an error, without the full stop. The error must have the texts of ``name``."""
+    """Return the remedy in the message of an error, which must have the texts of ``name``."""
     entry = texts()[name.partition(",")[0]]
     match = re.fullmatch(f"(.*: )?{pattern(entry['problem'])} ({pattern(entry['remedy'])})", error, re.DOTALL)
     assert match, f"this is another error: {error}"
-    return match[2].rstrip(".")
+    return match[2]
 
 
 WAYS = [(name, words) for name, case in CASES.items() for words in case.ways]
+
+
+def follow(case: Case, words: str) -> list[str]:
+    """Return the errors that remain after the user has followed the way with this description."""
+    way = case.ways[words]
+    after = {**case.given, **(way(*terms_of(words)) if callable(way) else way)}
+    return list(map(str, case.errors(**{key: value for key, value in after.items() if value is not UNSET})))
 
 
 @pytest.mark.parametrize(("name", "words"), WAYS, ids=[f"{name}: {words}" for name, words in WAYS])
@@ -1201,21 +1221,19 @@ def test_a_remedy_leaves_no_error(name: str, words: str, tmp_path: Path, monkeyp
     monkeypatch.chdir(tmp_path)
     case = CASES[name]
     (error,) = map(str, case.errors(**case.given))
-    named_values = re.search(words, remedy_in(error, name), re.DOTALL)
-    assert named_values, error
-    way = case.ways[words]
-    after = {**case.given, **(way(*named_values.groups()) if callable(way) else way)}
-    assert list(map(str, case.errors(**{key: value for key, value in after.items() if value is not UNSET}))) == []
+    assert_mentions(remedy_in(error, name), terms_of(words))
+    assert follow(case, words) == []
 
 
 @pytest.mark.parametrize("name", SETTINGS)
 def test_the_remedy_for_a_setting_leaves_no_error(name: str) -> None:
     case = SETTINGS[name]
-    (error,) = map(str, case.errors(**case.given))
-    for words, way in case.ways.items():
-        assert error.endswith(f". {words}")
-        after = {**case.given, **t.cast("Values", way)}
-        assert list(map(str, case.errors(**{key: value for key, value in after.items() if value is not UNSET}))) == []
+    (error,) = case.errors(**case.given)
+    remedy = t.cast("ValidationError", error).remedy
+    note_as_followed("plugin_utils/_desired", remedy, name)
+    for words in case.ways:
+        assert_mentions(remedy, terms_of(words))
+        assert follow(case, words) == []
 
 
 def test_every_error_has_its_remedy_tried() -> None:

@@ -125,39 +125,37 @@ def test_remedies_for_invalid_user_variables() -> None:
 
     tried(
         "plugin_utils/_desired/users.py",
-        "Set etcd_auth_password.",
         lambda: errors(auth=True),
         lambda: errors(auth=True, auth_password="x"),
+        mentions=["etcd_auth_password"],
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Unset it, and set etcd_auth_password to root's password.",
         lambda: errors(auth=True, auth_user="admin", auth_password="x"),
         lambda: errors(auth=True, auth_password="root's"),
+        mentions=["etcd_auth_password"],
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Remove it, or log in as another user.",
         lambda: errors(auth_user="ops", auth_password="x", users={"ops": {"password": "x"}}),
         lambda: errors(auth_user="ops", auth_password="x"),
         lambda: errors(auth_user="root", auth_password="y", users={"ops": {"password": "x"}}),
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Remove it. Set etcd_auth_password, and etcd_auth_new_password to change that.",
         lambda: errors(users={"root": {"password": "x"}}),
         lambda: errors(auth_password="x"),
         lambda: errors(auth_password="x", auth_new_password="y"),
+        mentions=["etcd_auth_password", "etcd_auth_new_password"],
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Write it like {password: SECRET, readwrite: [/app/*]}.",
         lambda: errors(users={"app": "x"}),
         lambda: errors(users="{app: {password: SECRET, readwrite: [/app/*]}}"),
+        mentions=["SECRET", "[/app/*]}"],
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Choose from: password, certificate, read, write, readwrite, state.",
         lambda: user(password="x", reads=["/app/*"]),
         lambda: user(password="x", read=["/app/*"]),
         lambda: user(password="x", write=["/app/*"]),
@@ -165,35 +163,33 @@ def test_remedies_for_invalid_user_variables() -> None:
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Choose one of: present, absent.",
         lambda: user(password="x", state="gone"),
         lambda: user(password="x", state="present"),
         lambda: user(password="x", state="absent"),
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Set either a password, or certificate: true.",
         lambda: user(certificate="/app.crt"),
         lambda: user(password="x"),
         lambda: user(certificate=True),
+        mentions=["certificate: true"],
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Set either a password, or certificate: true.",
         lambda: user(password="x", certificate=True),
         lambda: user(password="x"),
         lambda: user(certificate=True),
+        mentions=["certificate: true"],
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Write it like read: [/app/*].",
         lambda: user(password="x", read={"/app/": "*"}),
         lambda: errors(users="{app: {password: x, read: [/app/*]}}"),
+        mentions=["[/app/*]"],
     )
     own = {"users": {"app": {"password": "x"}}}
     tried(
         "plugin_utils/_desired/users.py",
-        "Set it for the group, not for a host.",
         lambda: check_cluster([spec(1), spec(2, **own), spec(3)]),
         lambda: check_cluster([spec(1, **own), spec(2, **own), spec(3, **own)]),
     )

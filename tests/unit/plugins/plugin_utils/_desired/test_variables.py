@@ -223,19 +223,10 @@ def test_remedies_for_variables_without_a_default() -> None:
     def errors(**changes: str) -> t.Any:
         return parse_member_spec("etcd1", "m1", {**VARIABLES, **changes})[1]
 
+    tried("plugin_utils/_desired/parse.py", lambda: errors(address=""), lambda: errors(address="10.0.0.1"))
     tried(
         "plugin_utils/_desired/parse.py",
-        "The host has no address that could be used by default. Set it.",
-        lambda: errors(address=""),
-        lambda: errors(address="10.0.0.1"),
-    )
-    tried(
-        "plugin_utils/_desired/parse.py",
-        (
-            "The version of the running or installed etcd could not be detected. Set it; for a package that is not "
-            "installed yet, apt-get update on the host may be enough. With etcd_install: release, the collection "
-            "installs it."
-        ),
         lambda: errors(version=""),
         lambda: errors(version="3.6.16"),
+        mentions=["apt-get update", "etcd_install"],
     )

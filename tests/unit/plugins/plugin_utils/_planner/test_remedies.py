@@ -97,6 +97,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     with_tls,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.test_cold_start import denying
+from ansible_collections.quorum.etcd.tests.unit.remedies import assert_mentions, note_as_followed, terms_of
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
 
 Options = t.Dict[str, t.Any]
@@ -1152,26 +1153,27 @@ def owned_by(owner: str) -> Scene:
 DIFFERENCES: dict[str, Case] = {
     "a stopped member of another version": Case(
         lambda: bare(Scene().down(1), 1).set_desired(1, version="3.7.3"),
-        {"Set its etcd_version to a release of 3.6 for now, and run.": desired(1, version="3.6.16")},
+        {"Set its `etcd_version` to a release of `3.6` for now, and run.": desired(1, version="3.6.16")},
     ),
     "a container": Case(
-        lambda: unmanaged(Scene()).set_desired(2, deployment="docker"), {"Set etcd_deployment to systemd.": desired(2)}
+        lambda: unmanaged(Scene()).set_desired(2, deployment="docker"),
+        {"Set `etcd_deployment` to `systemd`.": desired(2)},
     ),
     "a container that cannot be taken over": Case(
         lambda: with_keeper(problem="the kubelet is down", remedy="Start it."), {"Start it.": with_keeper}
     ),
     "a learner": Case(
         lambda: relisted(unmanaged(Scene()), 2, "abc").relist(2, is_learner=True),
-        {"Promote it first: etcdctl member promote abc.": lambda scene: scene.relist(2, is_learner=False)},
+        {"Promote it first: `etcdctl member promote abc`.": lambda scene: scene.relist(2, is_learner=False)},
     ),
     "another address": Case(
         lambda: unmanaged(Scene()).set_desired(2, client_urls=("http://10.9.9.9:2379",)),
-        {"Set etcd_address and etcd_client_port to match the member list.": desired(2)},
+        {"Set `etcd_address` and `etcd_client_port` to match the member list.": desired(2)},
     ),
     "a client URL with another host than the peer URL": Case(
         lambda: unmanaged(Scene()).relist(2, client_urls=("http://kv.example.com:2379",)),
         {
-            "Set advertise-client-urls in its etcd_settings to http://kv.example.com:2379.": (
+            "Set `advertise-client-urls` in its `etcd_settings` to `http://kv.example.com:2379`.": (
                 desired(2, client_urls=("http://kv.example.com:2379",))
             )
         },
@@ -1183,36 +1185,35 @@ DIFFERENCES: dict[str, Case] = {
     "a second peer URL": Case(
         lambda: relisted(unmanaged(Scene()), 2, "abc").relist(2, peer_urls=(peer_url(2), ELSEWHERE)),
         {
-            "Keep only one peer URL: etcdctl member update abc --peer-urls=http://10.0.0.2:2380.": (
+            "Keep only one peer URL: `etcdctl member update abc --peer-urls=http://10.0.0.2:2380`.": (
                 lambda scene: scene.relist(2, peer_urls=(peer_url(2),))
             )
         },
     ),
     "without TLS": Case(
         lambda: unmanaged(Scene()).set_desired(2, peer_urls=("https://10.0.0.2:2380",)),
-        {"Take the settings for TLS out of etcd_settings, and run. TLS can be enabled afterwards.": desired(2)},
+        {"Take the settings for TLS out of `etcd_settings`, and run. TLS can be enabled afterwards.": desired(2)},
     ),
     "with TLS": Case(
         with_certificates,
         {
-            "Keep its certificates: set peer-cert-file: /pki/peer.crt; peer-key-file: /pki/peer.key; "
-            "listen-peer-urls: https://10.0.0.2:2380 in etcd_settings.": (
+            "Set `peer-cert-file: /pki/peer.crt` and `listen-peer-urls: https://10.0.0.2:2380`": (
                 lambda scene: scene.set_desired(2, peer_urls=desired_member(spec(2, settings=PEER_TLS)).peer_urls)
             )
         },
     ),
-    "another owner": Case(lambda: owned_by("old"), {"Set etcd_user to old.": desired(2, user="old")}),
+    "another owner": Case(lambda: owned_by("old"), {"Set `etcd_user` to `old`.": desired(2, user="old")}),
     "an owner without a name": Case(
         lambda: owned_by("997"),
         {
-            "Create a user with this ID (useradd --system --uid 997 etcd), and set etcd_user to its name.": (
+            "Create a user with this ID (`useradd --system --uid 997 etcd`), and set `etcd_user` to its name.": (
                 shows(2, directories=owned_by("etcd").observed["etcd2"].directories)
             )
         },
     ),
     "all are down": Case(
         lambda: unmanaged(Scene().down(1, 2, 3)),
-        {"Start it the way it was run before, and set etcd_service to the name of its unit.": started},
+        {"Start it the way it was run before, and set `etcd_service` to the name of its unit.": started},
     ),
     "without quorum": Case(
         lambda: unmanaged(Scene().down(1, 3)),
@@ -1220,15 +1221,15 @@ DIFFERENCES: dict[str, Case] = {
     ),
     "containers that are down": Case(
         lambda: all_down(Supervisor("docker", "kv")),
-        {"Start it the way it was run before: docker start kv.": started},
+        {"Start it the way it was run before: `docker start kv`.": started},
     ),
     "containers of units that are down": Case(
         lambda: all_down(Supervisor("podman", "kv", unit="kv.service")),
-        {"Start it the way it was run before: systemctl start kv.service.": started},
+        {"Start it the way it was run before: `systemctl start kv.service`.": started},
     ),
     "pods without their manifests": Case(
         lambda: all_down(Supervisor("kubelet", "/pods/etcd.yaml")),
-        {"Start it the way it was run before: move its manifest back to /pods/etcd.yaml.": started},
+        {"Start it the way it was run before: move its manifest back to `/pods/etcd.yaml`.": started},
     ),
 }
 # What is not refused, and printed with an advice.
@@ -1277,11 +1278,6 @@ def typed(words: str) -> Options:
     return found
 
 
-def terms_of(way: str) -> list[str]:
-    """Return the commands, variables and values in the description of a way."""
-    return re.findall(r"`([^`]+)`", way)
-
-
 WAYS = [(name, words) for name, case in CASES.items() for words in case.ways]
 
 
@@ -1291,7 +1287,7 @@ def test_a_remedy_leads_to_a_plan(name: str, words: str) -> None:
     scene = case.state()
     refusals = [refusal for refusal in scene.refused(**case.options).refusals if name in cases_of(refusal)]
     assert refusals, "it is refused for another reason"
-    assert [term for term in terms_of(words) if term not in refusals[0].remedy] == []
+    assert_mentions(refusals[0].remedy, terms_of(words))
     options = {**case.options, **typed(words)}
     done = case.ways[words](scene)
     scene.plan(**{**options, **(done if isinstance(done, dict) else {})})
@@ -1311,7 +1307,9 @@ def test_the_remedy_for_an_obstacle_to_an_adoption_leads_to_a_plan(name: str) ->
     case = DIFFERENCES[name]
     for words, follow in case.ways.items():
         scene = case.state()
-        assert words in scene.refused().remedy
+        remedy = scene.refused().remedy
+        assert_mentions(remedy, terms_of(words))
+        note_as_followed("plugin_utils/_planner", remedy, name)
         follow(scene)
         scene.plan()
 

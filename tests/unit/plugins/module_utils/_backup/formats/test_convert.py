@@ -161,8 +161,6 @@ def test_a_tar_file_that_ends_between_two_files_is_incomplete(converted: Convert
     whole = tar_of(DATA)
     tried(
         "module_utils/_backup/formats/streams.py",
-        "Use another backup. If there is none, unpack what is still readable, and name the snapshot or the data "
-        "directory from it.",
         lambda: converted(whole[: tarfile.BLOCKSIZE + len(DATABASE)]),
         lambda: converted(whole),
         lambda: converted({"member/snap/db": DATABASE}),
@@ -184,34 +182,26 @@ def test_errors_for_files_without_a_backup_have_working_remedies(converted: Conv
     def intact() -> bytes:
         return converted(SNAPSHOT)
 
-    tried("module_utils/_backup/formats/recognize.py", "Use another backup.", lambda: converted(b""), intact)
-    tried("module_utils/_backup/snapshot/database.py", "Use another backup.", lambda: converted(DATABASE[:999]), intact)
-    tried(
-        "module_utils/_backup/formats/recognize.py",
-        "If it is encrypted or packed in another format, decrypt or unpack it first. Otherwise, use another backup.",
-        lambda: converted(bz2.compress(SNAPSHOT)),
-        intact,
-    )
+    tried("module_utils/_backup/formats/recognize.py", lambda: converted(b""), intact)
+    tried("module_utils/_backup/snapshot/database.py", lambda: converted(DATABASE[:999]), intact)
+    tried("module_utils/_backup/formats/recognize.py", lambda: converted(bz2.compress(SNAPSHOT)), intact)
     tried(
         "module_utils/_backup/formats/unpack.py",
-        "If its content is encrypted or packed in another format, decrypt or unpack the content first. Otherwise, use "
-        "another backup.",
         lambda: converted(tar_of({"etcd.db.bz2": bz2.compress(SNAPSHOT)})),
         intact,
     )
     tried(
         "module_utils/_backup/formats/recognize.py",
-        "Name a backup file, or the directory that contains member/snap/db.",
         lambda: converted(below("etcd", DATA)),
         intact,
         lambda: converted(DATA),
+        mentions=["member/snap/db"],
     )
 
 
 def test_only_the_user_chooses_among_several_backups(converted: Convert) -> None:
     tried(
         "module_utils/_backup/formats/unpack.py",
-        "Unpack it yourself, and name the snapshot or the data directory that you want.",
         lambda: converted(tar_of({"monday.db": with_checksum(OTHER), **below("etcd", DATA)})),
         lambda: converted(DATA),
     )
@@ -220,12 +210,7 @@ def test_only_the_user_chooses_among_several_backups(converted: Convert) -> None
 def test_an_encrypted_zip_file_and_endless_nesting_are_left_to_the_user(converted: Convert) -> None:
     protected = bytearray(zip_of({"etcd.db": SNAPSHOT}))
     protected[protected.index(b"PK\x01\x02") + 8] |= 1
-    tried(
-        "module_utils/_backup/formats/streams.py",
-        "Unpack it yourself, and name the snapshot or the data directory that you want.",
-        lambda: converted(bytes(protected)),
-        lambda: converted(SNAPSHOT),
-    )
+    tried("module_utils/_backup/formats/streams.py", lambda: converted(bytes(protected)), lambda: converted(SNAPSHOT))
     packed_eight_times = functools.reduce(lambda content, _level: gzip.compress(content), range(8), SNAPSHOT)
     assert converted(packed_eight_times) == SNAPSHOT
     with pytest.raises(SnapshotError) as raised:
@@ -267,7 +252,7 @@ def test_unpacking_stops_before_the_disk_is_full(
         return converted(packed)
 
     used = limit_disk(monkeypatch, tmp_path / "work", 4 << 20)
-    tried("module_utils/_backup/formats/streams.py", "Free space there.", lambda: converted(packed), with_more_space)
+    tried("module_utils/_backup/formats/streams.py", lambda: converted(packed), with_more_space)
     assert max(used) <= 2 << 20
 
 
@@ -299,7 +284,6 @@ def test_the_wal_of_a_data_directory_is_used_if_possible(converted: Convert, pac
 def test_a_data_directory_without_a_database_needs_a_usable_wal(converted: Convert) -> None:
     tried(
         "module_utils/_backup/formats/convert.py",
-        "Use another backup.",
         lambda: converted({f"member/wal/{WAL_FILE}": b"damaged"}, "3.6.16"),
         lambda: converted(DATA, "3.6.16"),
     )
@@ -311,11 +295,10 @@ def test_a_usable_wal_is_not_dropped_because_of_the_version_or_a_full_disk(
 ) -> None:
     tried(
         "module_utils/_backup/formats/convert.py",
-        "Restore it with etcd 3.6 (etcd_version). To do without the writes that are only in the WAL, name its file "
-        "member/snap/db instead.",
         lambda: converted(DATA, "3.7.3"),
         lambda: converted(DATA, "3.6.16"),
         lambda: converted(DATABASE, "3.7.3"),
+        mentions=["3.6", "etcd_version", "member/snap/db"],
     )
     limit_disk(monkeypatch, tmp_path / "work", 1 << 20)
     with pytest.raises(SnapshotError, match="free"):

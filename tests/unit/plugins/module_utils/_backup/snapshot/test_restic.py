@@ -73,10 +73,7 @@ def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(
         OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
 
     tried(
-        "module_utils/_machine/files.py",
-        "Free space there.",
-        lambda: OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path)),
-        free,
+        "module_utils/_machine/files.py", lambda: OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path)), free
     )
 
 

@@ -37,10 +37,10 @@ def test_backups_wait_for_their_share(tmp_path: Path, monkeypatch: pytest.Monkey
 
     tried(
         "module_utils/_backup/snapshot/directory.py",
-        "Mount it, or set etcd_backup_dir to another directory.",
         lambda: directory.require_mounted("/mnt/nas/etcd"),
         lambda: directory.require_mounted("/mnt/nas2"),
         mount,
+        mentions=["etcd_backup_dir"],
     )
 
 

@@ -460,10 +460,10 @@ def test_old_pieces_are_removed_while_there_is_no_space(
     monkeypatch.setattr(shutil, "disk_usage", disk_usage)
     tried(
         "module_utils/_backup/wal_archive/archiver.py",
-        "Free space there, or shorten etcd_backup_keep.",
         lambda: archive(configured, stopping),
         without_old_snapshots,
         free_space,
+        mentions=["etcd_backup_keep"],
     )
 
 

@@ -163,7 +163,6 @@ def test_full_database_ends_the_restore(
 def test_remedy_for_an_empty_prefix() -> None:
     tried(
         "module_utils/_cluster/keys/restore.py",
-        "Give the prefix that the keys start with.",
         lambda: distinct_prefixes(["/app/", ""]),
         lambda: distinct_prefixes(["/app/", "/web/"]),
     )

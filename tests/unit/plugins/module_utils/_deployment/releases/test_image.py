@@ -177,19 +177,19 @@ def test_full_disk_is_reported_with_the_engines_storage(tmp_path: Path) -> None:
 
     tried(
         "module_utils/_deployment/releases/image.py",
-        "Free disk space, for example with `podman image prune`.",
         lambda: reconcile(engine, f"file://{archive}"),
         free_space,
+        mentions=["podman image prune"],
     )
 
 
 def test_one_source_is_enough() -> None:
     tried(
         "module_utils/_deployment/releases/image.py",
-        "Fix one of these sources, or set another source in etcd_image_sources.",
         lambda: reconcile(Fake(remote={"mirror:5000/etcd:v3.6.16": RIGHT})),
         lambda: reconcile(Fake(remote={NAME: RIGHT})),
         lambda: reconcile(Fake(remote={"mirror:5000/etcd:v3.6.16": RIGHT}), "mirror:5000/etcd"),
+        mentions=["etcd_image_sources"],
     )
 
 
@@ -296,9 +296,9 @@ def test_engine_is_not_installed() -> None:
 
     tried(
         "module_utils/_deployment/releases/image.py",
-        "Install it, or set etcd_container_engine_install to true.",
         lambda: reconcile(engine),
         install,
+        mentions=["etcd_container_engine_install"],
     )
 
 
@@ -327,7 +327,6 @@ def test_the_ca_of_a_registry_is_installed_once(tmp_path: Path, monkeypatch: pyt
     assert written.stat().st_ino == before, "it is not written again"
     tried(
         "module_utils/_deployment/releases/image.py",
-        "Set the registry's ca to a certificate in PEM format, or to the path of a file on the host.",
         lambda: install_registry_ca("r.example:5000", str(tmp_path / "none.pem"), str(tmp_path)),
         lambda: install_registry_ca("r.example:5000", PEM, str(tmp_path)),
         lambda: install_registry_ca("r.example:5000", str(file), str(tmp_path)),
@@ -363,7 +362,6 @@ def test_invalid_image_options_are_refused(options: dict[str, t.Any], said: str)
     }
     tried(
         "module_utils/_deployment/releases/image.py",
-        "See the module's documentation for valid values.",
         lambda: desired_image(**{"name": NAME, "sources": [], **options}),
         lambda: desired_image(**{"name": NAME, "sources": [], **{name: valid[name] for name in options}}),
     )

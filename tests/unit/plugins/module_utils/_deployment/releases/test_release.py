@@ -273,10 +273,10 @@ def test_directory_with_other_files_is_refused(
 
     tried(
         "module_utils/_deployment/releases/release.py",
-        "Use a separate directory for each release, such as /opt/etcd/3.6.16, or move this path aside.",
         attempt,
         move_aside,
         use_a_separate_one,
+        mentions=["/opt/etcd/3.6.16"],
     )
 
 
@@ -352,14 +352,13 @@ def test_each_kind_of_source_in_the_remedy_works(place: Place) -> None:
 
     tried(
         "module_utils/_deployment/releases/sources.py",
-        "Set a source that this host can reach (a mirror, a file:// directory, or go), a controller:// directory, "
-        "or the checksum of the archive.",
         ensure,
         lambda: ensure(MIRROR),
         lambda: ensure(f"file://{place.root}"),
         lambda: ensure("go"),
         from_the_controller,
         lambda: ensure(checksums={"3.6.16": {"amd64": sha256(data)}}),
+        mentions=["file://", "controller://"],
     )
 
 
@@ -606,9 +605,9 @@ def test_full_disk_is_reported_with_free_and_needed_space(place: Place, monkeypa
 
     tried(
         "module_utils/_deployment/releases/release.py",
-        "Free disk space, or choose a dest (etcd_release_dir or proxy_release_dir) on another file system.",
         lambda: place.ensure(FakeFetcher(mirror(archive()))),
         free,
+        mentions=["etcd_release_dir", "proxy_release_dir"],
     )
 
 
@@ -634,11 +633,7 @@ def test_remedy_for_a_directory_that_cannot_be_written(place: Place, monkeypatch
 
     monkeypatch.setattr(release, "make_public_directory", make_public)
     tried(
-        "module_utils/_deployment/releases/release.py",
-        "Set become: true, or choose another dest.",
-        attempt,
-        choose_another,
-        become_root,
+        "module_utils/_deployment/releases/release.py", attempt, choose_another, become_root, mentions=["become: true"]
     )
 
 
@@ -674,7 +669,6 @@ def test_dest_is_a_file(place: Place, check_mode: bool) -> None:
 
     tried(
         "module_utils/_deployment/releases/release.py",
-        "Choose another dest.",
         lambda: place.ensure(FakeFetcher(mirror(archive())), check_mode=check_mode),
         choose_another,
     )
@@ -706,7 +700,6 @@ def test_no_sources_and_the_root_are_refused() -> None:
         desired_release(version="3.6.16", dest="//", sources=[], machine="x86_64")
     tried(
         "module_utils/_deployment/releases/desired.py",
-        "See the module's documentation for valid values.",
         lambda: desired_release(version="3.6.16", dest="//", sources=[], machine="x86_64"),
         lambda: desired_release(version="3.6.16", dest="/opt/etcd/3.6.16", sources=[MIRROR], machine="x86_64"),
     )
@@ -808,7 +801,7 @@ def test_a_directory_that_forbids_execution_is_not_blamed_on_the_source(
     monkeypatch.setattr(os, "statvfs", statvfs)
     tried(
         "module_utils/_deployment/releases/sources.py",
-        "Choose a dest (etcd_release_dir or proxy_release_dir) in which programs may run.",
         lambda: install(hardened / "etcd"),
         lambda: install(tmp_path / "other"),
+        mentions=["etcd_release_dir", "proxy_release_dir"],
     )

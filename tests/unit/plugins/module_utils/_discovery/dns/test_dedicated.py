@@ -83,10 +83,7 @@ def test_without_dnsmasq_nothing_is_changed(dns: Dns) -> None:
         return dns.serve("port=53\n")
 
     tried(
-        "module_utils/_discovery/dns/dedicated.py",
-        "Install the package dnsmasq-base (Debian) or dnsmasq (Red Hat).",
-        lambda: dns.serve("port=53\n"),
-        install,
+        "module_utils/_discovery/dns/dedicated.py", lambda: dns.serve("port=53\n"), install, mentions=["dnsmasq-base"]
     )
 
 

@@ -240,9 +240,9 @@ def test_records_are_written_to_the_directory_that_dnsmasq_reads(
 
         tried(
             "module_utils/_discovery/dns/dnsmasq.py",
-            "Create /etc/dnsmasq.d, add conf-dir=/etc/dnsmasq.d,*.conf to its configuration, and run again.",
             lambda: host.dnsmasq().add(RECORDS),
             create,
+            mentions=["/etc/dnsmasq.d", "conf-dir=/etc/dnsmasq.d,*.conf"],
         )
 
 
@@ -274,9 +274,9 @@ def test_remedies_for_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
     host.serve()
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "Correct the variable that sets `no-such-option`.",
         lambda: host.dnsmasq().add("no-such-option\n"),
         lambda: host.dnsmasq().add(RECORDS),
+        mentions=["no-such-option"],
     )
     host.write("/etc/dnsmasq.d/lan.conf", "no-such-option\n")
 
@@ -284,12 +284,7 @@ def test_remedies_for_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
         host.write("/etc/dnsmasq.d/lan.conf", "")
         return host.dnsmasq().add(2 * RECORDS)
 
-    tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
-        "Correct the reported line.",
-        lambda: host.dnsmasq().add(2 * RECORDS),
-        correct,
-    )
+    tried("module_utils/_discovery/dns/dnsmasq.py", lambda: host.dnsmasq().add(2 * RECORDS), correct)
 
 
 def test_dnsmasq_never_sees_an_invalid_file(host: Host) -> None:
@@ -378,9 +373,9 @@ def test_an_enabled_service_that_does_not_run_is_started(host: Host) -> None:
 
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "Check `systemctl status dnsmasq`.",
         lambda: host.dnsmasq().add(RECORDS),
         correct,
+        mentions=["systemctl status dnsmasq"],
     )
 
 
@@ -421,10 +416,10 @@ def test_another_service_is_not_replaced(host: Host, unit: str) -> None:
     assert host.dnsmasq().remove() == Result()
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "Configure it to use this port, or set dnsmasq_service to another name to install a second dnsmasq.",
         lambda: host.dnsmasq().add(RECORDS),
         lambda: host.dnsmasq("dnsmasq-etcd").add(RECORDS),
         configure,
+        mentions=["dnsmasq_service"],
     )
 
 
@@ -470,15 +465,14 @@ def test_remedies_for_a_port_that_another_program_uses(host: Host, tmp_path: Pat
 
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "Stop that program, or set dnsmasq_listen_addresses to other addresses.",
         lambda: host.dnsmasq().add(RECORDS),
         lambda: host.dnsmasq().add(RECORDS, ["192.0.2.1"]),
         stop,
+        mentions=["dnsmasq_listen_addresses"],
     )
     pids.append(host.process("/usr/sbin/named", "/system.slice/named.service"))
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "Stop that program, or use another host for DNS.",
         lambda: host.dnsmasq().add(RECORDS, ["192.0.2.1"]),
         lambda: Host(tmp_path / "other").dnsmasq().add(RECORDS, ["192.0.2.1"]),
         stop,
@@ -529,15 +523,13 @@ def test_a_silent_member_of_another_inventory_may_be_running(silent_port: int) -
         refuse_removing_live_records(other, own, "/etc/dnsmasq-etcd.conf")
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
-        "dnsmasq_records. "
-        "If they are gone for good, remove the lines with their names from /etc/dnsmasq-etcd.conf.",
         lambda: refuse_removing_live_records(other, own, "/etc/dnsmasq-etcd.conf"),
         lambda: refuse_removing_live_records("", own, ""),
         lambda: refuse_removing_live_records(other, own + other, ""),
         lambda: refuse_removing_live_records(
             "".join(line for line in other.splitlines(True) if "n1." not in line), own, ""
         ),
+        mentions=["dnsmasq_records", "/etc/dnsmasq-etcd.conf"],
     )
     with socket.create_server(("127.0.0.1", 0)) as stopped:
         port = stopped.getsockname()[1]
@@ -554,13 +546,11 @@ def test_the_records_of_a_running_member_of_another_inventory_stay() -> None:
 
         tried(
             "module_utils/_discovery/dns/dnsmasq.py",
-            "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
-            "dnsmasq_records. "
-            "Otherwise, stop these members first.",
             lambda: refuse_removing_live_records(other, RECORDS, ""),
             lambda: refuse_removing_live_records("", RECORDS, ""),
             lambda: refuse_removing_live_records(other, RECORDS + other, ""),
             stop,
+            mentions=["dnsmasq_records"],
         )
 
 

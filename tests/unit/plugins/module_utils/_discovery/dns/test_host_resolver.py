@@ -120,10 +120,9 @@ def test_a_change_that_does_not_work_is_rolled_back(host: ResolvedHost) -> None:
     assert (list(host.path(DROP_IN).parent.iterdir()), host.restarts) == ([], 2)
     tried(
         "module_utils/_discovery/dns/host_resolver.py",
-        "Check `resolvectl status`. DNSSEC and DNSOverTLS must not be required, and no network interface may have a "
-        "more specific domain for these names.",
         host.route,
         lambda: host.repaired().route(),
+        mentions=["resolvectl status", "DNSSEC"],
     )
 
 
@@ -137,10 +136,9 @@ def test_global_nameservers_with_their_own_zones_are_not_replaced(host: Resolved
     assert not host.path(DROP_IN).exists()
     tried(
         "module_utils/_discovery/dns/host_resolver.py",
-        "Configure these zones on a network interface instead of in resolved.conf, or make the host's nameservers "
-        "forward the cluster's domain and set dnsmasq_manage_resolv_conf to false.",
         host.route,
         lambda: host.repaired(zones).route(),
+        mentions=["resolved.conf", "dnsmasq_manage_resolv_conf"],
     )
 
 
@@ -149,7 +147,7 @@ def test_the_entry_resolve_in_nsswitch_conf_is_named(host: ResolvedHost) -> None
     host.resolves = False
     tried(
         "module_utils/_discovery/dns/resolv_conf.py",
-        "Remove resolve and its [!UNAVAIL=return] from the line hosts: in /etc/nsswitch.conf.",
         lambda: host.route(domains=None),
         lambda: host.repaired().route(domains=None),
+        mentions=["[!UNAVAIL=return]", "/etc/nsswitch.conf"],
     )

@@ -208,7 +208,6 @@ def test_a_bad_nameserver_changes_nothing(
     change(host)
     tried(
         "module_utils/_discovery/dns/resolver.py",
-        "Check that it is running, has these records and can reach its upstream nameservers.",
         lambda: manage(host.resolv_conf()),
         lambda: manage(Host(tmp_path / "mended").resolv_conf()),
     )
@@ -235,20 +234,17 @@ def test_invalid_options_are_refused(host: Host) -> None:
     resolv_conf = host.resolv_conf()
     tried(
         "module_utils/_discovery/dns/resolv_conf.py",
-        "Set at least one, or use state: absent.",
         lambda: resolv_conf.manage([]),
         lambda: resolv_conf.manage(["127.0.0.1"]),
         resolv_conf.restore,
     )
     tried(
         "module_utils/_discovery/dns/resolv_conf.py",
-        "Use the address.",
         lambda: resolv_conf.manage(["localhost"]),
         lambda: resolv_conf.manage(["127.0.0.1"]),
     )
     tried(
         "module_utils/_discovery/dns/resolv_conf.py",
-        "Use a separate list element for each word.",
         lambda: resolv_conf.manage(["127.0.0.1"], search=["lan example.com"]),
         lambda: resolv_conf.manage(["127.0.0.1"], search=["lan", "example.com"]),
     )
@@ -279,9 +275,9 @@ def test_the_previous_file_is_restored_if_the_host_cannot_resolve(host: Host, li
 
     tried(
         "module_utils/_discovery/dns/resolv_conf.py",
-        "Check the line hosts: in /etc/nsswitch.conf. It must contain dns.",
         lambda: manage(host.resolv_conf()),
         correct,
+        mentions=["/etc/nsswitch.conf"],
     )
 
 
@@ -415,12 +411,7 @@ def test_a_failed_rollback_is_reported(host: Host, monkeypatch: pytest.MonkeyPat
     with pytest.raises(NoResolution):
         manage(host.resolv_conf())
     assert (host.text, host.files) == (PREVIOUS, ["resolv.conf"])
-    tried(
-        "module_utils/_discovery/dns/resolv_conf.py",
-        "Mount the file system writable. Then run again.",
-        manage_read_only,
-        correct,
-    )
+    tried("module_utils/_discovery/dns/resolv_conf.py", manage_read_only, correct)
 
 
 @pytest.mark.parametrize(
@@ -514,9 +505,9 @@ def test_a_lost_previous_file_cannot_be_restored(host: Host) -> None:
 
     tried(
         "module_utils/_discovery/dns/resolv_conf.py",
-        "Edit /etc/resolv.conf manually, and remove its first line.",
         lambda: host.resolv_conf().restore(),
         edit,
+        mentions=["/etc/resolv.conf"],
     )
 
 

@@ -333,8 +333,8 @@ def test_an_invalid_peer_url_is_refused(url: str) -> None:
         split_url(url)
     tried(
         "module_utils/_discovery/dns/srv.py",
-        "Use https://HOST:PORT or http://HOST:PORT.",
         lambda: split_url(url),
         lambda: split_url("https://n1:2380"),
         lambda: split_url("http://n1:2380"),
+        mentions=["https://HOST:PORT", "http://HOST:PORT"],
     )

@@ -15,9 +15,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watc
     observe_watcher,
     repair_watcher,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import ROOT, tried
+from ansible_collections.quorum.etcd.tests.unit.remedies import PLUGINS, tried
 
-TEMPLATE = Path(ROOT, "plugins/plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
+TEMPLATE = Path(PLUGINS, "plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
 UNIT = TEMPLATE.format(config_dir="/etc/etcd", service="etcd") + "ExecStart=/bin/sh -c 'etcd'\n"
 RUNS = "ActiveState=active\nSubState=running\nMainPID=7\n"
 
@@ -68,7 +68,7 @@ def test_a_failed_start_of_the_watcher_is_reported() -> None:
 
     tried(
         "module_utils/_instance/fencing/watcher.py",
-        "Check `journalctl --unit=etcd-fence`.",
         lambda: restart("no"),
         restart,
+        mentions=["journalctl --unit=etcd-fence"],
     )

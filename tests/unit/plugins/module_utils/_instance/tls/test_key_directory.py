@@ -42,7 +42,6 @@ def test_files_of_a_concurrent_run_are_not_overwritten(
     # A new run is planned with what is there now.
     tried(
         "module_utils/_instance/tls/key_directory.py",
-        "Run again once it has ended.",
         lambda: directory.refuse_concurrent_changes(seen, first=first),
         lambda: directory.refuse_concurrent_changes(os.listdir(tmp_path / "tls"), first=False),
     )
@@ -113,12 +112,7 @@ def test_without_programs_no_key_is_created(tmp_path: Path, monkeypatch: pytest.
 
     directory = KeyDirectory(str(tmp_path), Owner.current(), run)
     monkeypatch.setattr(key_directory, "find_executable", lambda _name: "")
-    tried(
-        "module_utils/_instance/tls/key_directory.py",
-        "Install openssl.",
-        lambda: directory.create_keys(["server"]),
-        install,
-    )
+    tried("module_utils/_instance/tls/key_directory.py", lambda: directory.create_keys(["server"]), install)
 
 
 def test_a_damaged_key_is_named_and_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -143,12 +137,7 @@ def test_a_damaged_key_is_named_and_kept(tmp_path: Path, monkeypatch: pytest.Mon
         key.unlink()
         run()
 
-    tried(
-        "module_utils/_instance/tls/key_directory.py",
-        "If tls/client.key is damaged, remove it, and run again to create a new key.",
-        run,
-        run_without,
-    )
+    tried("module_utils/_instance/tls/key_directory.py", run, run_without, mentions=["tls/client.key"])
 
 
 def test_a_signal_that_ends_openssl_is_named(tmp_path: Path) -> None:
@@ -168,9 +157,4 @@ def test_a_signal_that_ends_openssl_is_named(tmp_path: Path) -> None:
         code = 0
         directory.create_keys(["peer"])
 
-    tried(
-        "module_utils/_instance/tls/key_directory.py",
-        "Check that the host has free memory, and run again.",
-        lambda: directory.create_keys(["peer"]),
-        with_memory,
-    )
+    tried("module_utils/_instance/tls/key_directory.py", lambda: directory.create_keys(["peer"]), with_memory)

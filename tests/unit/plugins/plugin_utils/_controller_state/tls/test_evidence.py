@@ -407,9 +407,9 @@ def test_keys_are_encrypted_with_the_chosen_vault_identity(tmp_path: Path, monke
 
     tried(
         "plugin_utils/_controller_state/tls/directory.py",
-        "Name one of them in ANSIBLE_VAULT_ENCRYPT_IDENTITY, or as vault_encrypt_identity in ansible.cfg.",
         lambda: directory.apply(Update("etcd"), NOW),
         choose,
+        mentions=["ANSIBLE_VAULT_ENCRYPT_IDENTITY", "vault_encrypt_identity", "ansible.cfg"],
     )
     assert Directory(str(tmp_path), VaultLib([prod])).authority(CLIENTS, NOW).key
     with pytest.raises(InvalidInput, match=error_pattern("etcd_tls_dir/encrypted")):

@@ -192,17 +192,9 @@ def test_remedy_for_unusable_files() -> None:
         return check_user_certificates([SPEC], {"etcd1": host}, NOW)[0]
 
     tried(
-        "plugin_utils/_controller_state/tls/own.py",
-        "Replace it.",
-        lambda: errors(leaf="does not fit its key /pki/server.key"),
-        errors,
+        "plugin_utils/_controller_state/tls/own.py", lambda: errors(leaf="does not fit its key /pki/server.key"), errors
     )
-    tried(
-        "plugin_utils/_controller_state/tls/own.py",
-        "Replace it.",
-        lambda: errors(authority="is not in PEM format"),
-        errors,
-    )
+    tried("plugin_utils/_controller_state/tls/own.py", lambda: errors(authority="is not in PEM format"), errors)
 
 
 def test_a_new_member_may_have_a_server_certificate_of_a_separate_ca() -> None:

@@ -49,13 +49,12 @@ class TestNames:
     def test_remedies_for_a_removed_setting(self) -> None:
         tried(
             "plugin_utils/_desired/settings/setting_checks.py",
-            "Use corrupt-check-time.",
             lambda: validate({"experimental-corrupt-check-time": "1h"}, V37),
             lambda: validate({"corrupt-check-time": "1h"}, V37),
+            mentions=["corrupt-check-time"],
         )
         tried(
             "plugin_utils/_desired/settings/setting_checks.py",
-            "Remove it.",
             lambda: validate({"enable-v2": True}, V36),
             lambda: validate({}, V36),
         )

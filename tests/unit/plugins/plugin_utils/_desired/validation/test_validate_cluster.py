@@ -87,7 +87,6 @@ def test_members_must_agree(field: str, value: t.Any, variable: str) -> None:
     assert "etcd2" in found
     tried(
         "plugin_utils/_desired/validation/validate_cluster.py",
-        "Set one value for all of them, in the variables of their group.",
         lambda: check_cluster([spec(1), spec(2, **{field: value})]),
         lambda: check_cluster([spec(1, **{field: value}), spec(2, **{field: value})]),
     )
@@ -127,19 +126,18 @@ def on_one_machine(**variables: t.Any) -> list[MemberSpec]:
 def test_remedies_for_hosts_that_are_the_same_machine() -> None:
     tried(
         "plugin_utils/_desired/validation/validate_cluster.py",
-        "Correct the address. To run several members on one machine, set etcd_service, etcd_client_port and "
-        "etcd_peer_port for each.",
         lambda: check_cluster(on_one_machine()),
         lambda: check_cluster([on_one_machine()[0], spec(2)]),
         lambda: check_cluster(
             on_one_machine(etcd_service=("kv1", "kv2"), etcd_client_port=(2379, 3379), etcd_peer_port=(2380, 3380))
         ),
+        mentions=["etcd_service", "etcd_client_port", "etcd_peer_port"],
     )
     tried(
         "plugin_utils/_desired/validation/validate_cluster.py",
-        "Run without -c local (--connection=local) and ansible_connection: local, or correct the addresses.",
         lambda: check_cluster([spec(number, **LOCAL, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
         lambda: check_cluster([spec(number, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
+        mentions=["-c", "--connection=local", "ansible_connection: local"],
     )
 
 

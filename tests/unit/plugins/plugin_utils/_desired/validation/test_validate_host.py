@@ -150,55 +150,48 @@ def test_remedies_for_invalid_host_variables() -> None:
     for wrong in ("Quay.io/coreos/Etcd:v3.6.16", "quay.io/coreos/etcd:"):
         tried(
             "plugin_utils/_desired/validation/validate_host.py",
-            "Use REPOSITORY:TAG, with the repository in lower case.",
             lambda wrong=wrong: errors(**{**CONTAINED, "release": wrong}),  # type: ignore[misc]
             lambda: errors(**{**CONTAINED, "release": "quay.io/coreos/etcd:v3.6.16"}),
         )
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
-        "Supported are releases of 3.4, 3.5, 3.6, 3.7.",
         lambda: errors(version="3.6"),
         *(lambda release=release: errors(version=release) for release in RELEASES),
+        mentions=["3.4", "3.5", "3.6", "3.7"],
     )
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
-        "Use another directory.",
         lambda: errors(data_dir="/srv/my data"),
         lambda: errors(data_dir="/srv/data"),
     )
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
-        "Remove it to use etcd_data_dir.",
         lambda: settings(data_dir=None),
         lambda: errors(data_dir="/srv/data"),
+        mentions=["etcd_data_dir"],
     )
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
-        (
-            "Use a name or address that other hosts can reach. To listen somewhere else, set etcd_listen_address "
-            "and etcd_peer_port."
-        ),
         lambda: errors(address="0.0.0.0"),
         lambda: errors(address="etcd1.example.com"),
         lambda: errors(address="10.0.0.1"),
         lambda: errors(address="10.0.0.1", listen_address="0.0.0.0", peer_port=2390),
+        mentions=["etcd_listen_address", "etcd_peer_port"],
     )
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
-        "Remove it to use etcd_address and etcd_client_port, or list only URLs that clients can reach.",
         lambda: settings(advertise_client_urls="http://0.0.0.0:2379"),
         errors,
         lambda: settings(advertise_client_urls="http://10.0.0.1:2379"),
+        mentions=["etcd_address", "etcd_client_port"],
     )
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
-        "List URLs of the discovery service that every host can reach.",
         lambda: errors(**DISCOVERY, discovery_endpoints=("http://0.0.0.0:2379",)),
         lambda: errors(**DISCOVERY, discovery_endpoints=("http://10.0.0.9:2379",)),
     )
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
-        "List addresses of the host that others can reach.",
         lambda: errors(**BY_DNS, dns_addresses=("0.0.0.0",)),
         lambda: errors(**BY_DNS, dns_addresses=("10.0.0.1",)),
     )

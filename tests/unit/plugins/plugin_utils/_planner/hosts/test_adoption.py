@@ -226,12 +226,7 @@ def test_a_server_embedded_in_another_product_is_not_adopted() -> None:
         del scene.desired[1], scene.observed["etcd2"]
         scene.plan()
 
-    tried(
-        "module_utils/_unmanaged/other_services.py",
-        "Let that product manage the server, and remove the host from the group etcd.",
-        scene.plan,
-        leave_out,
-    )
+    tried("module_utils/_unmanaged/other_services.py", scene.plan, leave_out)
 
 
 def packaged(scene: Scene, *numbers: int, unused: bool = True) -> Scene:

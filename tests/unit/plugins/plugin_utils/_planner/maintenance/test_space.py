@@ -107,13 +107,10 @@ def test_a_higher_quota_or_a_smaller_database_ends_the_warning() -> None:
 
     tried(
         "plugin_utils/_planner/maintenance/alarms.py",
-        (
-            "space on etcd1 (2.0 GiB of 2.0 GiB): raise quota-backend-bytes in etcd_settings, or compact and "
-            "defragment, and run again"
-        ),
         lambda: without_space(2 * GIB, 2 * GIB),
         lambda: without_space(2 * GIB, 8 * GIB),
         lambda: without_space(GIB, 2 * GIB),
+        mentions=["etcd1", "quota-backend-bytes", "etcd_settings"],
     )
 
 

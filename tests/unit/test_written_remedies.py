@@ -2,15 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each remedy that code prints is followed in a test, in the state in which it is printed.
-
-Those of ``refusals.yml`` and ``errors.yml`` have tables of their own.
-"""
+"""Test how remedies are found in the source code, and matched with the tests that follow them."""
 
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
-from ansible_collections.quorum.etcd.tests.unit.remedies import not_followed, texts_in
+from ansible_collections.quorum.etcd.tests.unit.written_remedies import find_unfollowed, texts_in, written_in
 
 PASSED_ON = """
 def loop(names):
@@ -35,8 +32,14 @@ def several(name, text):
 """
 
 
-def test_each_remedy_is_followed() -> None:
-    assert not_followed() == []
+def test_a_remedy_counts_as_followed_only_by_a_test_of_its_file_or_package() -> None:
+    file = "modules/kv_info.py"
+    (remedy,) = written_in(file)
+
+    assert find_unfollowed([(file, remedy.text, "case")], [file]) == []
+    assert find_unfollowed([("modules", remedy.text, "case")], [file]) == []
+    assert len(find_unfollowed([("modules/kv.py", remedy.text, "case")], [file])) == 1
+    assert len(find_unfollowed([(file, "Do something else.", "case")], [file])) == 1
 
 
 def test_remedies_that_are_passed_on_are_found() -> None:

@@ -23,7 +23,7 @@ import sys
 import typing as t
 from pathlib import Path
 
-from .machine_image import CACHE, SKIPPED_EXIT_STATUS, CannotBoot, Image, check_network_access
+from .machine_image import IMAGES, SKIPPED_EXIT_STATUS, CannotBoot, Image, check_network_access
 
 EMULATOR = "qemu-system-aarch64"
 
@@ -90,12 +90,12 @@ def prepare_image() -> Image:
     if missing:
         raise CannotBoot(f"programs are missing: {', '.join(missing)}; run tests/lab/up --emulator")
     check_network_access()
-    image = Image(CACHE / f"arm64-{_recipe_digest()}")
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / "arm64.lock").open("w") as lock:
+    image = Image(IMAGES / f"arm64-{_recipe_digest()}")
+    IMAGES.mkdir(parents=True, exist_ok=True)
+    with (IMAGES / "arm64.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not image.directory.exists():
-            unfinished = Image(CACHE / "arm64-unfinished")
+            unfinished = Image(IMAGES / "arm64-unfinished")
             shutil.rmtree(unfinished.directory, ignore_errors=True)
             _build(unfinished)
             unfinished.directory.rename(image.directory)

@@ -7,7 +7,7 @@
     python -m tests.lab.machine_image
 
 The kernel is Debian's ``user-mode-linux``, which runs as an ordinary process. The disk contains Debian 12 with systemd,
-sshd and Debian's SELinux policy. Both are kept in ``.cache/lab``, and are built again when their recipe changes.
+sshd and Debian's SELinux policy. Both are kept in ``IMAGES``, and are built again when their recipe changes.
 
 If this host cannot boot the kernel, the last line of the output has the reason, and the exit status is 77.
 """
@@ -29,7 +29,8 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-CACHE = Path(__file__).resolve().parents[2] / ".cache" / "lab"
+IMAGES = Path("/var/lib/quorum-etcd-lab/machines")
+"""Beside the images of the containers, which all checkouts also share."""
 SKIPPED_EXIT_STATUS = 77
 
 _SUITE = "bookworm"
@@ -119,12 +120,12 @@ def prepare_image() -> Image:
     :raises CannotBoot: this host cannot boot the image.
     """
     _check_host()
-    image = Image(CACHE / f"machine-{_recipe_digest()}")
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / "machine.lock").open("w") as lock:
+    image = Image(IMAGES / f"machine-{_recipe_digest()}")
+    IMAGES.mkdir(parents=True, exist_ok=True)
+    with (IMAGES / "machine.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not image.directory.exists():
-            unfinished = Image(CACHE / "machine-unfinished")
+            unfinished = Image(IMAGES / "machine-unfinished")
             shutil.rmtree(unfinished.directory, ignore_errors=True)
             _build(unfinished)
             unfinished.directory.rename(image.directory)

@@ -49,7 +49,7 @@ def tried(file: str, attempt: Attempt, *ways: Attempt, mentions: t.Sequence[str]
     """
     remedy = printed_by(attempt)
     assert remedy, "The attempt does not fail with a remedy."
-    assert any(phrase in remedy for phrase in _read_phrases(file)), f"The remedy is not from {file}: {remedy}"
+    assert _may_be_from(file, remedy), f"The remedy is not from {file}: {remedy}"
     assert_mentions(remedy, mentions)
     assert ways, "Nobody follows the remedy."
     for number, way in enumerate(ways, 1):
@@ -59,12 +59,18 @@ def tried(file: str, attempt: Attempt, *ways: Attempt, mentions: t.Sequence[str]
     note_as_followed(file, remedy, f"{caller.f_code.co_filename}:{caller.f_lineno}")
 
 
+def _may_be_from(file: str, remedy: str) -> bool:
+    """Return whether a remedy begins with a string in a file, or contains a string of several words from that file."""
+    phrases = _read_phrases(file)
+    return remedy.startswith(phrases) or any(phrase.strip() in remedy for phrase in phrases if len(phrase.split()) > 1)
+
+
 @functools.lru_cache(maxsize=None)
-def _read_phrases(file: str) -> list[str]:
-    """Return the strings with at least two words that a file below ``plugins`` contains or imports."""
+def _read_phrases(file: str) -> tuple[str, ...]:
+    """Return the strings with a space that a file below ``plugins`` contains or imports."""
     tree = ast.parse((PLUGINS / file).read_text(encoding="utf-8"))
     values = [*(node.value for node in ast.walk(tree) if isinstance(node, ast.Constant)), *read_globals(file).values()]
-    return [value.strip() for value in values if isinstance(value, str) and len(value.split()) > 1]
+    return tuple(value for value in values if isinstance(value, str) and " " in value)
 
 
 def read_globals(file: str) -> dict[str, t.Any]:

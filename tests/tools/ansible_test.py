@@ -108,6 +108,13 @@ def cache_bytecode_of_modules(collection: Path, python: str) -> None:
     wrapper.with_name("integration_config.yml").write_text(json.dumps({"ansible_python_interpreter": str(wrapper)}))
 
 
+def speed_up_import_test(home: Path) -> None:
+    """Make the existing virtual environments of the sanity test "import" load ``compile_once.py``."""
+    for packages in home.glob(".ansible/test/venv/sanity.import*/*/*/lib/python*/site-packages"):
+        shutil.copy(ROOT / "tests/lab/startup/compile_once.py", packages)
+        (packages / "compile_once.pth").write_text("import compile_once\n")
+
+
 def find_python_directories() -> list[str]:
     """Return the directories of the interpreters that hosts may have, with which the sanity tests import modules."""
     found = (environment.find_python(version) for version in HOST_PYTHONS)
@@ -131,9 +138,10 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
         for directory in os.environ.get("PATH", os.defpath).split(os.pathsep)
         if not directory.endswith("/shims")
     ]
+    home = prepare_home(core)
     variables = {
         **environment.variables(),
-        "HOME": str(prepare_home(core)),
+        "HOME": str(home),
         "PATH": os.pathsep.join([*preferred_directories, *find_python_directories(), *path]),
         "VIRTUAL_ENV": str(virtualenv.path),
     }
@@ -143,6 +151,10 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
         collection = copy_tree(into)
         if arguments[0] == "integration":
             cache_bytecode_of_modules(collection, virtualenv.program("python"))
+        if arguments[0] == "sanity":
+            # If this fails, the real run fails in the same way.
+            subprocess.run([*command, "--test=import", "--prime-venvs"], cwd=collection, env=variables, check=False)
+            speed_up_import_test(home)
         return subprocess.run(command, cwd=collection, env=variables, check=False).returncode
 
 

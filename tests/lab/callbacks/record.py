@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Notes every task result of a run as a line of JSON, for tests and benchmarks.
+"""Record each task result of a run as a line of JSON, for tests and benchmarks.
 
 Use it with ANSIBLE_CALLBACK_PLUGINS=tests/lab/callbacks ANSIBLE_CALLBACKS_ENABLED=record RECORD_FILE=...
 """
@@ -14,7 +14,7 @@ name: record
 type: notification
 short_description: Task results as lines of JSON
 description:
-  - Writes one line for every result of a task on a host, with whether it came from the host itself.
+  - Writes one line for each result of a task on a host. The line also says whether the task ran anything on the host.
 requirements:
   - enable in configuration
 options:
@@ -33,8 +33,8 @@ from pathlib import Path
 
 from ansible.plugins.callback import CallbackBase
 
-# what the controller does by itself, whatever host it is for
-LOCAL = frozenset(
+# These actions run only on the controller, whichever host they are for.
+CONTROLLER_ACTIONS = frozenset(
     {
         "adopt",
         "assert",
@@ -58,7 +58,7 @@ LOCAL = frozenset(
 
 
 class CallbackModule(CallbackBase):
-    """Appends to the file as results come in."""
+    """Appends each result to the file at once, so that the results of a killed run are kept."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "notification"
@@ -71,11 +71,12 @@ class CallbackModule(CallbackBase):
         self._path.write_text("")
         self._started: dict[tuple[str, str], float] = {}
 
-    def _note(self, outcome: str, result: t.Any) -> None:
+    def _record(self, outcome: str, result: t.Any) -> None:
         task = result._task
         action = str(task.action).rpartition(".")[2]
-        delegated = task.delegate_to is not None
-        gathers = action == "validate" and "ansible_facts" in result._result
+        is_delegated = task.delegate_to is not None
+        gathers_facts = action == "validate" and "ansible_facts" in result._result
+        is_remote = outcome != "skipped" and (gathers_facts or action not in CONTROLLER_ACTIONS) and not is_delegated
         line = {
             "started": self._started.get((result._host.get_name(), task._uuid)),
             "time": time.time(),
@@ -83,7 +84,7 @@ class CallbackModule(CallbackBase):
             "action": action,
             "host": result._host.get_name(),
             "outcome": outcome,
-            "remote": outcome != "skipped" and (gathers or action not in LOCAL) and not delegated,
+            "remote": is_remote,
             "result": result._result,
         }
         with self._path.open("a") as file:
@@ -93,13 +94,13 @@ class CallbackModule(CallbackBase):
         self._started[host.get_name(), task._uuid] = time.time()
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        self._note("changed" if result._result.get("changed") else "ok", result)
+        self._record("changed" if result._result.get("changed") else "ok", result)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
-        self._note("failed", result)
+        self._record("failed", result)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
-        self._note("unreachable", result)
+        self._record("unreachable", result)
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
-        self._note("skipped", result)
+        self._record("skipped", result)

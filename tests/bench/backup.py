@@ -2,11 +2,12 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a proven snapshot, a rehearsal and a restore cost beside etcd's own tools, in one run on loopback.
+"""Compare the cost of a verified snapshot, a test restore and a restore with etcd's own tools, on loopback.
 
 tests/bench/backup.py [--size MIB...]
 
-The size is that of all values: 2 GiB, or what the variable BENCH_MIB says. It needs ten times as much disk space.
+The size is the total size of all values. It defaults to the environment variable BENCH_MIB, or to 2 GiB. The benchmark
+needs ten times that size as free disk space.
 """
 
 from __future__ import annotations
@@ -45,7 +46,7 @@ def timed(call: t.Callable[[], t.Any]) -> tuple[float, t.Any]:
 
 
 def measure(directory: Path, size: int) -> None:
-    """Fill a cluster, take snapshots of it in both ways, and restore it."""
+    """Fill a cluster, and time snapshots and restores with etcd's tools and with the collection."""
     cluster = Cluster(directory / "cluster", VERSION)
     try:
         cluster.bootstrap(3, ETCD_QUOTA_BACKEND_BYTES=str(8 << 30), ETCD_UNSAFE_NO_FSYNC="false")
@@ -96,7 +97,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     default = int(os.environ.get("BENCH_MIB", "2048"))
     parser.add_argument("--size", type=int, nargs="*", default=[default], help="MiB of values")
-    # as large as on a host, and not in memory
+    # Use .cache, because /tmp may be too small or in memory.
     for size in parser.parse_args().size:
         with tempfile.TemporaryDirectory(dir=Path(__file__).resolve().parents[2] / ".cache") as directory:
             subprocess.run(["sync"], check=True)

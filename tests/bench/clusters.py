@@ -2,15 +2,17 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What many clusters in one play cost, beside one of them.
+"""Compare the cost of changing many clusters in one play with the cost of changing one cluster.
 
     tests/bench/clusters.py [--clusters N] [--rounds N]
 
-N clusters of three on three machines, each cluster an instance on every machine. A setting is rolled through one of
-them, and then through all in one play, in turns within one run; beside it by tests/bench/floor.sh, a script for each
-cluster, all at once; and a play with one module that does nothing. Clusters take their turns side by side, so that all
-should take hardly longer than one, as far as the machines carry it: here all share one, with the controller. Shows
-medians, and ratios.
+The benchmark runs N clusters of three members on three machines, so each machine has one instance of every cluster. It
+rolls out a setting to one cluster, and then to all clusters in one play. The baselines are tests/bench/floor.sh, which
+runs for all clusters in parallel, and a play with one module that does nothing. The measurements alternate within one
+execution, and the report shows medians and ratios.
+
+Clusters take their turns in parallel, so all clusters should take little longer than one cluster if there is enough CPU
+capacity. Here, all test hosts and the controller share one machine.
 """
 
 from __future__ import annotations
@@ -39,12 +41,12 @@ SITE, ROLE = "quorum.etcd.site", "a setting, role"
 
 
 def service(cluster: int) -> tuple[str, int]:
-    """The name of a cluster's instance on each machine, and the port that its clients are served at."""
+    """Return the instance name and the client port of a cluster."""
     return f"etcd-c{cluster}", 12379 + 100 * cluster
 
 
 def inventory(clusters: int) -> dict[str, t.Any]:
-    """A group for each cluster, below the group ``etcd``."""
+    """Build an inventory in which each cluster is a child group of ``etcd``."""
     groups = {}
     for number in range(clusters):
         hosts = {
@@ -71,7 +73,7 @@ class Cost(t.NamedTuple):
 
 
 def worked() -> float:
-    """What all cores have worked since the boot, in seconds (``proc_stat(5)``: the first line adds up all cores)."""
+    """Return the CPU seconds that all cores have used since boot, see ``proc_stat(5)``."""
     ticks = [int(word) for word in Path("/proc/stat").read_text(encoding="ascii").splitlines()[0].split()[1:9]]
     _user, _nice, _system, idle, waiting, *_others = ticks
     return (sum(ticks) - idle - waiting) / os.sysconf("SC_CLK_TCK")
@@ -84,7 +86,7 @@ def measured(do: t.Callable[[], t.Any]) -> Cost:
 
 
 def script(directory: Path, clusters: int, value: int) -> None:
-    """Let the script roll out a setting to each of the first clusters, all at the same time."""
+    """Roll out a setting with ``floor.sh`` to the first ``clusters`` clusters, in parallel."""
     command = [str(BENCH / "floor.sh"), "setting", f"ETCD_SNAPSHOT_COUNT={value}", *PAIRS]
     running: list[subprocess.Popen[bytes]] = []
     for number in range(clusters):
@@ -97,7 +99,7 @@ def script(directory: Path, clusters: int, value: int) -> None:
 
 
 def tell(name: str, one: Cost, everyone: Cost, clusters: int, most: float | None) -> None:
-    """A line of the table."""
+    """Print a table row that compares one cluster with all clusters. ``most`` is the target for the ratio."""
     ratio, cores = everyone.wall / one.wall, os.cpu_count() or 1
     work, use = everyone.work / clusters / len(MACHINES), everyone.work / everyone.wall / cores
     line = f"{name:28}{one.wall:6.1f}{everyone.wall:8.1f}{ratio:7.2f}{most or '':>6}{work:13.2f}{use:11.0%}"

@@ -2,11 +2,11 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a second data center costs the one that serves, and how long clients wait while the sides change.
+"""Measure the cost of standby members, and how long clients wait during a switchover.
 
-Three members on each side, with a round trip of 50 ms between them. The leader's processor time for a write is compared
-with that before the others joined, and the longest time without writes with that while a member of the same data center
-takes the lead. Fails if a write was lost.
+Each data center has three members, and the round trip between the data centers takes 50 ms. The leader's CPU time per
+write is compared before and after the standby members join. The longest gap between writes during a switchover is
+compared with the gap during a leadership transfer within one data center. The benchmark fails if a write is lost.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ WRITES, ROUNDS = 1000, 3
 
 
 def cost(cluster: Cluster) -> float:
-    """The leader's processor time for a write of 1 kB, in milliseconds."""
+    """Measure the leader's CPU time for a write of 1 kB, in milliseconds."""
     host = cluster.host(cluster.leader)
     path = f"/proc/{host.server().pid}/stat"
 
@@ -50,7 +50,7 @@ def cost(cluster: Cluster) -> float:
 
 
 def gap(cluster: Cluster, directory: Path, do: t.Callable[[], object]) -> float:
-    """The longest time without an acknowledged write meanwhile, in seconds."""
+    """Call ``do`` while a client writes, and return the longest gap between acknowledged writes, in seconds."""
     writer = Writer(cluster, directory)
     try:
         do()
@@ -93,7 +93,7 @@ def measure(hosts: t.Mapping[str, t.Any], directory: Path) -> str:
 
 def main() -> None:
     with tempfile.TemporaryDirectory(dir=CACHE) as directory, lab([*FRA, *AMS]) as hosts:
-        with contextlib.redirect_stdout(sys.stderr):  # what playbooks print
+        with contextlib.redirect_stdout(sys.stderr):  # keep the playbooks' output out of the report
             found = measure(hosts, Path(directory))
         print(found)
 

@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The test of a disk before a member's first start, beside the one with fio. Fails if they differ by more than a third.
+"""Compare the collection's disk test with fio, and fail if the results differ by more than a third.
 
 tests/bench/disk.py [DIRECTORY]
 """
@@ -35,7 +35,7 @@ FIO = (
 
 
 def fio(directory: str) -> float:
-    """The seconds within which 99 % of the writes are stored."""
+    """Measure the 99th percentile of the sync latency with fio, in seconds."""
     program = shutil.which("fio")
     if program is None:
         raise SystemExit("There is no fio: install the package with this name.")
@@ -54,7 +54,7 @@ def own(directory: str) -> float:
 
 def main() -> None:
     directory = sys.argv[1] if len(sys.argv) > 1 else str(ROOT / ".cache")
-    # Others may use the disk, so each has its turn before and after the other.
+    # Other programs may use the disk, so the collection's test runs both before and after fio.
     pairs = [(own(directory), fio(directory), own(directory)) for _number in range(ROUNDS)]
     measured = statistics.median(seconds for before, _fio, after in pairs for seconds in (before, after))
     expected = statistics.median(seconds for _before, seconds, _after in pairs)

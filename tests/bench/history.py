@@ -2,9 +2,9 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long it takes to find who made each change, beside etcd's own start with the same log, on loopback.
+"""Compare the time to read the history of changes with the time that etcd needs to start from the same WAL.
 
-Times are those of the processors, as other programs use the machine, too.
+The benchmark runs on loopback. It reports CPU time, because other programs also use the machine.
 
 tests/bench/history.py [--revisions NUMBER]
 """
@@ -45,12 +45,12 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_direc
 VERSION = "3.6.16"
 USERS = (b"ann", b"bob", b"eve")
 KEYS = 10_000
-PUT, HEADER = 4, 100  # in a request
+PUT, HEADER = 4, 100  # protobuf field numbers in a raft request
 AT_ONCE = 10_000
 
 
 def extend(log: str, revisions: int) -> None:
-    """Add a put for each revision to the log of a member that is stopped, as etcd writes them."""
+    """Append one put request per revision to the WAL of a stopped member, in etcd's format."""
     path = wal.segments(log)[-1]
     term, last = wal.last_entry(log)
     checksum = as_integer(list(wal.read_records(path))[-1].get(2))
@@ -77,7 +77,7 @@ def measure(directory: Path, revisions: int) -> None:
     with contextlib.ExitStack() as stack:
         cluster = Cluster(directory / "cluster", VERSION)
         stack.callback(cluster.close)
-        server = cluster.bootstrap(1, ETCD_SNAPSHOT_COUNT="100000000").servers["n1"]  # so it reads all of its log
+        server = cluster.bootstrap(1, ETCD_SNAPSHOT_COUNT="100000000").servers["n1"]  # replay the whole WAL
         archiver = Archiver(server, directory / "n1", every=30)
         stack.callback(archiver.stop)
         archiver.wait(0.0)
@@ -92,7 +92,7 @@ def measure(directory: Path, revisions: int) -> None:
         find("all", archiver, started)
         find("the last seconds", archiver, started, since=archived)
         server.stop()
-        server.start(ETCD_SNAPSHOT_COUNT="10000")  # as members do
+        server.start(ETCD_SNAPSHOT_COUNT="10000")  # the usual value for members
         cluster.wait_healthy()
         own = Binaries(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": server.client_url})
         taken = take_verified_snapshot(own, str(archiver.backups), "etcd")
@@ -110,7 +110,7 @@ def find(what: str, archiver: Archiver, started: float, since: float = 0.0) -> N
 
 
 def processor_seconds() -> float:
-    """Of this process, and of the servers that it has started and ended."""
+    """Return the CPU time of this process and of its child processes that have exited."""
     return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
 
 

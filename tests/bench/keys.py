@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a million keys cost beside etcdctl, in one run on loopback.
+"""Compare the time and memory that the modules and etcdctl need for a million keys, on loopback.
 
 tests/bench/keys.py
 """
@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_
 with patch_module_args(json.loads(sys.argv[2])):
     runpy.run_module(f"ansible_collections.quorum.etcd.plugins.modules.{sys.argv[1]}", None, "__main__")
 """
-# A process begins with the memory of the one that starts it, so a small one does.
+# A process inherits the peak memory of its parent, so a small launcher starts the measured program.
 _LAUNCH = """
 import os, subprocess, sys, tempfile, time
 with tempfile.TemporaryFile() as output:
@@ -52,7 +52,7 @@ class Cost(t.NamedTuple):
 
 
 def run(*command: str) -> Cost:
-    """Time and peak memory of a program."""
+    """Run a program, and return its duration and peak memory."""
     environment = {**os.environ, "PYTHONPATH": str(ROOT / ".cache")}
     launched = subprocess.run(
         [sys.executable, "-S", "-c", _LAUNCH, *command], env=environment, stdout=subprocess.PIPE, text=True, check=False
@@ -77,7 +77,7 @@ def report(what: str, ours: Cost, name: str, theirs: Cost) -> None:
 
 
 def fill(client: Client) -> None:
-    """Write ``/m/0000000`` and so on."""
+    """Write ``KEYS`` keys, starting with ``/m/0000000``."""
     for first in range(0, KEYS, STEP):
         names = (b"/m/%07d" % number for number in range(first, first + STEP))
         puts = [{"request_put": {"key": base64.b64encode(name).decode(), "value": "dmFsdWU="}} for name in names]
@@ -85,7 +85,7 @@ def fill(client: Client) -> None:
 
 
 def measure_walks(url: str, directory: Path) -> None:
-    """What reads all keys, from the cluster or a snapshot, takes bounded memory."""
+    """Measure the modules that read all keys of a cluster or a snapshot, which should need only bounded memory."""
     etcdctl = (str(release(VERSION) / "etcdctl"), f"--endpoints={url}", "--command-timeout=300s")
     snapshot = str(directory / "snapshot")
     run(*etcdctl, "snapshot", "save", snapshot)
@@ -101,7 +101,7 @@ def measure_walks(url: str, directory: Path) -> None:
 
 
 def measure_keys(url: str) -> None:
-    """Each line is about keys of its own, as they are deleted."""
+    """Measure reads and deletions. Each deletion has its own prefix, because the keys are gone afterwards."""
     etcdctl = (str(release(VERSION) / "etcdctl"), f"--endpoints={url}", "--command-timeout=120s")
     count = module("kv", url, key="/m/", state="absent", prefix=True, _ansible_check_mode=True)
     report(

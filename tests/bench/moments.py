@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What it costs to archive the log, and to restore a moment from it, on loopback.
+"""Measure the cost of archiving the WAL and of a point-in-time recovery, on loopback.
 
 tests/bench/moments.py [--writes NUMBER]
 """
@@ -36,7 +36,7 @@ VALUE = os.urandom(500)
 
 
 def latencies(cluster: Cluster, number: int) -> list[float]:
-    """How long each of some writes took, in milliseconds."""
+    """Perform ``number`` writes, and return the latency of each write in milliseconds."""
     client, taken = cluster.client(), []
     for count in range(number):
         began = time.perf_counter()
@@ -53,8 +53,8 @@ def measure(directory: Path, writes: int) -> None:
         latencies(cluster, 100)
         archiver = Archiver(cluster.servers["n1"], directory / "n1", every=30)
         archiver.wait(0.0)
-        os.setpriority(os.PRIO_PROCESS, archiver.pid, 10)  # as on hosts
-        # In turns, since other programs use the machine, too.
+        os.setpriority(os.PRIO_PROCESS, archiver.pid, 10)  # the priority that the archiver has on hosts
+        # Alternate the measurements, because other programs also use the machine.
         results: dict[bool, list[float]] = {True: [], False: []}
         for number in range(2 * ROUNDS):
             archives = bool(number % 2)

@@ -2,14 +2,16 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role costs, beside the smallest thing that does the same.
+"""Compare the run time of the role with minimal baselines.
 
     tests/bench/rollout.py [--rounds N] [--keep]
 
-On three test hosts: a first roll-out, a run with nothing to do, a setting and a patch level rolled through the cluster
-while a client writes; beside them tests/bench/floor.sh and a play with one module that does nothing. Walls depend on
-the machine and its load, so everything is done in turns within one run, and the ratios of a round count. Shows medians.
-Fails if a write was lost or there are more remote tasks than expected. Ratios are only reported.
+On three test hosts, the benchmark measures a first rollout, a run without changes, and rolling changes of a setting and
+of the patch version while a client writes. The baselines are tests/bench/floor.sh and a play with one module that does
+nothing. Wall-clock times depend on the machine and its load, so the measurements alternate, and ratios are computed
+within each round. The report shows medians.
+
+The benchmark fails if a write is lost, or if there are more remote tasks than expected. Ratios are only reported.
 """
 
 from __future__ import annotations
@@ -40,7 +42,7 @@ URLS = [f"http://{address}:2379" for address in HOSTS.values()]
 
 
 def call(*command: str | Path, **env: str) -> str:
-    """The output of a program. The benchmark ends if it fails."""
+    """Run a program and return its output. Exit if the program fails."""
     done = subprocess.run(
         [str(word) for word in command],
         cwd=ROOT,
@@ -56,7 +58,7 @@ def call(*command: str | Path, **env: str) -> str:
 
 
 def play(directory: Path, *words: str | Path, **env: str) -> float:
-    """Run ansible-playbook on test hosts, connections kept in ``directory``; the wall in seconds."""
+    """Run ansible-playbook with its SSH control sockets in ``directory``, and return the duration in seconds."""
     begun = time.monotonic()
     call(
         Path(sys.executable).with_name("ansible-playbook"),
@@ -74,13 +76,17 @@ def play(directory: Path, *words: str | Path, **env: str) -> float:
 
 
 def control(directory: Path) -> str:
-    """The options of ssh to test hosts, connections kept in ``directory``."""
+    """Return the SSH options for test hosts, with the control sockets in ``directory``."""
     return f"{SSH} -o ControlPath={directory}/%C -i {CACHE}/lab/id"
 
 
 @dataclasses.dataclass
 class Figures:
-    """All rounds' figures of one thing that was done: walls in seconds, remote results per host, the client's gaps."""
+    """The measurements of one operation in all rounds.
+
+    ``walls`` are durations in seconds, ``results`` are the numbers of remote task results per host, and ``gaps`` are
+    the client's longest gaps between writes.
+    """
 
     walls: list[float] = dataclasses.field(default_factory=list)
     results: set[int] = dataclasses.field(default_factory=set)
@@ -93,7 +99,7 @@ class Figures:
 
 
 class Bench:
-    """Does and measures, in a directory of its own."""
+    """A benchmark that runs operations and collects their figures, with its files in ``directory``."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -143,7 +149,7 @@ class Bench:
         self.of(what).walls.append(time.monotonic() - begun)
 
     def watched(self, what: str, do: t.Callable[[], None], urls: t.Sequence[str] = URLS, **env: str) -> None:
-        """Do it while a client writes. ``env`` has the client's certificates."""
+        """Call ``do`` while a client writes, and record gaps and lost writes. ``env`` has the client's certificates."""
         writes = self.directory / "writes"
         call(LAB / "writer.py", "start", writes, *urls, **env)
         try:
@@ -155,7 +161,7 @@ class Bench:
         self.of(what).lost += verdict["lost"]
 
     def forget(self) -> None:
-        """Bare hosts, and no connection kept open."""
+        """Reset the hosts, and close all shared SSH connections."""
         call(LAB / "reset", *HOSTS.values())
         for path in [*self.directory.glob("cp/*"), *self.directory.glob("?" * 40)]:
             call("ssh", f"-oControlPath={path}", "-Oexit", "host")
@@ -168,8 +174,8 @@ class Bench:
         unit.write_text(call("ssh", *self.control.split(), first, "cat /etc/systemd/system/etcd.service"))
         self.play("again", "quorum.etcd.site")
         self.play("trivial", str(BENCH / "trivial.yml"))
-        # How long an etcd takes to close its peers' connections depends on what was restarted before: what is held
-        # against each other are roll-outs through one cluster, each of them after another.
+        # The time that etcd needs to close peer connections depends on earlier restarts. To be comparable, all measured
+        # rolling changes therefore use the same cluster, and each follows another rolling change.
         self.play("first setting", "quorum.etcd.site", **SETTINGS[0])
         self.watched("floor setting", lambda: self.floor("floor setting", "setting", "ETCD_SNAPSHOT_COUNT=30000"))
         self.watched("setting", lambda: self.play("setting", "quorum.etcd.site", **SETTINGS[1]))
@@ -178,7 +184,7 @@ class Bench:
         self.floor("floor first", "first", BEFORE, MIRROR, unit)
 
     def report(self) -> bool:
-        """Print the table; whether nothing was lost and no more asked of hosts than is meant."""
+        """Print the table, and return whether no write was lost and no host ran more remote tasks than expected."""
         rows = (
             ("first roll-out", "first", "floor first", "plain script", 4.5, 4),
             ("nothing to do", "again", "trivial", "one module that does nothing", 2.0, 1),

@@ -2,12 +2,12 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What TLS costs, beside the same cluster without it.
+"""Compare a cluster with TLS to the same cluster without TLS.
 
     tests/bench/tls.py [--rounds N]
 
-On three test hosts, in each round with and without TLS: a first roll-out, a run with nothing to do, a client that
-writes for a while, and rolling restarts while that client writes. The order changes with each round. Shows medians.
+On three test hosts, each round measures a first rollout, a run without changes, the latency of writes, and rolling
+restarts while a client writes. The order of the two variants alternates between rounds. The report shows medians.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ PAUSE = 10.0  # milliseconds after each write
 
 
 def measure(bench: Bench, writes: dict[bool, list[float]], *, tls: bool) -> None:
-    """Everything once; ``writes`` gets the mean time of a write in milliseconds."""
+    """Measure each operation once, and add the mean write latency in milliseconds to ``writes``."""
     pki, kind = bench.directory / "pki", "with TLS" if tls else "without"
     shutil.rmtree(pki, ignore_errors=True)
     bench.forget()

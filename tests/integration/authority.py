@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Certificates for tests."""
+"""Create certificates for tests."""
 
 from __future__ import annotations
 
@@ -40,7 +40,10 @@ class Authority:
     def issue(
         self, name: str, common_name: str = "", *, usages: t.Sequence[t.Any] = _BOTH, address: str = "127.0.0.1"
     ) -> tuple[str, str]:
-        """Paths of a certificate for an IP address, or several with commas, and of its key."""
+        """Issue a certificate, and return its path and the path of its key.
+
+        ``address`` is one IP address, or several addresses separated by commas.
+        """
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)] if common_name else [])
         certificate = (

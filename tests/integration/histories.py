@@ -2,12 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real clusters on loopback, runs of the collection's own code on them, and failures of both.
+"""Run the collection's code against real clusters on loopback, and inject failures into the runs and the clusters.
 
-A run does in this process what the role and the action plugins do: observe each host, plan for the cluster, take
-turns. It can be killed before any of its effects, at a different point on each host. Processes are killed, disks are
-lost and come back, and a separate writer records what was acknowledged. After each run ``Site`` verifies what must
-always hold.
+A run does in this process what the role and the action plugins do: it observes each host, makes a plan, and executes
+the turns. An effect is one change on a host, such as writing a file or starting a server. A run can be killed before
+any effect, at a different point on each host.
+
+Servers are killed, and disks are lost and return, while a separate writer records the acknowledged writes. After each
+run, ``Site`` verifies the invariants.
 """
 
 from __future__ import annotations
@@ -89,8 +91,9 @@ class Killed(BaseException):
 
 
 class EffectBudget:
-    """The number of effects that a host (or several) may still have. ``on_exceeded`` is called just before the next
-    one.
+    """The number of effects that one or more hosts may still have.
+
+    ``on_exceeded`` is called just before an effect that exceeds the budget.
     """
 
     def __init__(self, effects: int, on_exceeded: t.Callable[[], None]) -> None:
@@ -114,7 +117,7 @@ def raise_killed() -> None:
 
 
 def once(act: t.Callable[[], None]) -> t.Callable[[], None]:
-    """A function that calls ``act`` the first time only."""
+    """Return a function that calls ``act`` only on its first call."""
     acts = [act]
     return lambda: acts.pop()() if acts else None
 
@@ -159,7 +162,7 @@ class KillableFiles(Files):
 
 
 class KillableLock(Lock):
-    """A killed run does not release its lock."""
+    """A cluster lock that is not released if the run was killed."""
 
     budget: EffectBudget | None = None
 
@@ -176,7 +179,7 @@ class KillPoint(t.NamedTuple):
 
 
 class Result(t.NamedTuple):
-    """The result of a run. ``kind`` is the plan's, ``refused``, or ``killed``."""
+    """The result of a run. ``kind`` is the kind of the plan, ``refused``, or ``killed``."""
 
     kind: str
     plan: Plan | None = None
@@ -217,7 +220,10 @@ class Writer:
         return self.file.read_text().count("\nack ") if self.file.exists() else 0
 
     def wait_for(self, more: int) -> None:
-        """:raises TimeoutError: so many more were not acknowledged in time."""
+        """Wait until ``more`` further writes are acknowledged.
+
+        :raises TimeoutError: the writes were not acknowledged in time.
+        """
         goal = self.acknowledged + more
         eventually(lambda: self.acknowledged >= goal, why=f"{more} writes were not acknowledged")
 
@@ -230,9 +236,9 @@ class Writer:
         self._process.wait(10)
 
     def verify(self) -> int:
-        """Read back all that was acknowledged until now, however many those are.
+        """Read back all writes that have been acknowledged so far, and return their number.
 
-        :raises Broken: one is missing.
+        :raises Broken: an acknowledged write is missing.
         """
         until = self.file.with_name(f"{self.file.name}.until")
         shutil.copyfile(self.file, until)
@@ -347,7 +353,10 @@ class Site:
             return dict(zip(hosts, pool.map(observe_host, hosts)))
 
     def plan(self, absent: t.Sequence[str] = ()) -> tuple[Plan, Cluster]:
-        """:raises Refused: as the planner does."""
+        """Observe the hosts that are not ``absent``, and return the plan and the observed cluster.
+
+        :raises Refused: a preflight check failed.
+        """
         specs = {host: spec for host, spec in self.specs().items() if host not in absent}
         cluster = Cluster(
             name="etcd",
@@ -405,7 +414,7 @@ class Site:
         return Result(made.kind, made, failures=failures)
 
     def _take(self, tasks: t.Sequence[Task], failures: dict[str, QuorumError]) -> bool:
-        """Take one turn, on all hosts at once or in two phases. Returns whether the run was killed."""
+        """Execute one turn on all its hosts, and return whether the run was killed."""
 
         def call(task: Task, phase: str) -> bool:
             with contextlib.ExitStack() as connections:
@@ -422,7 +431,7 @@ class Site:
             with ThreadPoolExecutor(max_workers=5) as forks:
                 return any(list(forks.map(lambda task: call(task, phase), left)))
 
-        # A run either has forks for all hosts, or not.
+        # Cover both cases: a run with a fork for every host, and a run with fewer forks, which needs two phases.
         if len(tasks) == 1 or len(self.events) % 2:
             return everywhere("turn")
         return everywhere("start") or everywhere("wait")
@@ -465,10 +474,10 @@ class Site:
         call = next(generate_step_calls(plan, step, Timing(task.simultaneous, phase)))
         return ServerUpdate(world, build_request({**DEFAULTS, **call.options}), phase=phase)
 
-    # --- what must hold ---
+    # --- invariants ---
 
     def formed(self) -> list[str]:
-        """Hosts whose member has finished joining."""
+        """Return the hosts whose members have finished joining."""
         return [
             host
             for host in self.names
@@ -476,7 +485,7 @@ class Site:
         ]
 
     def with_data(self) -> list[str]:
-        """Hosts with a log. Updates ``detached`` and ``recreated``."""
+        """Return the hosts that have a WAL, and update ``detached`` and ``recreated``."""
         found = [host for host in self.names if any(self.data(host).glob("member/wal/*.wal"))]
         for host in set(found) & set(self.detached):
             del self.detached[host]
@@ -484,7 +493,7 @@ class Site:
         return found
 
     def last_index(self, host: str) -> int:
-        """The last index of the host's log; 0 if there is none."""
+        """Return the last index in a host's WAL, or 0 if there is no WAL."""
         return _datadir.observe(str(self.data(host)), last_index=True).last_index or 0
 
     @property
@@ -539,16 +548,14 @@ class Site:
         return result
 
     def _found_recovered(self, result: Result) -> bool:
-        """Whether the only failure is a legitimate one: other servers of the turn have formed a quorum with the
-        member meanwhile.
-        """
+        """Return whether all failures are harmless refusals, because the member regained its quorum during the turn."""
         return all(
             isinstance(error, Refused) and error.remedy.startswith("Run again: the members are then")
             for error in result.failures.values()
         )
 
     def _fingerprint(self) -> dict[str, t.Any]:
-        """The content of all files that runs write."""
+        """Return the content of all files that runs write, by path."""
         found: dict[str, t.Any] = {}
         for host in self.names:
             config = self.directory / host
@@ -625,7 +632,7 @@ class Site:
             self.kill(host)
 
     def wipe(self, host: str, *, mounted: bool = True) -> None:
-        """Detach the disk from a running server. ``mounted``: an empty one takes its place."""
+        """Kill a server, and detach its disk. If ``mounted`` is set, an empty disk takes its place."""
         self.kill(host)
         if host in self.with_data():
             self._made += 1
@@ -640,7 +647,7 @@ class Site:
         """Attach the detached disk again."""
         self.kill(host)
         if host in self.with_data():
-            return  # it has begun with another one meanwhile
+            return  # the host has started with another disk in the meantime
         if self.data(host).exists():
             shutil.rmtree(self.data(host))
         self.detached.pop(host).rename(self.data(host))
@@ -678,10 +685,9 @@ class History:
         self.chance = random.Random(seed)
 
     def play(self, length: int) -> None:
-        """A first start, often interrupted, then failures and runs in alternation. In the end the cluster must be
-        healthy.
+        """Bootstrap the cluster, often with interruptions, and then alternate between runs and failures.
 
-        :raises Broken: a guarantee was violated.
+        :raises Broken: a guarantee was violated, or the cluster is not healthy in the end.
         """
         for _number in range(self.chance.randint(0, 3)):
             self._killed()
@@ -701,12 +707,15 @@ class History:
         self.site.verified_run()
 
     def _killed(self) -> None:
-        """A first start has about ten effects on each host, a restart about five; half of the hosts finish."""
+        """Kill a run at a random point, which lets about half of the hosts finish.
+
+        A bootstrap has about ten effects on each host, and a restart has about five.
+        """
         effects = tuple(self.chance.choice((self.chance.randint(0, 10), 12)) for _host in self.site.names)
         self.site.verified_run(kill_point=KillPoint(self.chance.choice((0, 0, 0, 1, 2)), effects))
 
     def _crash(self) -> None:
-        """A member is killed during the run, which may fail then."""
+        """Kill a member during a run. The run is allowed to fail."""
         host, effects = self._host(), self.chance.randint(0, 12)
         self.site.note(f"kill {host} after {effects} effects of")
         self.site.verified_run(
@@ -732,7 +741,7 @@ class History:
         self.site.outage()
 
     def _wipe(self) -> None:
-        """Wipe no more disks than a cluster survives, unless members have formed: then the planner must notice."""
+        """Wipe a random disk. Only wipe a majority if members have finished joining, so that the planner can notice."""
         site, host, mounted = self.site, self._host(), bool(self.chance.randint(0, 1))
         if len(site.damaged() | {host}) > site.minority and (site.recreated or not site.formed()):
             return
@@ -746,7 +755,7 @@ class History:
             self.site.bring_back(host)
 
     def _recreated(self) -> None:
-        """A host that has not finished joining loses its disk and starts with a new one while all others are down."""
+        """Start a host that has not finished joining with a new disk, while all other members are down."""
         site, host = self.site, self._host()
         unformed = all(site.file(host, name).exists() for name in (BOOTSTRAP, ENVIRONMENT, "release"))
         if not unformed or len(site.damaged() | {host}) > site.minority:

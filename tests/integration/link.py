@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A link between two groups of members on one machine, which can be cut."""
+"""Simulate a network link between two groups of members on one machine, which tests can cut."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import Server
 
 
 class Relay:
-    """Listens on the loopback interface, and has a thread for each connection."""
+    """A TCP server on the loopback interface that handles each connection in a thread."""
 
     def __init__(self) -> None:
         self._listener = socket.create_server(("127.0.0.1", 0), backlog=100)
@@ -36,20 +36,19 @@ class Relay:
 
 
 class Side(Relay):
-    """Servers that reach each other whatever happens to the link.
+    """An HTTP proxy for a group of servers that can reach each other even while the link is cut.
 
-    They ask their peers through an HTTP proxy, which this is. Go asks none for addresses of the loopback interface, so
-    they are listed with 0.0.0.0, which leads to the same machine.
+    Go bypasses proxies for loopback addresses, so the servers advertise 0.0.0.0, which also leads to this machine.
     """
 
     def __init__(self, link: threading.Event) -> None:
-        """``link`` is set while there is a connection to the other side."""
+        """Start the proxy. The event ``link`` is set while the other side is reachable."""
         self._link = link
-        self._own: set[int] = set()  # ports of peers
+        self._own: set[int] = set()  # the peer ports of the servers on this side
         super().__init__()
 
     def add(self, server: Server) -> None:
-        """Put a server here before its first start."""
+        """Assign a server to this side. Call this before the server's first start."""
         port = int(server.peer_url.rpartition(":")[2])
         self._own.add(port)
         server.peer_url = f"http://0.0.0.0:{port}"
@@ -57,7 +56,7 @@ class Side(Relay):
         server.environment["HTTP_PROXY"] = self.url
 
     def _carry(self, client: socket.socket) -> None:
-        """Carry one request and its answer, which may have no end."""
+        """Forward one request and its response, which may be an endless stream."""
         with contextlib.suppress(OSError), client:
             request = b""
             while b"\r\n" not in request:
@@ -76,7 +75,7 @@ class Side(Relay):
                 self._pass(client, peer, crosses)
 
     def _pass(self, source: socket.socket, target: socket.socket, crosses: bool) -> None:
-        """While the link is cut, nothing arrives, and nothing is closed."""
+        """Copy data between sockets. A cut link holds back both the data and the closing of the connection."""
         with contextlib.suppress(OSError):
             while data := source.recv(65536):
                 if crosses:

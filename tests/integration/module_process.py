@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Modules in processes of their own, as on a host.
+"""Run modules in separate processes, as on a host.
 
-To import what a module needs takes most of its time. So processes are forked from one that has done it.
+Imports take most of a module's run time, so the processes are forked from a process that has already done the imports.
 """
 
 from __future__ import annotations
@@ -36,13 +36,16 @@ _processes.set_forkserver_preload([__name__, *_MODULES])
 
 @contextlib.contextmanager
 def leaving_nothing_open() -> t.Iterator[None]:
-    """Have Python warn of what the module has not closed, on its standard error."""
+    """Make Python report on standard error any resource that the module has not closed."""
     warnings.simplefilter("error", ResourceWarning)
     yield
 
 
 class ModuleProcess:
-    """A run of a module, in its process within the context ``around``. End it with ``result``, ``wait`` or ``kill``."""
+    """A module that runs in a separate process, inside the context manager ``around``.
+
+    Finish the process with ``result``, ``wait`` or ``kill``.
+    """
 
     def __init__(self, module: str, options: t.Mapping[str, t.Any], around: Around = leaving_nothing_open) -> None:
         self._module = module
@@ -55,7 +58,7 @@ class ModuleProcess:
 
     @property
     def code(self) -> int | None:
-        """The exit status, negative for a signal; ``None`` while it runs."""
+        """The exit status, which is negative for a signal, and ``None`` while the module runs."""
         return self._process.exitcode
 
     def kill(self) -> None:
@@ -63,9 +66,9 @@ class ModuleProcess:
         self.wait()
 
     def wait(self) -> ModuleProcess:
-        """Wait until it has ended, and keep what it printed.
+        """Wait until the module exits, and store its output.
 
-        :raises TimeoutError: it hangs, and was killed.
+        :raises TimeoutError: the module hung, and was killed.
         """
         self._process.join(_LIMIT)
         hangs = self.code is None
@@ -82,7 +85,7 @@ class ModuleProcess:
 
     @property
     def result(self) -> dict[str, t.Any]:
-        """The module's result, once it has ended."""
+        """The module's result. Waits until the module exits."""
         self.wait()
         assert self.output, self.errors
         result: dict[str, t.Any] = json.loads(self.output.splitlines()[-1])

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Records what real registries of the protocol v2 answer, for the unit tests.
+"""Record the responses of real v2 discovery services for the unit tests.
 
-``python tests/integration/record_discovery.py`` writes tests/unit/fixtures/discovery/{VERSION,service}.json: what is
-asked in ``tests/unit/discovery_talk.py``, and status and body exactly as they came, but for addresses.
+``python tests/integration/record_discovery.py`` writes tests/unit/fixtures/discovery/{VERSION,service}.json. The files
+have the requests of ``tests/unit/discovery_talk.py``, with the status and body of each response. Only addresses are
+replaced.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ from ansible_collections.quorum.etcd.tests.unit import discovery_talk
 
 
 class Recorder:
-    """Forwards requests from the recorded address to the real one. See ``Http``."""
+    """An ``Http`` implementation that sends requests for ``known`` to the address ``real``, and records them."""
 
     def __init__(self, known: str, real: str) -> None:
         self.exchanges: list[dict[str, t.Any]] = []

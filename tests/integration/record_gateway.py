@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Records what the gateways of real servers answer, for the unit tests; run it again for a new version of etcd.
+"""Record the responses of real etcd gateways for the unit tests. Run this script again for a new etcd version.
 
-``python tests/integration/record_gateway.py 3.5.35 3.6.16 3.7.3`` writes tests/unit/fixtures/gateway/VERSION.json:
-by case, HTTP status and body exactly as they came.
+``python tests/integration/record_gateway.py 3.5.35 3.6.16 3.7.3`` writes tests/unit/fixtures/gateway/VERSION.json, with
+the unchanged HTTP status and body of each case.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ Answer = t.Dict[str, t.Any]
 
 
 def ask(url: str, path: str, request: t.Any = None, *, token: str = "", seconds: int = 5) -> Answer:
-    """One request, without using the collection's own code."""
+    """Send one request without using the collection's code, and return the status and the body."""
     connection = http.client.HTTPConnection(urlsplit(url).netloc, timeout=15)
     try:
         if request is None:
@@ -95,7 +95,7 @@ def record_one_server(cluster: Cluster) -> dict[str, Answer]:
 
 
 def record_users(url: str, found: dict[str, Answer]) -> Answer:
-    """Cases with authentication enabled; the last one is a stream."""
+    """Add the authentication cases to ``found``, and return the response to a denied streaming request."""
     found["auth not enabled"] = ask(url, "/v3/auth/authenticate", {"name": "root", "password": "p"})
     for user in ("root", "nobody"):
         ask(url, "/v3/auth/role/add", {"name": user})

@@ -35,8 +35,9 @@ STEPS: tuple[tuple[t.Any, tuple[str, ...]], ...] = (
 
 @contextlib.contextmanager
 def steps(fatal: int = 0) -> t.Iterator[None]:
-    """Count the steps. The process kills itself just before that of this number; else its standard error ends with how
-    many there were.
+    """Count the steps, and kill the process just before step number ``fatal``.
+
+    If the process survives, the number of steps is the last line of its standard error.
     """
     count = 0
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The client's contract, on real servers, with every version and transport."""
+"""Test the client against real servers, with every etcd version and transport."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Ala
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
 
 VERSIONS = ("3.5.35", "3.6.16", "3.7.3")
-# gRPC is the same in all versions, the gateway is not
+# Unlike the gateway, the gRPC API behaves the same in all versions.
 OVER_GRPC = VERSIONS if "SOAK" in os.environ else VERSIONS[-1:]
 
 pytestmark = pytest.mark.parametrize(
@@ -45,7 +45,7 @@ Connect = t.Callable[..., Client]
 
 @pytest.fixture
 def to(transport: str) -> t.Iterator[Connect]:
-    """Makes clients of servers over the transport under test."""
+    """Yield a function that connects to a server over the transport under test."""
     made: list[Client] = []
 
     def make(server: Server, **options: t.Any) -> Client:
@@ -59,7 +59,7 @@ def to(transport: str) -> t.Iterator[Connect]:
 
 @pytest.fixture(scope="module")
 def servers(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[t.Callable[[str], Server]]:
-    """One of each version."""
+    """Yield a function that returns the shared server of an etcd version, which starts on first use."""
     with contextlib.ExitStack() as stack:
 
         @functools.lru_cache(maxsize=None)
@@ -73,7 +73,7 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[t.Callable[[
 
 @pytest.fixture
 def server(servers: t.Callable[[str], Server], version: str, to: Connect) -> Server:
-    """For a test that only reads and writes: others use it, too, and leave keys."""
+    """Return a shared server after deleting its keys. Use it only in tests that just read and write keys."""
     found = servers(version)
     to(found).delete(b"", prefix=True)
     return found
@@ -84,7 +84,7 @@ def reason_of(error: ClientError) -> str:
 
 
 def retried(what: t.Callable[[], t.Any]) -> t.Any:
-    """A membership change, tried again while etcd says that the cluster is not healthy yet (5 s after a start)."""
+    """Retry a membership change while etcd reports an unhealthy cluster, as it does for 5 s after a start."""
 
     def attempt() -> t.Any:
         try:
@@ -129,7 +129,7 @@ def test_a_downgrade_is_validated_enabled_and_cancelled(clusters: Clusters, vers
     assert "invalid downgrade target version" in reason_of(refused.value)
     assert client.status().downgrade == ""
     if version.startswith("3.5."):
-        return  # the call is there, and does not work yet
+        return  # etcd 3.5 has the downgrade API, but cannot downgrade yet
     client.downgrade("VALIDATE", below)
     client.downgrade("ENABLE", below)
     assert client.status().downgrade == f"{below}.0"
@@ -213,7 +213,7 @@ def _promoted(client: Client, member_id: str) -> bool:
 
 
 def _leads_now(client: Client, own: Client, member_id: str) -> bool:
-    """Whether leadership was transferred. On a busy machine, the short time for a transfer may pass."""
+    """Try to transfer the leadership, and return whether that succeeded. A busy machine can make it time out."""
     with contextlib.suppress(Rejected, Unavailable):
         client.move_leader(member_id)
     return own.status().leader_id == member_id

@@ -44,7 +44,7 @@ def authority(tmp_path: Path) -> Authority:
 
 
 def start(clusters: Clusters, version: str, certificate: tuple[str, str], **environment: str) -> str:
-    """Start a server with TLS for clients; gives its endpoint."""
+    """Start a server with client TLS, and return its endpoint."""
     cluster = clusters(version).bootstrap(
         1,
         scheme="https",
@@ -92,7 +92,7 @@ def test_a_server_is_only_trusted_with_its_ca_and_its_address(
 def test_an_intermediate_authority_is_trusted_without_its_root(
     clusters: Clusters, version: str, tmp_path: Path
 ) -> None:
-    """As etcd does it, with any Python."""
+    """etcd trusts such a CA, so the client must trust it with every Python version."""
     now = dt.datetime.now(dt.timezone.utc)
     root, issuing = (certificates.generate_ca(name, now) for name in ("root", "issuing"))
     own = certificates.to_pem(certificates.cross_sign(root, issuing, now))
@@ -157,7 +157,7 @@ def test_the_gateway_is_unusable_with_a_certificate_for_servers_only(
             client.status()
         return refused.value.remedy
 
-    # The gateway fails to reach its own server, and at times says no more than that ("broken pipe").
+    # The gateway cannot connect to its own server, and sometimes only reports "broken pipe".
     assert "client authentication" in eventually(remedy)
     observed = check_endpoint(client)
     assert (observed.healthy, observed.status) == (True, None)

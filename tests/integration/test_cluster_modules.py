@@ -20,7 +20,7 @@ Answer = t.Dict[str, t.Any]
 
 
 def run(module: str, *endpoints: str, **options: t.Any) -> Answer:
-    """The answer of a module, from its standard output."""
+    """Run a module, check that it printed no warning, and return its result."""
     process = ModuleProcess(module, {"endpoints": list(endpoints), **options})
     answer = process.result
     assert "Warning" not in process.errors, process.errors

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Discovery with real registries, and real members that form by the environment that the module returns."""
+"""Test discovery with real discovery services, and members that bootstrap with the variables that modules return."""
 
 from __future__ import annotations
 
@@ -36,14 +36,14 @@ _PACKAGES = Path(__file__).resolve().parents[2] / ".cache" / "packages"
 
 
 class Case(t.NamedTuple):
-    """A protocol, the version of the registry, and that of the members."""
+    """A discovery protocol, with the etcd versions of the discovery service and of the members."""
 
     protocol: str
     registry: str
     members: str
 
 
-CASES = [  # each third one has another protocol
+CASES = [  # every third case is a sample that covers the different protocols
     Case("v3", "3.6.16", "3.7.3"),
     Case("v3", "3.5.35", "3.6.16"),
     Case("v2", "3.5.35", "3.5.35"),
@@ -55,7 +55,7 @@ CASES = [  # each third one has another protocol
 
 
 def discovery_service() -> Path:
-    """The distribution's discovery service, unpacked."""
+    """Unpack Debian's package ``etcd-discovery`` if necessary, and return the path of its binary."""
     program = _PACKAGES / "etcd-discovery" / "usr/bin/discovery.etcd.io"
     if not program.exists():
         scratch = _PACKAGES / f"scratch-{os.getpid()}"
@@ -69,7 +69,10 @@ def discovery_service() -> Path:
 
 @contextlib.contextmanager
 def serving(registry: str, directory: Path) -> t.Iterator[str]:
-    """The service before a registry; gives its URL. It reads a fixed file, so it gets an /etc of its own."""
+    """Run the discovery service in front of the etcd at ``registry``, and yield the service's URL.
+
+    The service reads its configuration from a fixed path, so it gets a private ``/etc``.
+    """
     url = f"http://127.0.0.1:{free_port()}"
     settings = directory / "etc" / "etcd-discovery" / "etcd-discovery.conf"
     settings.parent.mkdir(parents=True)
@@ -99,7 +102,7 @@ def serving(registry: str, directory: Path) -> t.Iterator[str]:
 
 @pytest.fixture
 def open_registry(clusters: Clusters, tmp_path: Path) -> t.Iterator[t.Callable[[str, str], str]]:
-    """Makes registries of a protocol and version; gives the endpoint."""
+    """Yield a function that starts a discovery service for a protocol and version, and returns its endpoint."""
     with contextlib.ExitStack() as stack:
 
         def make(protocol: str, version: str) -> str:
@@ -127,7 +130,7 @@ def start(cluster: Cluster, environment: t.Mapping[str, str], *names: str) -> li
 
 
 def forms(cluster: Cluster, *names: str) -> dict[str, str]:
-    """Wait until the members are a cluster; gives their IDs by name, and that of the cluster as ``""``."""
+    """Wait until the members form a cluster, and return their IDs by name. The key ``""`` has the cluster ID."""
     cluster.wait_healthy(*names)
     members = cluster.client(names[0]).members()
     assert sorted(member.name for member in members) == sorted(names)
@@ -164,7 +167,7 @@ def test_a_token_of_an_older_protocol_is_created_once(open_registry: Opens, prot
 
 @pytest.mark.parametrize("case", CASES if "SOAK" in os.environ else CASES[::3], ids="-".join)
 def test_a_token_forms_one_cluster_and_is_then_used_up(clusters: Clusters, open_registry: Opens, case: Case) -> None:
-    """A new cluster, with one member too many; then the token is used up, and removed."""
+    """One more member than the token allows tries to join. The used token is removed in the end."""
     endpoint = open_registry(case.protocol, case.registry)
     options = {"protocol": case.protocol}
     made = run("discovery_token", endpoint, size=3, **options)
@@ -196,7 +199,7 @@ def test_a_token_forms_one_cluster_and_is_then_used_up(clusters: Clusters, open_
         return
     assert removed["changed"] is True
     assert run("discovery_token_info", endpoint, **options)["exists"] is False
-    servers[0].restart()  # members need it no more
+    servers[0].restart()  # members no longer need the token
     cluster.wait_healthy("n1", "n2", "n3")
 
 
@@ -207,10 +210,10 @@ def test_a_token_forms_one_cluster_and_is_then_used_up(clusters: Clusters, open_
     ids="-".join,
 )  # fmt: skip
 def test_an_interrupted_bootstrap_continues_statically(clusters: Clusters, open_registry: Opens, case: Case) -> None:
-    """One member registers and dies before it has data, and the others form a cluster.
+    """One member registers and dies before it has data, and the other members form a cluster.
 
-    It then starts statically, with the token, under the same identity. So do members with data, whose
-    ``initial-cluster`` etcd no longer reads.
+    The dead member then starts with a static configuration and the token, and keeps its identity. Members with data
+    also keep their identity, because etcd ignores their ``initial-cluster``.
     """
     endpoint = open_registry(case.protocol, case.registry)
     made = run("discovery_token", endpoint, size=3, protocol=case.protocol)
@@ -246,7 +249,7 @@ def test_used_missing_and_ambiguous_tokens_are_refused(clusters: Clusters, open_
     endpoint = open_registry(case.protocol, case.registry)
     options = {"protocol": case.protocol}
 
-    # too large: created for two members, then three are desired, and none has registered
+    # The token was created for two members, but three are desired. No member has registered yet.
     assert run("discovery_token", endpoint, token="t1", size=2, **options)["changed"] is True
     dry = run("discovery_token", endpoint, token="t1", size=3, _ansible_check_mode=True, _ansible_diff=True, **options)
     assert (dry["changed"], dry["diff"]["before"]["size"], dry["diff"]["after"]["size"]) == (True, 2, 3)
@@ -262,14 +265,14 @@ def test_used_missing_and_ambiguous_tokens_are_refused(clusters: Clusters, open_
     refused = run("discovery_token", endpoint, token="t1", size=3, **options)
     assert (refused["failed"], [member["name"] for member in refused["registrations"]]) == (True, ["n1"])
 
-    # no such token, and one without a size
+    # A token that does not exist, and a token without a size.
     missing = run("discovery_token_info", endpoint, token="t2", **options)
     assert (missing["exists"], missing["usable"], bool(missing["problem"])) == (False, False, True)
     lost = clusters(case.members)
     environment = {name: value.replace("t1", "t2") for name, value in resized["environment"].items()}
     assert start(lost, environment, "n1")[0].wait_for_exit() != 0
 
-    # two of the same name: burnt
+    # Two members with the same name make the token unusable.
     made = run("discovery_token", endpoint, token="t3", size=2, **options)
     twins = [clusters(case.members), clusters(case.members)]
     for twin in twins:
@@ -296,7 +299,7 @@ def test_an_unavailable_discovery_service_is_named(clusters: Clusters, protocol:
         endpoint = f"http://127.0.0.1:{silent.getsockname()[1]}"
         slow = run("discovery_token", endpoint, protocol=protocol, token="a1", size=3, timeout=0.5)
         assert "0.5 s" in slow["msg"]
-    # no registry: a server of 3.7 has the v3 API alone
+    # A server of etcd 3.7 has only the v3 API, so it cannot serve the older protocols.
     if protocol != "v3":
         other = clusters("3.7.3").bootstrap(1).endpoints[0]
         refused = run("discovery_token", other, protocol=protocol, size=3)
@@ -321,7 +324,7 @@ def test_the_next_endpoint_is_used_if_the_first_is_down(open_registry: Opens, pr
 def test_a_user_with_access_to_the_prefix_bootstraps_over_tls(
     clusters: Clusters, tmp_path: Path, versions: tuple[str, str]
 ) -> None:
-    """A user that may read and write below the prefix, and nothing else, is all that it takes."""
+    """The user needs no other permission than to read and write keys with the prefix."""
     authority = Authority(tmp_path, "ours")
     certificate, key = authority.issue("server")
     registry = clusters(versions[0], connection=Connection(ca_path=authority.path))
@@ -353,7 +356,7 @@ def test_a_user_with_access_to_the_prefix_bootstraps_over_tls(
     forms(cluster, "n1", "n2", "n3")
     assert run("discovery_token", endpoint, token=made["token"], state="absent", **options)["changed"] is True
 
-    # a certificate that the system trusts needs no CA of one's own
+    # No CA file is needed if the system trusts the certificate.
     made = run("discovery_token", endpoint, size=1, **options)
     environment = {**made["environment"], "ETCD_DISCOVERY_PASSWORD": "secret-word", "SSL_CERT_FILE": authority.path}
     del environment["ETCD_DISCOVERY_CACERT"]

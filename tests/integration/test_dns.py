@@ -31,7 +31,7 @@ DOMAIN = "quorum.test"
 
 
 def dnsmasq_program() -> str:
-    """The program, from the distribution's package dnsmasq-base."""
+    """Return the path of dnsmasq, and install Debian's package dnsmasq-base if necessary."""
 
     def find() -> str | None:
         return shutil.which("dnsmasq", path="/usr/sbin:/usr/local/sbin:/usr/bin")
@@ -99,7 +99,7 @@ class Dnsmasq:
 
 @pytest.fixture
 def dnsmasq(tmp_path: Path) -> t.Iterator[t.Callable[..., Dnsmasq]]:
-    """Makes servers that end with the test."""
+    """Yield a function that starts a dnsmasq server. All servers are stopped after the test."""
     with contextlib.ExitStack() as stack:
 
         def make(*lines: str, port: int = 0) -> Dnsmasq:
@@ -144,7 +144,7 @@ def test_long_answers_come_over_tcp(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
 
 
 def test_queries_work_with_dnspython_1(dnsmasq: t.Callable[..., Dnsmasq], monkeypatch: pytest.MonkeyPatch) -> None:
-    """Its ``udp`` has no parameter for a socket."""
+    """In dnspython 1, ``dns.query.udp`` has no parameter for a socket."""
 
     udp_2 = dns.query.udp
 
@@ -171,7 +171,7 @@ def test_a_target_without_an_address_is_unresolved(dnsmasq: t.Callable[..., Dnsm
 
 
 def test_a_company_keeps_the_other_names_of_the_domain(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
-    """With the role's records, all queries for other names are forwarded, and none for its own."""
+    """dnsmasq answers queries for the role's records itself, and forwards all other queries."""
     company = dnsmasq(
         f"srv-host=_ldap._tcp.{DOMAIN},dc.{DOMAIN},389",
         f"srv-host=_etcd-server-other._tcp.{DOMAIN},other.{DOMAIN},2380",
@@ -300,7 +300,7 @@ def test_a_lost_packet_is_sent_again(dnsmasq: t.Callable[..., Dnsmasq]) -> None:
         between.settimeout(10)
 
         def forward() -> None:
-            between.recvfrom(512)  # this one is lost
+            between.recvfrom(512)  # drop the first query
             packet, client = between.recvfrom(512)
             between.sendto(packet, ("127.0.0.1", server.port))
             between.sendto(between.recvfrom(4096)[0], client)
@@ -321,7 +321,7 @@ def test_an_incomplete_tcp_answer_counts_as_no_answer() -> None:
 
         def serve() -> None:
             question, client = packets.recvfrom(512)
-            truncated = question[:2] + bytes((question[2] | 0x82, question[3])) + question[4:]  # QR and TC
+            truncated = question[:2] + bytes((question[2] | 0x82, question[3])) + question[4:]  # set QR and TC
             packets.sendto(truncated, client)
             connection, _client = listening.accept()
             connection.recv(512)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each finding with its real fault on real members, and none without."""
+"""Check that real faults of real members cause the matching findings, and that healthy members cause no finding."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ Change = t.Callable[[bytes], bytes]
 
 
 class SlowRelay(Relay):
-    """Leads to a member, with a delay in each direction, and may change what the member answers."""
+    """A proxy for a member that delays data in both directions, and can modify the member's responses."""
 
     def __init__(self, url: str, delay: float = 0.0, change: Change = bytes) -> None:
         self._target = int(url.rpartition(":")[2])
@@ -65,7 +65,7 @@ class SlowRelay(Relay):
 
 @contextlib.contextmanager
 def slow_disk(server: Process, seconds: float) -> t.Iterator[None]:
-    """Delay whatever the server syncs."""
+    """Delay each ``fdatasync`` call of the server during the ``with`` block."""
     assert server.process is not None
     inject = f"--inject=fdatasync:delay_enter={seconds * 1e6:.0f}"
     log = server.directory / "strace"
@@ -85,7 +85,7 @@ def slow_disk(server: Process, seconds: float) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def writes(cluster: Cluster) -> t.Iterator[None]:
-    """Load from four clients of the leader."""
+    """Write to the leader with four clients during the ``with`` block."""
     over, url = threading.Event(), cluster.leader().client_url
 
     def write(number: int) -> None:
@@ -104,14 +104,14 @@ def writes(cluster: Cluster) -> t.Iterator[None]:
 
 
 class Log:
-    """A service of which only the log is read, after an hour."""
+    """A stub for ``Service``. Its log would only be read for a server that has been running for an hour."""
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         raise AssertionError
 
 
 def findings(cluster: Cluster) -> tuple[Finding, ...]:
-    """What the status of these members has, each measured as on a host of its own."""
+    """Measure each member as if it had its own host, and return the cluster's findings."""
 
     def server(process: Process) -> _findings.Server:
         assert process.process is not None
@@ -137,14 +137,14 @@ def findings(cluster: Cluster) -> tuple[Finding, ...]:
 
 
 def codes(cluster: Cluster, *, without: str = "processors-busy") -> list[tuple[str, str]]:
-    """The findings, without those of the processors: the machine of the tests may really be busy."""
+    """Return the code and subject of each finding. CPU findings are omitted by default, as the machine may be busy."""
     shown = findings(cluster)
     print(*shown, sep="\n")
     return [(finding.code, finding.subject) for finding in shown if finding.code != without]
 
 
 def expect(cluster: Cluster, *expected: tuple[str, str]) -> None:
-    """Wait for exactly these findings. While the machine of the tests is busy, a network on it may be slow, too."""
+    """Wait for exactly these findings. A busy test machine can briefly cause others, such as a slow network."""
     eventually(lambda: codes(cluster) == [*expected], why=f"only {expected}")
 
 
@@ -161,7 +161,7 @@ def test_healthy_members_under_load_have_no_findings(clusters: t.Callable[..., C
 
 
 def test_busy_cpus_are_found(cluster: Cluster) -> None:
-    """Three other programs on the only processor that a member may use."""
+    """Three busy loops share the only CPU that the member may use."""
     server = cluster.servers["n1"]
     assert server.process is not None
     processor = min(os.sched_getaffinity(0))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real databases and data directories, in the formats in which people have them."""
+"""Test real databases and data directories in the formats that users may have as backups."""
 
 from __future__ import annotations
 

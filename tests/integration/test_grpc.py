@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is gRPC's own: TLS, users by their certificates, and servers whose gateway cannot serve."""
+"""Test what is specific to the gRPC transport: TLS, certificate authentication, and servers with an unusable gateway."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ Connect = t.Callable[..., Client]
 
 
 def secure(clusters: Clusters, version: str, certificate: tuple[str, str], **environment: str) -> str:
-    """Start a server with TLS for clients; gives its endpoint."""
+    """Start a server with client TLS, and return its endpoint."""
     files = {"ETCD_CERT_FILE": certificate[0], "ETCD_KEY_FILE": certificate[1]}
     cluster = clusters(version).bootstrap(1, scheme="https", healthy=False, **files, **environment)
     return cluster.servers["n1"].client_url
@@ -92,7 +92,7 @@ def test_a_user_logs_in_with_the_common_name_of_its_certificate(
     assert check_endpoint(client).problem == ""
     with pytest.raises(PermissionDenied):
         to(endpoint, reader).put(b"k", b"v")
-    # All that decides for gRPC is what the gateway says.
+    # The transport "auto" chooses gRPC only because of the gateway's response.
     auto = to(endpoint, root, "auto")
     assert auto.put(b"k", b"w") > 0
     assert check_endpoint(auto).members is not None
@@ -165,7 +165,7 @@ def test_endpoints_can_have_names_and_ipv6_addresses(clusters: Clusters, to: Con
 
 
 def test_the_first_request_after_an_outage_succeeds(clusters: Clusters, to: Connect) -> None:
-    """However often a dead server was asked in vain, the first answer is not waited for longer than it takes."""
+    """Failed requests to a dead server must not cause a reconnection backoff that delays the next request."""
     cluster = clusters("3.6.16").bootstrap(1)
     server = cluster.servers["n1"]
     client = to(server.client_url)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Who changed which key, from the archived log, held against what the clients have noted themselves."""
+"""Compare the history of changes in the WAL archive with the writes that the clients have recorded."""
 
 from __future__ import annotations
 
@@ -52,12 +52,12 @@ __all__ = ("archivers",)
 
 
 def history(archiver: Archiver, version: str, logs: int = 1, **wanted: t.Any) -> tuple[list[Effect], list[Span]]:
-    """The changes, and the gaps. Several ``logs`` have the same entries."""
+    """Return the archive's changes and gaps. The archive is read ``logs`` times, to simulate several members."""
     kept = find_cluster_backups(str(archiver.backups), "etcd", ())
     selection = Wanted(**{"since": 0.0, "until": time.time(), "limit": 100_000, **wanted})
     reader = Reader(lambda _version: Binaries(str(release(version))), str(archiver.backups), selection)
     parts, gaps = choose_parts(kept.chains, kept.snapshots, selection.since, archiver.until())
-    with lock_backup_directory(str(archiver.backups)):  # or a snapshot removes what is left there
+    with lock_backup_directory(str(archiver.backups)):  # a backup would remove the reader's temporary files
         for part in logs * parts:
             reader.read(part)
     return list(reader.changes), gaps
@@ -68,7 +68,7 @@ def text(value: str) -> str:
 
 
 def turn_on_authentication(client: Client) -> None:
-    """Everybody may write below /app/, and only root elsewhere."""
+    """Enable authentication. All users may write below /app/, and only root may write elsewhere."""
     keys = {"permType": "READWRITE", "key": text("/app/"), "range_end": text("/app0")}
     client.change_auth("RoleAdd", {"name": "app"})
     client.change_auth("RoleGrantPermission", {"name": "app", "perm": keys})
@@ -80,7 +80,7 @@ def turn_on_authentication(client: Client) -> None:
 
 
 class Noted(t.NamedTuple):
-    """What a client was answered. ``began`` and ``ended`` are times."""
+    """An acknowledged write, with the times at which its request began and ended."""
 
     user: str
     member: str
@@ -90,10 +90,10 @@ class Noted(t.NamedTuple):
 
 
 class Writer:
-    """A client that writes what others write, too, in all ways that there are, and notes what it was answered."""
+    """A client that changes shared keys with all kinds of requests, and records its acknowledged changes."""
 
     def __init__(self, cluster: Cluster, user: str, seed: int, refused: float) -> None:
-        """``refused`` is how many of the requests at least are those that etcd refuses."""
+        """Connect to all members. ``refused`` is the fraction of requests that are meant to be rejected by etcd."""
         self._chance, self._refused = random.Random(seed), refused
         self._user = user
         self._clients = {name: cluster.client(name, Connection(user=user, password="pw")) for name in cluster.servers}
@@ -104,7 +104,7 @@ class Writer:
             rpc, request = self._request()
             name = self._chance.choice(list(self._clients))
             began = time.time()
-            with contextlib.suppress(QuorumError):  # some are refused
+            with contextlib.suppress(QuorumError):  # etcd rejects some requests
                 answer = self._clients[name]._change(f"KV/{rpc}", request, None)
                 if _has_changed(rpc, answer):
                     revision = int(answer["header"]["revision"])
@@ -122,7 +122,7 @@ class Writer:
         refused = (
             ("Put", {**put, "lease": "123"}),  # there is no such lease
             ("Put", {**put, "key": text("/app/missing"), "ignore_value": True}),
-            ("Put", {**put, "key": text("/root")}),  # only root may
+            ("Put", {**put, "key": text("/root")}),  # only root may write this key
         )
         accepted = (
             ("Put", put),
@@ -139,7 +139,7 @@ class Writer:
         return self._chance.choice(refused if self._chance.random() < self._refused else accepted)
 
     def _lease(self) -> int:
-        """A lease that may end without a key."""
+        """Grant a lease and return its ID. Half of the time, also grant and revoke a lease without keys."""
         client = next(iter(self._clients.values()))
         lease = client.lease_grant(3600)
         if self._chance.random() < 0.5:
@@ -148,7 +148,7 @@ class Writer:
 
 
 def _has_changed(rpc: str, answer: t.Mapping[str, t.Any]) -> bool:
-    """Whether there is a revision of its own. The answer to a transaction has that of its changes."""
+    """Return whether a response shows that its request created a new revision."""
     if rpc == "DeleteRange":
         return int(answer.get("deleted", 0)) > 0
     return rpc == "Put" or any(map(_has_written, answer.get("responses", ())))
@@ -168,9 +168,10 @@ def test_each_change_has_its_user(
     version: str,
     refused: float,
 ) -> None:
-    """Three clients side by side, with raft snapshots and compactions.
+    """Three clients write concurrently, with raft snapshots and compactions.
 
-    Of many refusals, etcd only logs some. Then there can be several users, but never only a wrong one.
+    etcd logs only some rejections if there are many. A change may then list several users, but they always include the
+    right user.
     """
     cluster = clusters(version).bootstrap(1, ETCD_SNAPSHOT_COUNT="300")
     cluster.client().put(b"/app/0", b"before")
@@ -195,7 +196,7 @@ def test_each_change_has_its_user(
     wrong = [f"{noted} {found[noted.revision]}" for noted in truth if noted.user not in found[noted.revision].users]
     assert "\n".join(wrong) == ""
     assert [noted for noted in truth if found[noted.revision].members != (noted.member,)] == []
-    # It is not exact if one of several requests has made the change, which may all be of one user.
+    # A change is not exact if several requests could have made it, even if they all came from one user.
     late = [found[noted.revision].time - noted.ended for noted in truth if found[noted.revision].exact]
     assert len(truth) - len(late) <= few
     assert max(late) < 0.1
@@ -207,8 +208,8 @@ def test_a_long_log_is_read_in_portions(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Clients that write the same in turns are told apart where one ends. What is earlier is not looked at."""
-    monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # so each piece is one
+    """Identical writes of alternating users are told apart across portions, and earlier portions are not decoded."""
+    monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # one portion for each archive file
     cluster = clusters("3.7.3").bootstrap(1)
     turn_on_authentication(cluster.client())
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", connection=ROOT)
@@ -223,7 +224,7 @@ def test_a_long_log_is_read_in_portions(
     archiver.wait()
     for _piece in range(2):
         write(25)
-    since = time.time() + 2  # names of pieces have whole seconds
+    since = time.time() + 2  # names of archive files have whole seconds
     archiver.wait(since + 1)
     write(10)
     changes, _gaps = history(archiver, "3.7.3")
@@ -235,7 +236,10 @@ def test_a_long_log_is_read_in_portions(
 
 
 def requests_for(chance: random.Random) -> list[tuple[str, dict[str, t.Any], str]]:
-    """Changes of users and roles, and what they do unless etcd refuses them. Often something is missing or there."""
+    """Return random changes of users and roles, each with its expected text in the history.
+
+    etcd rejects many of the changes, because a user or role is missing or already exists.
+    """
     name, role = chance.choice(["bob", "eve", "root"]), chance.choice(["app", "web", "root"])
     key, end = chance.choice([("/b", "/c"), ("/b", "/a"), ("", "/c")])
     permission = {"permType": "READ", "key": text(key), "range_end": text(end)}
@@ -270,18 +274,18 @@ def time_between_changes(archiver: Archiver) -> float:
 def test_what_etcd_has_refused_did_not_happen(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path, version: str
 ) -> None:
-    """Everybody tries what only the role root may. Users gain and lose it meanwhile."""
+    """All users attempt changes that need the role root, while they gain and lose that role."""
     cluster = clusters(version).bootstrap(1)
     nobody, chance, done = cluster.client(), random.Random(version), []
     with pytest.raises(QuorumError):
-        nobody.change_auth("AuthEnable", {})  # there is no root yet
+        nobody.change_auth("AuthEnable", {})  # the user root does not exist yet
     turn_on_authentication(nobody)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", connection=ROOT)
     began = time_between_changes(archiver)
     clients = {user: cluster.client(connection=Connection(user=user, password="pw")) for user in USERS}
 
     def attempt(user: str, call: str, request: dict[str, t.Any], text: str) -> None:
-        """Note it if etcd has changed something."""
+        """Send a request, and record it if it changed the authentication revision."""
         before = clients["root"].read_auth("AuthStatus", {})["authRevision"]
         with contextlib.suppress(QuorumError):
             clients[user].change_auth(call, request)
@@ -307,7 +311,7 @@ def test_what_etcd_has_refused_did_not_happen(
 def test_members_that_have_left_keep_their_names(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    """In the end, only the log has them."""
+    """After a member is removed, only the WAL still has its name."""
     cluster = clusters("3.5.35").bootstrap(2, ETCD_STRICT_RECONFIG_CHECK="false")
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
@@ -323,7 +327,7 @@ def test_members_that_have_left_keep_their_names(
 def test_a_late_archive_and_a_restore_keep_exact_revisions(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    """The first begins after raft snapshots. The other has entries that begin anew, and much higher revisions."""
+    """The first archive begins after raft snapshots. After the restore, raft indexes restart and revisions jump."""
     cluster = clusters("3.7.3").bootstrap(1, ETCD_SNAPSHOT_COUNT="50")
     server = cluster.servers["n1"]
     for number in range(150):
@@ -374,13 +378,13 @@ def test_the_module_filters_orders_and_limits_changes(
     all_options = history_info.argument_spec()["argument_spec"]
     options = {name: option.get("default") for name, option in all_options.items()}
     options.update(path=str(archiver.backups), config_dir=str(archiver.config_dir))
-    options.update(since=str(began), until=str(archiver.until()))  # nobody has archived what is later
+    options.update(since=str(began), until=str(archiver.until()))  # later times are not archived yet
 
     def unused(args: list[str], **_options: t.Any) -> tuple[int, str, str]:
         raise AssertionError(args)
 
     def ask(**changed: t.Any) -> tuple[dict[str, t.Any], list[str]]:
-        """The result, and what the table says in its third column."""
+        """Read the history, and return the result and the third column of its table."""
         result = read_history(dataclass_from_mapping(HistoryRequest, {**options, **changed}), unused)
         lines = format_history(
             result, changed.get("keys", ()), "restore", values=changed.get("values", False)
@@ -408,6 +412,6 @@ def test_the_module_filters_orders_and_limits_changes(
     assert [re.findall(r"\d+", text) for text in ask(kinds=["compactions"])[1]] == [["4"]]
     assert ask(user="ann")[1] == []
     archiver.stop()
-    assert ask(since="1d")[0]["gaps"] == []  # the log begins with the cluster
+    assert ask(since="1d")[0]["gaps"] == []  # the archive goes back to the bootstrap
     with pytest.raises(InvalidInput, match="yesterday"):
         ask(since="yesterday")

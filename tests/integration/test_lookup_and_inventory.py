@@ -26,7 +26,7 @@ def cluster(clusters: t.Callable[..., Cluster]) -> Cluster:
 
 
 def run(cluster: Cluster, *words: str) -> str:
-    """Run a command of Ansible with two endpoints in its environment, of which the first is down."""
+    """Run an Ansible command with two endpoints in its environment. The first endpoint is down."""
     done = subprocess.run(
         [str(Path(sys.executable).with_name(words[0])), *words[1:]],
         env={

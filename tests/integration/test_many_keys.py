@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keys come back from snapshots that etcd itself has written."""
+"""Test reading and restoring keys from snapshots that etcd has written."""
 
 from __future__ import annotations
 
@@ -37,11 +37,11 @@ def content(client: Client) -> dict[bytes, bytes]:
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_database_has_every_revision(clusters: Clusters, tmp_path: Path, version: str) -> None:
-    """Keys and values of all sizes, on more pages than one branch has."""
+    """The keys and values have many sizes, and fill more pages than one branch page can refer to."""
     cluster = clusters(version).bootstrap(1)
     client = cluster.client()
     values = {b"/k/%0*d" % (1 + number % 200, number): bytes([number % 256]) * (number % 900) for number in range(900)}
-    # The large value comes early. Otherwise its page is copied late, and etcd still counts the former one as in use.
+    # Write the large value early. Otherwise its page is copied late, and etcd still counts the old page as in use.
     early = {b"/k/0": values[b"/k/0"], b"large": b"L" * 1_400_000}
     for key, value in {**early, **values, BINARY: b""}.items():
         client.put(key, value)
@@ -97,7 +97,7 @@ def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str
 
 
 def test_keys_are_restored_within_the_request_limits_of_the_cluster(clusters: Clusters, tmp_path: Path) -> None:
-    """What does not fit into a transaction of the new cluster is written in smaller ones, or named."""
+    """Keys that exceed the new cluster's limits are split into smaller transactions, or reported as oversized."""
     former = clusters("3.6.16").bootstrap(1)
     for number in range(50):
         former.client().put(b"/app/%d" % number, bytes(5000))
@@ -120,7 +120,7 @@ def test_a_damaged_snapshot_is_refused(clusters: Clusters, tmp_path: Path) -> No
 
 
 def test_usage_info_finds_the_largest_prefixes_in_a_cluster_and_a_snapshot(clusters: Clusters, tmp_path: Path) -> None:
-    """A follower and a snapshot show the same keys, and the snapshot their history, too."""
+    """A running member and a snapshot show the same keys. The snapshot also shows their old revisions."""
     cluster = clusters("3.6.16").bootstrap(1)
     client = cluster.client()
     for number in range(300):
@@ -128,7 +128,7 @@ def test_usage_info_finds_the_largest_prefixes_in_a_cluster_and_a_snapshot(clust
         client.put(b"/registry/leases/scheduler", b"%300d" % number)
     client.put(BINARY, b"")
     client.write_if([Write(b"/lock", b"me", 0, client.lease_grant(600))])
-    # The snapshot comes first: for it, etcd writes all changes to the file, whose size is then final.
+    # Take the snapshot first, because it makes etcd flush all changes, so that the size of the database is final.
     stored = run("usage_info", snapshot=snapshot_of(cluster, tmp_path / "snapshot", "3.6.16"))
     present = run("usage_info", *cluster.endpoints)
     assert [entry["prefix"] for entry in present["prefixes"]] == ["/registry/events/"]

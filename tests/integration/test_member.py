@@ -23,7 +23,7 @@ Clusters = t.Callable[..., Cluster]
 
 
 def start(cluster: Cluster, server: Server, *gone: Server) -> None:
-    """Start a member that was added, with the list as it is."""
+    """Start a server that was added as a member. ``gone`` are the servers that are no longer in the member list."""
     initial = ",".join(f"{one.name}={one.peer_url}" for one in cluster.servers.values() if one not in gone)
     server.start(ETCD_INITIAL_CLUSTER=initial, ETCD_INITIAL_CLUSTER_STATE="existing")
 
@@ -45,12 +45,12 @@ def test_a_learner_is_promoted_and_the_leader_is_removed(clusters: Clusters, ver
     promoted = run("member", first.client_url, **entry, state="voter")
     assert (promoted["changed"], promoted["member"]["is_learner"], promoted["member"]["name"]) == (True, False, "n2")
     assert run("member", first.client_url, **entry, state="voter")["changed"] is False
-    # a play that adds a learner and then promotes it is run again
+    # Repeat a play that adds a learner and then promotes it.
     assert run("member", first.client_url, **entry, state="learner")["changed"] is False
     refused = run("member", first.client_url, id=promoted["member"]["id"], state="learner", wait_timeout=30)
     assert (refused["failed"], "n2" in refused["msg"]) == (True, True)
 
-    # For five seconds after a start, or a change, etcd refuses the next: the module waits for them.
+    # etcd rejects membership changes for five seconds after a start or a change, so the module has to wait.
     third = cluster.add_server("n3")
     added = run("member", *cluster.endpoints[:2], peer_urls=[third.peer_url])
     assert added["changed"]
@@ -74,7 +74,7 @@ def test_a_learner_is_promoted_and_the_leader_is_removed(clusters: Clusters, ver
 
 
 def test_a_member_that_never_connected_is_silent(clusters: Clusters) -> None:
-    """The leader's metrics do not name it, nor a dead member after the leader has restarted."""
+    """The leader's metrics omit such a member, as they omit a dead member after the leader has restarted."""
     cluster = clusters("3.6.16").bootstrap(1)
     added = run("member", *cluster.endpoints, peer_urls=[cluster.add_server("n2").peer_url], state="learner")
     assert cluster.client().silent_peers() == (added["member"]["id"],)
@@ -105,7 +105,7 @@ def test_changes_that_cost_quorum_are_refused(clusters: Clusters) -> None:
     cluster = clusters("3.6.16").bootstrap(3)
     ids = {name: member_id(cluster, server) for name, server in cluster.servers.items()}
     cluster.servers["n3"].kill()
-    cluster.leader()  # where it led, the others need a while until one of them does
+    cluster.leader()  # if n3 was the leader, wait for the election
     refused = run("member", *cluster.endpoints, id=ids["n2"], state="absent", wait_timeout=2)
     assert re.search(r"\b1 of .*\b2\b", refused["msg"]), "one of two voters would be healthy"
     assert "n3 (unreachable)" in refused["remedy"]
@@ -145,7 +145,7 @@ def test_peer_urls_are_changed(clusters: Clusters) -> None:
 
 
 def test_only_root_adds_and_promotes_members_with_authentication(clusters: Clusters) -> None:
-    """A learner cannot check passwords: its metrics have its ID."""
+    """A learner cannot check passwords, so its ID is read from its metrics."""
     cluster = clusters("3.6.16").bootstrap(1)
     first = cluster.servers["n1"]
     ask = cluster.client("n1")._transport.call

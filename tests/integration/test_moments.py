@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Any moment of a real cluster, from a snapshot and the log that was archived meanwhile."""
+"""Test point-in-time recovery of real clusters from a snapshot and the WAL archive."""
 
 from __future__ import annotations
 
@@ -68,11 +68,11 @@ from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 
 VERSIONS = ["3.5.35", "3.6.16", "3.7.3"] if "SOAK" in os.environ else ["3.7.3"]
 SOAK = pytest.mark.skipif("SOAK" not in os.environ, reason="takes a minute")
-EVERY = 1  # seconds between pieces
+EVERY = 1  # seconds between archive files
 
 
 def has_ended(group: int) -> bool:
-    """Whether no process of a group is left."""
+    """Return whether all processes of a process group have exited."""
     try:
         os.killpg(group, 0)
     except ProcessLookupError:
@@ -81,7 +81,7 @@ def has_ended(group: int) -> bool:
 
 
 class Archiver:
-    """The program that runs on a member's host, for a server on loopback."""
+    """The WAL archiver of the host tool, running for a server on loopback."""
 
     def __init__(
         self,
@@ -138,22 +138,22 @@ class Archiver:
         return self._process.pid if self._process is not None else 0
 
     def stop(self, number: int = signal.SIGINT) -> None:
-        """End the program and what it has started, as systemd does. By default, it first writes what it has read."""
+        """Stop the archiver and its children, as systemd does. With SIGINT, the archiver first saves what it read."""
         if self._process is not None:
-            with contextlib.suppress(ProcessLookupError):  # it has ended
+            with contextlib.suppress(ProcessLookupError):  # the archiver has already exited
                 os.killpg(self._process.pid, number)
             self._process.wait()
             eventually(functools.partial(has_ended, self._process.pid), why="its last process")
 
     def until(self) -> float:
-        """When any moment up to now can be restored: that time."""
+        """Return the latest time that can be restored, or 0 if there is none."""
         spans = restorable_spans(
             list_chains(str(self.backups), "etcd"), list_local_snapshots(str(self.backups), "etcd")
         )
         return spans[-1][1] if spans else 0.0
 
     def reached(self, moment: float) -> int:
-        """How much of the log the member had then. A restore takes the one that had most."""
+        """Return the member's last WAL index at a point in time. A restore uses the member with the highest index."""
         return max(last_index_at(chain.pieces, moment) for chain in list_chains(str(self.backups), "etcd"))
 
     def has_read_after(self, moment: float) -> bool:
@@ -169,7 +169,7 @@ class Archiver:
         return self._server.running and self._process is not None and self._process.poll() is None
 
     def wait(self, moment: float | None = None) -> None:
-        """Wait until a moment is archived, now by default."""
+        """Wait until a point in time is archived. The default is the current time."""
         expected = time.time() if moment is None else moment
         eventually(lambda: self.until() > expected, why=(self.config_dir / "log").read_text()[-2000:])
 
@@ -186,7 +186,7 @@ def wait_for_archivers_to_read() -> None:
 
 
 class Moments:
-    """A client that overwrites and deletes keys, and notes at some moments which value each has."""
+    """A client that overwrites and deletes keys, and records their values at chosen points in time."""
 
     def __init__(self, cluster: Cluster, seed: int) -> None:
         self._cluster, self._chance = cluster, random.Random(seed)
@@ -224,7 +224,7 @@ class Moments:
 
 
 def content(snapshot: str) -> dict[bytes, bytes]:
-    """The keys and values in a snapshot, without those that name its repository."""
+    """Return the keys and values in a snapshot, without the collection's own keys."""
     with contextlib.closing(Database(snapshot)) as database:
         keys = [
             key
@@ -248,7 +248,7 @@ def archivers() -> t.Iterator[t.Callable[..., Archiver]]:
 def restored(
     archiver: Archiver, version: str, directory: Path, moment: float | None = None, cluster: str = "etcd"
 ) -> dict[bytes, bytes]:
-    """The keys and values at a moment."""
+    """Restore a point in time from the WAL archive, and return its keys and values."""
     file = str(directory / f"{moment}.db")
     snapshot = write_snapshot_from_archive(
         Binaries(str(release(version))), str(archiver.backups), cluster, file, moment
@@ -263,7 +263,7 @@ def restored(
 def test_every_key_has_the_value_of_that_moment(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path, version: str
 ) -> None:
-    """With many raft snapshots, after a compaction, and while the archiver is killed."""
+    """The archive spans many raft snapshots, a compaction, and a kill of the archiver."""
     cluster = clusters(version).bootstrap(1, ETCD_SNAPSHOT_COUNT="300")
     moments = Moments(cluster, 7)
     moments.write(50)
@@ -303,8 +303,8 @@ def test_times_before_between_and_after_two_upgrades_are_restored(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """etcd 3.7 ends at entries that 3.5 has written. The last snapshot is from before both upgrades."""
-    monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # so each piece is one
+    """etcd 3.7 exits on entries that etcd 3.5 has written. The last snapshot is from before both upgrades."""
+    monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # one portion for each archive file
     cluster = clusters("3.5.35").bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 9)
     moments.write(20)
@@ -316,7 +316,7 @@ def test_times_before_between_and_after_two_upgrades_are_restored(
         moments.note()
         server.stop()
         server.version = version
-        server.start(ETCD_SNAPSHOT_COUNT="10")  # as the role, which takes a raft snapshot before 3.7 starts
+        server.start(ETCD_SNAPSHOT_COUNT="10")  # like the role, force a raft snapshot before 3.7 starts
         cluster.wait_healthy()
         moments.write(20)
         moments.note()
@@ -328,7 +328,7 @@ def test_times_before_between_and_after_two_upgrades_are_restored(
 
 
 def test_the_host_tool_backs_up_an_unmanaged_server(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
-    """The programs as they are on hosts, without Ansible."""
+    """The host tool runs as it is installed on hosts, without Ansible."""
     cluster = clusters("3.6.16").bootstrap(1)
     cluster.client().put(b"a", b"b")
     server, config_dir, backups = cluster.servers["n1"], tmp_path / "config", tmp_path / "backups"
@@ -357,7 +357,7 @@ def test_the_host_tool_backs_up_an_unmanaged_server(clusters: t.Callable[..., Cl
 
 
 def succeeds(change: t.Callable[[], object]) -> bool:
-    """Whether etcd accepts a change of its members. Those that have just started count as missing."""
+    """Try a membership change, and return whether etcd accepted it. Members that just started count as down."""
     try:
         change()
     except Unavailable:
@@ -369,7 +369,7 @@ def succeeds(change: t.Callable[[], object]) -> bool:
 def test_moments_outlive_what_happens_to_the_members(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    """Another leader, an upgrade, and a replaced member. Each disk is enough, from the time it was there."""
+    """The leader changes, etcd is upgraded, and a member is replaced. Each archive alone restores its own period."""
     cluster = clusters("3.5.35").bootstrap(3, ETCD_SNAPSHOT_COUNT="300")
     moments = Moments(cluster, 3)
     # The members take turns with their first snapshots.
@@ -421,7 +421,7 @@ def test_moments_outlive_what_happens_to_the_members(
 def test_the_repository_restores_any_time_without_a_disk(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    """All disks are lost, and with them less than the last piece of the log."""
+    """All disks are lost. At most the writes of the last archive file are lost with them."""
     version = "3.6.16"
     cluster = clusters(version).bootstrap(1)
     programs = os.pathsep.join([os.path.dirname(debian_program("restic")), os.environ["PATH"]])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Moments that have no ordinary snapshot of their own time and version."""
+"""Restore points in time for which there is no regular snapshot of the same cluster and etcd version."""
 
 from __future__ import annotations
 
@@ -56,8 +56,8 @@ def test_a_new_cluster_has_moments_before_its_first_snapshot(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """It was empty when its log began."""
-    monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # so it takes no snapshots
+    """The cluster was empty when its WAL began, so the archive needs no base snapshot."""
+    monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # prevents snapshots
     cluster = clusters("3.7.3").bootstrap(3)
     moments = Moments(cluster, 11)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
@@ -75,7 +75,7 @@ def test_a_new_cluster_has_moments_before_its_first_snapshot(
 def test_times_before_and_after_a_downgrade_are_restored(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    """The last snapshot is from before it, and etcd 3.6 does not read that."""
+    """The last snapshot is from before the downgrade, and etcd 3.6 cannot read that snapshot."""
     cluster = clusters("3.7.3").bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 9)
     moments.write(20)
@@ -98,7 +98,7 @@ def test_times_before_and_after_a_downgrade_are_restored(
 
 
 def test_data_with_v2_keys_and_many_learners_is_salvaged(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
-    """Keys of the API v2 that an upgrade has left, and more learners than usual."""
+    """The data has v2 keys from before an upgrade, and more learners than etcd allows by default."""
     cluster = clusters("3.5.35").bootstrap(1, ETCD_ENABLE_V2="true", ETCD_SNAPSHOT_COUNT="5")
     server, client = cluster.servers["n1"], cluster.client()
     request = urllib.request.Request(f"{server.client_url}/v2/keys/former", b"value=1", method="PUT")
@@ -117,9 +117,9 @@ def test_data_with_v2_keys_and_many_learners_is_salvaged(clusters: t.Callable[..
 
 
 def restore(cluster: Cluster, archiver: Archiver, directory: Path) -> float:
-    """Go back to the latest moment with the only member. Returns when it got its new data."""
+    """Restore the only member to the latest archived time, and return the time at which its data was replaced."""
     server = cluster.servers["n1"]
-    (directory / "image").symlink_to(release(server.version))  # as in a container, its name is not the version
+    (directory / "image").symlink_to(release(server.version))  # as in a container, the path has no version
     programs, file = Binaries(str(directory / "image")), str(directory / "restore.db")
     write_snapshot_from_archive(programs, str(archiver.backups), "etcd", file)
     former = (list_chains(str(archiver.backups), "etcd")[0].cluster_id,)
@@ -142,7 +142,7 @@ def restore(cluster: Cluster, archiver: Archiver, directory: Path) -> float:
 def test_the_repository_has_a_restored_cluster_and_its_later_writes(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    """It needs a snapshot of the restored cluster, too, which has other IDs."""
+    """The repository also needs a snapshot of the restored cluster, because that cluster has new IDs."""
     cluster = clusters("3.6.16").bootstrap(1)
     programs = os.pathsep.join([os.path.dirname(debian_program("restic")), os.environ["PATH"]])
     restic = {**create_repository(tmp_path / "repository", "secret"), "PATH": programs}
@@ -169,7 +169,7 @@ def test_the_repository_has_a_restored_cluster_and_its_later_writes(
     file = str(tmp_path / "fetched" / "restored.db")
     write_snapshot_from_repository(Binaries(str(release("3.6.16"))), repository, "etcd", file)
     found = content(file)
-    found.pop(b"", None)  # etcdutl has added it
+    found.pop(b"", None)  # etcdutl adds this empty key
     assert found == moments.values
 
 
@@ -179,8 +179,8 @@ def test_a_restored_cluster_has_moments_at_once(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Its members begin with the same snapshot."""
-    monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # so it takes no snapshots
+    """The restored data serves as the base snapshot of the new WAL archive."""
+    monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # prevents snapshots
     version = "3.7.3"
     cluster = clusters(version).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 13)
@@ -195,5 +195,5 @@ def test_a_restored_cluster_has_moments_at_once(
     archiver.wait()
     for moment, values in ((None, moments.values), *moments.noted):
         found = restored(archiver, version, tmp_path, moment)
-        found.pop(b"", None)  # etcdutl has added it
+        found.pop(b"", None)  # etcdutl adds this empty key
         assert found == values

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All keys are deleted by mistake, while clients write; and whatever brings them back is killed."""
+"""Test point-in-time recovery after all keys are deleted by mistake, and with the archiver or the restore killed."""
 
 from __future__ import annotations
 
@@ -39,9 +39,9 @@ from ansible_collections.quorum.etcd.tests.integration.test_moments import (
 SOAK = "SOAK" in os.environ
 VERSIONS = ("3.5.35", "3.6.16", "3.7.3") if SOAK else ("3.6.16",)
 MEMBERS = 3 if SOAK else 1
-EVERY = 7 if SOAK else 1  # seconds between pieces
+EVERY = 7 if SOAK else 1  # seconds between archive files
 KILLS = 30 if SOAK else 1
-LAG = 0.5  # seconds by which a moment may be too late on a busy machine, which looks at the log less often
+LAG = 0.5  # seconds that a restored state may be late, because a busy machine reads the WAL less often
 
 Archivers = t.Callable[..., Archiver]
 
@@ -56,7 +56,7 @@ class Acknowledged(t.NamedTuple):
 
 
 class Writer(threading.Thread):
-    """A client that overwrites random keys, and notes what was acknowledged when."""
+    """A client that overwrites random keys, and records when each write was acknowledged."""
 
     def __init__(self, client: Client, seed: int) -> None:
         super().__init__()
@@ -80,7 +80,7 @@ class Writer(threading.Thread):
         self.join()
 
     def possible(self, moment: float) -> t.Iterator[dict[bytes, bytes]]:
-        """The values at a moment, and shortly after it."""
+        """Yield each acceptable state of the keys: the state at ``moment``, and the states up to ``LAG`` later."""
         certain = sum(write.at <= moment for write in self.writes)
         values = {write.key: write.value for write in self.writes[:certain]}
         yield dict(values)
@@ -91,7 +91,7 @@ class Writer(threading.Thread):
 
 
 def secured(clusters: t.Callable[..., Cluster], version: str, directory: Path) -> Cluster:
-    """A cluster with TLS and users, which takes many raft snapshots."""
+    """Start a cluster with TLS and authentication that takes frequent raft snapshots."""
     authority = Authority(directory, "ca")
     certificate, key = authority.issue("server")
     connection = Connection(authority.path, *authority.issue("client"))
@@ -155,7 +155,7 @@ def test_each_key_has_the_value_that_was_acknowledged_last(
 
 
 def was_seen(archiver: Archiver, moment: float) -> bool:
-    """Whether the moment can be restored, since the archive ran then."""
+    """Return whether a point in time can be restored, which requires that the archiver was running then."""
     try:
         return bool(archiver.reached(moment))
     except SnapshotError:
@@ -165,7 +165,7 @@ def was_seen(archiver: Archiver, moment: float) -> bool:
 def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
     clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
 ) -> None:
-    """One that nothing has seen is refused."""
+    """A point in time at which the archiver was not running is refused."""
     cluster = clusters("3.6.16").bootstrap(1, ETCD_SNAPSHOT_COUNT="300")
     moments, chance = Moments(cluster, 11), random.Random(11)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
@@ -190,14 +190,14 @@ def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
 
 
 def duration(module: str, **options: t.Any) -> float:
-    """How long a module takes in the end."""
+    """Run a module to completion, and return its duration in seconds."""
     began = time.monotonic()
     assert ModuleProcess(module, options).wait().code == 0
     return time.monotonic() - began
 
 
 def killed(module: str, after: float, **options: t.Any) -> None:
-    """Run a module that is killed after some seconds."""
+    """Start a module, and kill it after ``after`` seconds."""
     process = ModuleProcess(module, options)
     time.sleep(after)
     process.kill()
@@ -235,14 +235,14 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     assert answer["snapshot"]["proven"]
     assert len(list_local_snapshots(str(archiver.backups))) == len(before)
     assert not list(archiver.backups.glob(".partial-*"))
-    # Later moments do not begin with it: the log does not continue where it ends.
+    # The new snapshot must not be the base for later times, because the WAL does not continue from that snapshot.
     assert restored(archiver, "3.7.3", tmp_path) == moments.values
 
 
 def test_a_replay_is_no_member_of_the_cluster(
     clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
 ) -> None:
-    """It has the ID of a member, so the others would send it what belongs to that one, and count its answers."""
+    """The replaying server has a member's ID, so other members would send it raft messages and count its replies."""
     cluster = clusters("3.6.16").bootstrap(2)
     moments = Moments(cluster, 19)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The alert rules and the dashboard, with a real Prometheus and real members: an alert fires as long as its fault."""
+"""Test the alert rules and the dashboard with a real Prometheus. Each alert must fire as long as its fault lasts."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ SLOW = {
 
 
 def brisk(expression: str) -> str:
-    """The rule or query for a Prometheus that scrapes each second."""
+    """Shorten the time ranges in a rule or query, for a Prometheus that scrapes every second."""
     return re.sub(r"for: \w+", "for: 0s", expression).replace("[5m]", "[10s]").replace("offset 1m", "offset 5s")
 
 
@@ -90,8 +90,10 @@ class Prometheus:
         return {one["labels"]["alertname"] for one in self.ask("alerts")["alerts"] if one["state"] == "firing"}
 
     def only(self, *names: str) -> None:
-        """Wait for exactly these alerts: late scrapes fire others for a moment. The disk may really be slow, and tests
-        restart members more often than users do.
+        """Wait until exactly these alerts fire. Late scrapes can fire other alerts briefly.
+
+        Alerts about the disk and an unstable leader are ignored, because the disk may really be slow, and tests restart
+        members more often than users do.
         """
         true = {"etcdSlowDisk", "etcdDiskBelowRecommendation", "etcdLeaderUnstable"}
         eventually(lambda: self.firing() - true == set(names), why=f"only {names}")
@@ -99,7 +101,7 @@ class Prometheus:
 
 @pytest.fixture
 def metrics(tmp_path: Path) -> t.Iterator[tuple[Path, int]]:
-    """A directory for the textfile collector, served as node_exporter does: its only file is ``metrics``."""
+    """Serve a metrics file, like the textfile collector of node_exporter, and yield its path and the port."""
     (tmp_path / "served").mkdir()
     (tmp_path / "served" / "metrics").touch()
     port = free_port()
@@ -219,7 +221,7 @@ def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
         return {"series": f'{name}{{job="etcd",cluster="a",instance="n1"}}', "values": values}
 
     def histogram(name: str, fast: str, slow: str) -> list[dict[str, str]]:
-        """Nine events a minute between two bounds."""
+        """Return the series of a histogram with nine events per minute between the bounds ``fast`` and ``slow``."""
         values = {fast: "0x1600", slow: "0+9x1600", "+Inf": "0+9x1600"}
         labels = 'job="etcd",cluster="a",instance="n1"'
         return [{"series": f'{name}_bucket{{{labels},le="{bound}"}}', "values": each} for bound, each in values.items()]
@@ -257,7 +259,7 @@ def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
                     }
                 ],
             },
-            {  # Two clusters with one name, of which one has no backups any more.
+            {  # Two clusters have the same name, and the backups of one cluster have stopped.
                 "interval": "1m",
                 "input_series": [
                     {
@@ -289,7 +291,7 @@ def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
                     }
                 ],
             },
-            {  # Three members, of which one is a cluster of its own. Before, two have led for a moment.
+            {  # One of three members forms its own cluster. Earlier, there were briefly two leaders.
                 "interval": "1m",
                 "input_series": [
                     {"series": f'etcd_server_is_leader{{job="etcd",cluster="a",instance="{name}"}}', "values": values}
@@ -304,7 +306,7 @@ def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
                     },
                 ],
             },
-            {  # The data center that stands by is cut off, and lost. Later, the other one is lost, too.
+            {  # The standby data center is cut off and lost. Later, the primary data center is lost, too.
                 "interval": "1m",
                 "input_series": [
                     {"series": f'{name}{{job="etcd",cluster="a",datacenter="{side}",instance="{side}{number}"}}', **row}
@@ -334,7 +336,7 @@ def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
                     )
                 ],
             },
-            {  # A mediocre disk, three upgrades, and nothing applied since.
+            {  # The disk is somewhat slow, there were three upgrades, and no proposal was applied since.
                 "interval": "1m",
                 "input_series": [
                     *histogram("etcd_disk_wal_fsync_duration_seconds", "0.016", "0.032"),

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The end of the alarm NOSPACE, with real members whose databases are full."""
+"""Test clearing the NOSPACE alarm on real members with full databases."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def test_the_alarm_ends_once_every_member_has_room(clusters: t.Callable[..., Clu
     assert (partly.changed, bool(client.alarms())) == (False, True)
     assert [name for name in cluster.servers if f"{name} (" in partly.warnings[0]] == ["n3"]
 
-    cluster.servers["n3"].kill()  # what is down does not keep the others from serving
+    cluster.servers["n3"].kill()  # a dead member must not keep the other members from serving
     cluster.wait_healthy("n1", "n2")
     revision = revision_of(client)
     assert end().changed

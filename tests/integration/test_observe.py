@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Observing real members of a Procfile, in every state that a bootstrap can leave."""
+"""Observe real members that run from a Procfile, in every state that a bootstrap can leave behind."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def run(
     data: str | None = None,
     environ_update: dict[str, str] | None = None,
 ) -> tuple[int, str, str]:
-    """As ``AnsibleModule.run_command`` does it."""
+    """Run a command like ``AnsibleModule.run_command``."""
     environment = {**os.environ, **(environ_update or {})}
     done = subprocess.run(args, capture_output=True, text=True, cwd=cwd, input=data, env=environment, check=check_rc)
     return done.returncode, done.stdout, done.stderr
@@ -113,7 +113,7 @@ class Home:
             self.service(name).start()
 
     def server(self, name: str) -> int:
-        """The PID of etcd, once the runner has started it."""
+        """Wait until the runner has started a member's etcd, and return its PID."""
         return eventually(lambda: self.service(name).observed().main_pid, why=f"no etcd for {name}")
 
     def wait_healthy(self, *names: str) -> None:
@@ -196,7 +196,7 @@ def test_a_member_is_observed_while_it_waits_serves_dies_and_is_wiped(
 
     shutil.move(str(cluster.directory / "m2" / "data"), str(cluster.directory / "lost"))
     since = time.time()
-    cluster.start("m2")  # the guard makes it exit, and it leaves a directory without a log
+    cluster.start("m2")  # the re-bootstrap guard makes etcd exit, which leaves a directory without a WAL
     eventually(lambda: cluster.service("m2").log(since=since))
     eventually(lambda: cluster.service("m2").observed().state == "inactive")
     wiped = cluster.observe("m2")
@@ -258,7 +258,7 @@ def test_a_server_whose_runner_was_killed_is_found_and_stopped(home: t.Callable[
     service = cluster.service("m1")
     eventually(lambda: service._find_runner_and_server() == (0, server))
     assert service.observed().main_pid == server
-    service.write_unit(None)  # then only the mark in its environment identifies it
+    service.write_unit(None)  # now only the marker in its environment identifies the server
     assert service.observed().main_pid == server
     service.stop()
     assert service.observed().main_pid == 0
@@ -321,7 +321,7 @@ def test_data_moved_aside_is_all_there(home: t.Callable[..., Home]) -> None:
 
 @pytest.mark.parametrize("version", _VERSIONS)
 def test_an_etcd_without_settings_is_unused_until_the_first_write(tmp_path: Path, version: str) -> None:
-    """As packages start it, but for where it listens."""
+    """etcd starts as a distribution's package would start it, except for the ports."""
     url = f"http://127.0.0.1:{free_port()}"
     listens = ["--listen-client-urls", url, "--listen-peer-urls", f"http://127.0.0.1:{free_port()}"]
     words = [

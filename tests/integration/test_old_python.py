@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Red Hat Enterprise Linux 8 has Python 3.6, which cannot read the modules."""
+"""Test modules with a Python that is too old to parse them, such as Python 3.6 of Red Hat Enterprise Linux 8."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which certificates a running member accepts of its peers: etcd reads authorities only when it starts."""
+"""Test which peer certificates a running member accepts. etcd reads its CAs only when it starts."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_peers_that_would_reject_each_other_after_a_restart_are_found(
         return check_peer_tls([Member("1", "n1", (url,))], environment, lambda path: path)
 
     ours, theirs = previous.issue("ours"), new.issue("theirs")
-    eventually(lambda: reasons(new.path, ours))  # it answers
+    eventually(lambda: reasons(new.path, ours))  # wait until the server responds
     files = {"ETCD_PEER_TRUSTED_CA_FILE": str(both), "ETCD_PEER_CERT_FILE": ours[0], "ETCD_PEER_KEY_FILE": ours[1]}
     (peer,) = probe_peers([Member("1", "n1", (url,))], files, str)
     assert (peer.id, 0 < peer.round_trip < 1, abs(peer.ahead) < 1) == ("1", True, True)
@@ -63,7 +63,7 @@ def test_peers_that_would_reject_each_other_after_a_restart_are_found(
     files = {**files, "ETCD_PEER_CERT_FILE": server_only[0], "ETCD_PEER_KEY_FILE": server_only[1], **client}
     assert check_peer_tls([Member("1", "n1", (url,))], files, str) == {}
 
-    # Its own certificate counts at once, its authority does not.
+    # etcd uses a replaced certificate immediately, but not a replaced CA.
     shutil.copy(both, trust)
     for source, target in zip(new.issue("replaced"), (certificate, key)):
         shutil.copy(source, target)

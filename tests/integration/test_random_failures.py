@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Histories of real clusters: some that once lost data, and random ones. See ``histories``."""
+"""Run random sequences of failures, and sequences that once lost data, on real clusters. See ``histories``."""
 
 from __future__ import annotations
 
@@ -24,19 +24,19 @@ SIZES = (3, 3, 3, 1, 3, 5)
 SOAK = "SOAK" in os.environ
 SEEDS = range(300 if SOAK else 6)
 LENGTH = 3
-ALL = 99  # more effects than there are
+ALL = 99  # more effects than any turn has
 
 
 @pytest.fixture(autouse=True)
 def quick_lock(monkeypatch: pytest.MonkeyPatch) -> None:
-    """What a killed run holds is free sooner."""
+    """Make the cluster lock of a killed run expire sooner."""
     monkeypatch.setattr(_lock, "TTL_SECONDS", 4)
     monkeypatch.setattr(_lock, "RENEW_INTERVAL_SECONDS", 1.0)
 
 
 @pytest.fixture
 def make_site(tmp_path: Path) -> t.Iterator[t.Callable[..., Site]]:
-    """A site. Its history is printed if the test fails."""
+    """Yield a function that creates a ``Site``. The events of each site are printed if the test fails."""
     made: list[Site] = []
 
     def make(version: str, size: int = 3) -> Site:
@@ -58,7 +58,10 @@ def site(request: pytest.FixtureRequest, make_site: t.Callable[..., Site]) -> Si
 
 
 def interrupt_bootstrap(site: Site) -> None:
-    """n1 has only waited; n2 and n3 have acknowledged writes; the run was killed before it saw any of them form."""
+    """Kill a bootstrap before the run sees any member join, and stop all servers.
+
+    Afterwards, n2 and n3 have acknowledged writes, and n1 has only waited for its peers.
+    """
     assert site.run(kill_point=KillPoint(0, (ALL, 0, 0))).kind == "killed"
     eventually(lambda: site.last_index("n1") == 3, why="n1 does not wait")
     site.kill("n1")
@@ -69,9 +72,7 @@ def interrupt_bootstrap(site: Site) -> None:
 
 
 def test_what_was_written_during_an_interrupted_bootstrap_outlives_a_disk(site: Site) -> None:
-    """All hosts still have ``bootstrap.env``: the remaining ones would form an empty cluster if they bootstrapped
-    again.
-    """
+    """All hosts still have ``bootstrap.env``, so a second bootstrap would create an empty cluster."""
     interrupt_bootstrap(site)
     site.wipe("n3")
 
@@ -116,7 +117,7 @@ def test_all_disks_gone_is_refused_and_all_come_back(site: Site) -> None:
 
 
 def test_data_that_was_moved_by_hand_is_cold_started(site: Site) -> None:
-    """``etcd.env`` still has the former directory on each host."""
+    """On each host, ``etcd.env`` still names the previous data directory."""
     site.verified_run()
     site.writer.wait_for(50)
     site.outage()
@@ -178,7 +179,7 @@ def test_two_members_are_cold_started_while_a_wiped_member_stays_down(site: Site
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_random_history_loses_no_acknowledged_write(make_site: t.Callable[..., Site], seed: int) -> None:
-    """Repeat one with ``-k "random_history and [SEED]"``."""
+    """To repeat one seed, use ``-k "random_history and [SEED]"``."""
     version, size = VERSIONS[seed % len(VERSIONS)], SIZES[seed // len(VERSIONS) % len(SIZES)]
     print(f"seed {seed}: {size} members of {version}")
     History(make_site(version, size), seed).play(LENGTH)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real clusters in which no member finds another."""
+"""Test reconnecting real clusters in which no member can reach its peers."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def test_all_members_have_new_peer_ports(clusters: t.Callable[..., Cluster], ver
         )
     newest = max(cluster.servers.values(), key=log_end)
     assert newest is not follower
-    # what a server leaves that is killed before it has written its next raft snapshot
+    # Simulate the file that a server leaves if it is killed while it writes a raft snapshot.
     term, index = log_end(newest)
     (newest.data / "member" / "snap" / f"{term:016x}-{index:016x}.snap").touch()
     others = [server for server in cluster.servers.values() if server is not newest]

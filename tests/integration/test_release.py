@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real archives of etcd, from a real server or a directory, by the module in a process of its own, as on a host."""
+"""Install real etcd archives from an HTTP server or a directory, with the module in a separate process."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def install(**options: t.Any) -> dict[str, t.Any]:
 
 
 class Handler(http.server.SimpleHTTPRequestHandler):
-    """Serves files and remembers which."""
+    """An HTTP handler that serves files, and records the requested paths."""
 
     asked: t.ClassVar[list[str]] = []
 
@@ -68,7 +68,7 @@ def served(mirror: Path) -> t.Iterator[str]:
 
 @pytest.fixture
 def silent() -> t.Iterator[str]:
-    """A server that accepts and never answers."""
+    """Yield the URL of a server that accepts connections but never responds."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         yield f"http://127.0.0.1:{listener.getsockname()[1]}"
 
@@ -114,7 +114,7 @@ def test_concurrent_installations_download_once(tmp_path: Path, served: str) -> 
 
 
 def kill_while_there_is(pattern: str, directory: Path, params: dict[str, t.Any]) -> None:
-    """Install until one run was killed while a file matched ``pattern``: some files exist for a few milliseconds."""
+    """Kill an installation while a file matches ``pattern``. Retry, because some files exist only for milliseconds."""
     for _attempt in range(20):
         run = ModuleProcess("release", params)
         while run.code is None:
@@ -137,7 +137,7 @@ def test_a_killed_installation_is_completed_by_the_next_run(tmp_path: Path, serv
 
 
 def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) -> None:
-    """Another version in the same directory: what runs keeps its own file, and the new one is not busy."""
+    """Another version is installed into the same directory, while a process keeps running the old binary."""
     dest = tmp_path / "opt"
     install(version="3.5.35", dest=str(dest), sources=[served])
     command = [str(dest / "etcd"), "gateway", "start", "--endpoints=127.0.0.1:1", "--listen-addr=127.0.0.1:0"]
@@ -155,7 +155,7 @@ def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) 
 
 
 def test_a_release_that_was_built_with_go_is_cached(tmp_path: Path, silent: str) -> None:
-    """Takes a minute where Go's caches are cold."""
+    """This test takes a minute if Go's caches are empty."""
     cache = tmp_path / "cache"
     params = {"version": VERSION, "sources": [silent, "go"], "cache": str(cache), "timeout": 2}
     built = install(**params, dest=str(tmp_path / "one"))

@@ -49,7 +49,7 @@ def repository(where: dict[str, str]) -> OwnBackups:
 
 
 def snapshot_of(directory: Path, cluster: str, moment: float) -> Snapshot:
-    """A file that restic takes for a snapshot."""
+    """Create a fake snapshot with random content, and its description file."""
     directory.mkdir(exist_ok=True)
     path = directory / f"{cluster}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(moment))}-n1.db"
     path.write_bytes(os.urandom(1000))
@@ -59,7 +59,10 @@ def snapshot_of(directory: Path, cluster: str, moment: float) -> Snapshot:
 
 
 def lock(where: t.Mapping[str, str], check: t.Callable[[], object] | None = None) -> Path:
-    """Lock the repository until this file is removed, as a host that checks it and is switched off."""
+    """Leave a stale lock in the repository, and return the lock file.
+
+    This simulates a host that is switched off during ``restic check``.
+    """
     locks = Path(where["RESTIC_REPOSITORY"], "locks")
     command, environment = [debian_program("restic"), "check"], {**os.environ, **where}
 
@@ -70,7 +73,7 @@ def lock(where: t.Mapping[str, str], check: t.Callable[[], object] | None = None
         with concurrent.futures.ThreadPoolExecutor() as pool:
             checking = pool.submit(check or check_elsewhere)
             while not checking.done():
-                for path in (path for path in locks.iterdir() if "-tmp-" not in path.name):  # else it is being written
+                for path in (path for path in locks.iterdir() if "-tmp-" not in path.name):  # skip incomplete files
                     with contextlib.suppress(FileNotFoundError):
                         text = path.read_bytes()
                         checking.result()
@@ -80,7 +83,7 @@ def lock(where: t.Mapping[str, str], check: t.Callable[[], object] | None = None
 
 
 def test_clusters_create_a_repository_at_the_same_time(tmp_path: Path, where: dict[str, str]) -> None:
-    """Each adds a key to it, of which only one fits. Without further measures, nothing in it can be read again."""
+    """Each ``restic init`` adds a key, but only one key fits. Unhandled, that makes the repository unreadable."""
     now = time.time()
     clusters = [f"cluster{number}" for number in range(3)]
     repositories = {cluster: OwnBackups(OWN, cluster, where, debian_program("restic")) for cluster in clusters}
@@ -92,7 +95,7 @@ def test_clusters_create_a_repository_at_the_same_time(tmp_path: Path, where: di
 
 
 def run_manual(where: dict[str, str], beginning: str, cluster: str = "") -> None:
-    """Run the commands in the manual that begin so."""
+    """Run the commands in docs/backup.md whose lines start with ``beginning``."""
     manual = Path(__file__).parents[2].joinpath("docs", "backup.md").read_text()
     commands = [line[2:] for line in manual.splitlines() if line.startswith(beginning)]
     assert commands
@@ -127,7 +130,7 @@ def test_a_trusted_machine_removes_what_members_may_not(
 def test_the_backups_of_a_destroyed_cluster_are_removed(
     tmp_path: Path, where: dict[str, str], repository: OwnBackups
 ) -> None:
-    """With the command in the manual. Those of other clusters stay, whatever their names are."""
+    """The test uses the command in the manual. Backups of other clusters stay, even if they have the same name."""
     for number, (cluster, cluster_id) in enumerate([("etcd", "c1"), ("etcd", "c2"), ("events", "c1")]):
         snapshot = snapshot_of(tmp_path / str(number), cluster, time.time())
         own = Restic(cluster, where, debian_program("restic"))
@@ -144,7 +147,6 @@ def test_the_backups_of_a_destroyed_cluster_are_removed(
 def test_an_unusable_repository_is_reported_with_restics_reason(
     tmp_path: Path, where: dict[str, str], repository: OwnBackups
 ) -> None:
-    """The reason is restic's own."""
     (tmp_path / "file").touch()
     (tmp_path / "place").write_text(where["RESTIC_REPOSITORY"] + "\n")
     named = {"RESTIC_REPOSITORY": "", "RESTIC_REPOSITORY_FILE": str(tmp_path / "place")}
@@ -196,7 +198,7 @@ def test_a_cluster_waits_for_one_that_has_locked_the_repository(
 
 
 def test_what_a_killed_restic_has_locked_is_free_at_once(tmp_path: Path, repository: OwnBackups) -> None:
-    """That of another host with the same name is not, see the test before: restic would take it for its own."""
+    """The previous test covers the lock of another host with the same name, which restic would mistake for its own."""
     own = lock({"RESTIC_REPOSITORY": repository.place}, lambda: repository._run_with_lock_retries("check"))
-    repository.store(snapshot_of(tmp_path, "etcd", time.time()), 0)  # fails if it waits for the lock in vain
+    repository.store(snapshot_of(tmp_path, "etcd", time.time()), 0)  # fails if the lock is not removed
     assert not own.exists()

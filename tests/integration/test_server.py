@@ -40,7 +40,7 @@ Result = t.Dict[str, t.Any]
 
 
 class Run:
-    """A module call that has ended."""
+    """A finished module call."""
 
     def __init__(self, process: ModuleProcess) -> None:
         self.code = process.wait().code
@@ -63,7 +63,7 @@ class Run:
 
 
 class Site:
-    """Three members in one directory with one Procfile, desired as ``settings`` and ``version`` say."""
+    """Members that share a directory and a Procfile. ``settings`` and ``version`` define their desired state."""
 
     def __init__(self, directory: Path, size: int = 3) -> None:
         self.directory = directory
@@ -170,7 +170,7 @@ class Site:
         return self.directory / name / file
 
     def close(self) -> None:
-        """Stop all members at once. A leader would wait for a successor for five seconds, so they are killed."""
+        """Kill all members in parallel. With a clean stop, the leader would wait five seconds for a successor."""
 
         def stop(name: str) -> None:
             with contextlib.suppress(QuorumError, ProcessLookupError):
@@ -198,7 +198,7 @@ def site(tmp_path: Path) -> t.Iterator[Site]:
 
 
 def assert_settled(site: Site, name: str) -> None:
-    """Nothing is left of a turn, and running it again changes nothing."""
+    """Assert that a turn has left no temporary files, and that repeating it changes nothing."""
     assert not site.file(name, "previous").exists()
     assert not site.file(name, "bootstrap.env").exists()
     again = site.server(name).ok
@@ -246,7 +246,7 @@ def test_settings_and_the_release_change_with_a_leadership_transfer(site: Site) 
     assert done["actions"] == [f"write {site.file(follower, 'etcd.env')}", f"restart {follower}"]
     assert done["member_id"] == member_id([site.peer_urls[follower]], "token")
     assert_settled(site, follower)
-    # Neither check mode nor a run without changes is noted.
+    # Neither check mode nor a run without changes is logged.
     first, second = site.file(follower, "changes.log").read_text().splitlines()
     assert f"start {follower}" in first
     assert second.endswith("Z restart (why): ETCD_SNAPSHOT_COUNT")
@@ -347,7 +347,7 @@ def test_drift_is_corrected_without_a_restart(site: Site) -> None:
 
 
 def spread(steps: int, points: int = 4) -> list[int]:
-    """Kill points over a run: each step is tried in the unit tests, here some, with real etcd."""
+    """Return evenly spaced steps at which to kill a run. The unit tests cover every step."""
     return sorted({1 + number * (steps - 1) // (points - 1) for number in range(points)})
 
 
@@ -375,8 +375,9 @@ def test_a_killed_first_start_is_completed_by_the_next_run(tmp_path: Path) -> No
 
 
 def test_a_killed_update_or_rollback_is_completed_by_the_next_run(site: Site) -> None:
-    """An invalid setting, killed somewhere, then a valid one: the member is healthy, and the previous configuration
-    was never lost.
+    """An update with an invalid setting is killed, and an update with a valid setting follows.
+
+    The member must be healthy afterwards, and its previous configuration must never be lost.
     """
     site.bootstrap()
     name = site.followers()[0]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compares the table of settings, and the validation, with the real programs."""
+"""Compare the table of settings and its validation with real etcd binaries."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import Cluster, S
 VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
 NEWEST = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
 
-# A value of each kind that every flag of that kind takes.
+# For each type of flag, a value that all flags of that type accept.
 SAMPLES = {
     "bool": "false",
     "duration": "1m",
@@ -56,7 +56,7 @@ def version(request: pytest.FixtureRequest) -> str:
 
 
 def flags(version: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    """The error of etcd's flag parser. etcd does not start."""
+    """Let etcd parse the flags without starting a server, and return the finished process."""
     return subprocess.run(
         [release(version) / "etcd", *arguments, "--version"],
         capture_output=True,
@@ -76,12 +76,12 @@ def sample(name: str, version: Version) -> str:
 
 
 def variables(settings: Settings) -> dict[str, t.Any]:
-    """What ``bootstrap`` takes beside its own arguments."""
+    """Convert settings to environment variables, as keyword arguments for ``bootstrap``."""
     return dict(environment(settings))
 
 
 def start(directory: Path, version: str, settings: Settings) -> Server:
-    """A lone server with these settings beside what it needs."""
+    """Start a single-member cluster with these additional settings."""
     server = Server("n1", directory, version)
     needed: Settings = {} if version.startswith("3.4.") else {"logger": "zap"}
     server.environment.update(environment({**needed, **settings}))
@@ -290,7 +290,7 @@ def _status(url: str) -> int:
 
 
 def outcome(directory: Path, version: str, settings: Settings) -> tuple[int, str]:
-    """The exit status, and the log."""
+    """Start a server, wait until it exits, and return its exit status and its log."""
     server = start(directory, version, settings)
     try:
         return server.wait_for_exit(), server.log.read_text(errors="replace")

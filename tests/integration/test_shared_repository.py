@@ -44,7 +44,7 @@ def run(where: dict[str, str], *words: str) -> str:
 
 
 def taken(directory: Path, moment: float, **values: t.Any) -> Snapshot:
-    """A snapshot with the name that the collection gives it."""
+    """Create a snapshot file that is named as the collection names snapshots."""
     directory.mkdir()
     snapshot = write(directory, moment, **values)
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
@@ -59,7 +59,7 @@ def store_as_released(where: dict[str, str], snapshot: Snapshot) -> None:
 
 
 def test_only_what_is_certainly_a_clusters_own_is_forgotten(tmp_path: Path, where: dict[str, str]) -> None:
-    """Released versions have stored no IDs in tags."""
+    """Released versions of the collection did not tag snapshots with cluster IDs."""
     repository, now = Restic("etcd", where, debian_program("restic")), time.time()
     for name, age, cluster_id in (("own", 12, "a1"), ("other", 11, "b1")):
         store_as_released(where, taken(tmp_path / name, now - age * DAY, cluster_id=cluster_id))
@@ -85,7 +85,7 @@ def test_each_member_has_its_newest_log(tmp_path: Path, where: dict[str, str]) -
 
 
 def test_each_cluster_fetches_its_own_snapshots(tmp_path: Path, where: dict[str, str]) -> None:
-    """Also what is from before it was restored. All data is lost where a cluster has no ID."""
+    """This includes snapshots from before a restore. A cluster that has lost all its data has no ID."""
     restic, now = debian_program("restic"), float(int(time.time()))
     for name, age, values in (
         ("production", 9, {"cluster_id": "a1", "member": "prod1"}),
@@ -121,7 +121,7 @@ HOSTS = {"addresses": ("10.0.0.1:2380",), "members": ("etcd1",)}
 def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     tmp_path: Path, where: dict[str, str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Machines are new, and somebody runs the playbook as always before the restore."""
+    """The machines are new, and the operator runs the usual playbook before the restore."""
     restic, now = debian_program("restic"), float(int(time.time()))
     Restic("etcd", where, restic).store(taken(tmp_path / "lost", now - 2 * DAY, **LOST), 0)
     renamed = {**NEW, "cluster_id": "5a5a", "cluster": "events"}

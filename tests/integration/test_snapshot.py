@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Snapshots of real clusters, and what one disk that is left still has after a crash."""
+"""Test snapshots of real clusters, and the recovery from a single disk after a crash."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     clusters: t.Callable[..., Cluster], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str
 ) -> None:
     monkeypatch.setattr(verification, "LARGE_DATABASE_BYTES", 0)
-    monkeypatch.setattr(verification.Cluster, "hashes", None)  # nobody asks a member
+    monkeypatch.setattr(verification.Cluster, "hashes", None)  # fail if members are asked for hashes
     cluster = clusters(version).bootstrap(3)
     client = cluster.client()
     client.compact(max(client.put(b"key%d" % (number % 7), b"v" * number) for number in range(50)) - 20)
@@ -94,7 +94,7 @@ def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     assert verification.Cluster(programs(cluster, version)).find_other_voter_url() in followers
     found = take_verified_snapshot(programs(cluster, version), str(tmp_path / "backups"), "etcd")
     assert (found.proven, found.problem) == (True, "")
-    assert len(list((tmp_path / "backups").iterdir())) == 3, "the second one is not kept"  # with the lock
+    assert len(list((tmp_path / "backups").iterdir())) == 3, "the second one is not kept"  # includes the lock
 
     other = clusters(version).bootstrap(1)
     other.client().put(b"key", b"other")
@@ -159,7 +159,7 @@ def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., C
         Restic("etcd", where, program), *new_member
     ):
         pass
-    os.rename(tmp_path / "share", where["RESTIC_REPOSITORY"])  # nothing was created there
+    os.rename(tmp_path / "share", where["RESTIC_REPOSITORY"])  # nothing was created at that path
     fetched = OwnBackups(WantedCluster(found.ids), "etcd", where, program).fetch(str(tmp_path / "fetched"))
     assert Path(fetched.path).read_bytes() == Path(found.path).read_bytes()
     with pytest.raises(SnapshotError, match="cluster other"):
@@ -186,7 +186,7 @@ def write_until_gone(cluster: Cluster, acknowledged: set[bytes]) -> list[threadi
 
 
 def keys_in_log(server: Server) -> set[bytes]:
-    """The clients' keys in a member's write-ahead log."""
+    """Return the clients' keys that are in a member's WAL."""
     logs = [path.read_bytes() for path in (server.data / "member" / "wal").glob("*.wal")]
     return {key for log in logs for key in re.findall(rb"write/\d/\d{6}", log)}
 
@@ -195,7 +195,7 @@ def keys_in_log(server: Server) -> set[bytes]:
 def test_one_disk_gives_every_write_that_it_has(
     clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
 ) -> None:
-    """The longest log has every acknowledged write, and further ones that no member has recorded as committed."""
+    """The longest WAL has every acknowledged write, and also writes that no member has recorded as committed."""
     cluster = clusters(version).bootstrap(3, ETCD_UNSAFE_NO_FSYNC="false")
     acknowledged: set[bytes] = set()
     writers = write_until_gone(cluster, acknowledged)
@@ -230,7 +230,7 @@ def test_one_disk_gives_every_write_that_it_has(
 def test_the_disk_of_a_learner_gives_every_write(
     clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
 ) -> None:
-    """It is the only one that is left. etcd cannot make a cluster of its own out of a member without a vote."""
+    """Only the learner's disk is left, and etcd cannot force a new cluster from a learner."""
     cluster = clusters(version).bootstrap(1)
     client, learner = cluster.client(), cluster.add_server("n2")
     client.member_add([learner.peer_url], learner=True)
@@ -257,7 +257,7 @@ def test_no_lease_ends_while_a_log_is_applied(
     @contextlib.contextmanager
     def apply_slowly(*arguments: t.Any) -> t.Iterator[None]:
         with apply_wal(*arguments):
-            time.sleep(6)  # a long WAL takes so long
+            time.sleep(6)  # simulate a long WAL
             yield
 
     monkeypatch.setattr(salvage, "apply_wal", apply_slowly)

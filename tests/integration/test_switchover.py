@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The votes of a real cluster go to learners, and come through every interruption."""
+"""Test switchovers between the voters and the learners of a real cluster, with interruptions at every step."""
 
 from __future__ import annotations
 
@@ -36,8 +36,9 @@ class Killed(Exception):
 def two_sides(
     clusters: Clusters, version: str, size: int, place: t.Callable[[Server], None] = lambda _server: None
 ) -> tuple[Cluster, dict[str, str], dict[str, str]]:
-    """A cluster, and the IDs of its voters (``n1``…) and of its learners (``b1``…), by name. ``place`` is called for
-    each server before it starts.
+    """Start a cluster, and return it with the IDs of its voters (``n1``…) and learners (``b1``…), by name.
+
+    ``place`` is called for each server before the server starts.
     """
     cluster = clusters(version)
     add_server = cluster.add_server
@@ -59,25 +60,28 @@ def two_sides(
 
 
 def join(cluster: Cluster, server: Server, voter: str) -> str:
-    """Let a server without data be a learner; its ID."""
+    """Add a new server as a learner, start it, and return its member ID."""
 
     def add() -> Member | None:
         try:
             return cluster.client(voter).member_add([server.peer_url], learner=True)
-        except ClientError:  # for five seconds after a start
+        except ClientError:  # etcd rejects changes for five seconds after a start
             return None
 
     member = t.cast("Member", eventually(add))
     listed = ",".join(f"{one.name or server.name}={one.peer_urls[0]}" for one in cluster.client(voter).members())
     server.start(ETCD_INITIAL_CLUSTER=listed, ETCD_INITIAL_CLUSTER_STATE="existing")
-    cluster.wait_healthy(server.name)  # it compares the list with its own
+    cluster.wait_healthy(server.name)  # a starting member needs an unchanged member list
     return member.id
 
 
 def change_sides(
     cluster: Cluster, coming: t.Iterable[str], leaving: t.Iterable[str], *, most: int = 99, **options: t.Any
 ) -> list[str]:
-    """The changes that were made. The run is killed after ``most`` of them."""
+    """Run a switchover, and return its changes.
+
+    :raises Killed: the switchover needed more than ``most`` changes.
+    """
     with contextlib.closing(
         ClusterClient(cluster.endpoints, lambda url: connect(url, cluster.connection))
     ) as cluster_client:
@@ -100,7 +104,7 @@ def change_sides(
 
 
 class Writer:
-    """Writes to whoever accepts it, until the ``with`` block ends. Then every acknowledged write must be there."""
+    """A client that writes to any member during the ``with`` block, and then checks that no write was lost."""
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
@@ -161,7 +165,7 @@ def test_a_cluster_changes_sides_while_it_serves(clusters: Clusters, version: st
 
 
 def test_each_step_survives_a_kill_and_a_cut_link(clusters: Clusters, monkeypatch: pytest.MonkeyPatch) -> None:
-    """There and back. While the link is cut, the data center with a majority serves, and never both."""
+    """The cluster switches over and back. While the link is cut, only the data center with a majority serves."""
     monkeypatch.setattr(switchover, "MIN_CONNECTED_SECONDS", 0.0)  # the link was cut just before
     link = threading.Event()
     link.set()

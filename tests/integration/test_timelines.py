@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A real member whose machine is reset to an image, or whose clock is wrong, and what a repository restores then."""
+"""Test restores from a repository after a member's machine was reset to a disk image, or had a wrong clock."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ class Machine:
         eventually(lambda: last_key in database.read_bytes(), why="etcd has written its database")
 
     def store_log(self) -> float:
-        """Archive the WAL, store it, and return a moment that has all writes."""
+        """Archive and upload the WAL, and return a point in time that includes all writes."""
         self._archive = self._archive or archiver.Archive(
             str(self.backups), "etcd", *self._config.wal_and_snap_directories, time.time
         )

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The modules auth, user and role with kills, certificates and other etcd versions. Targets have the plain cases."""
+"""Test the modules auth, user and role with kills, certificates and other etcd versions.
+
+The ansible-test targets cover the basic cases.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +41,7 @@ Call = t.Callable[..., Answer]
 
 @pytest.fixture
 def call(capfd: pytest.CaptureFixture[str]) -> Call:
-    """Runs a module in this process, which takes a tenth of the time."""
+    """Return a function that runs a module in this process, which is ten times faster than a separate process."""
 
     def run(module: types.ModuleType, endpoint: str, **options: t.Any) -> Answer:
         capfd.readouterr()
@@ -50,7 +53,7 @@ def call(capfd: pytest.CaptureFixture[str]) -> Call:
 
 
 class Killed(BaseException):
-    """Stands for the signal: nothing catches it."""
+    """A simulated SIGKILL, which ``except Exception`` does not catch."""
 
 
 def test_enabling_is_killed_after_each_call_and_run_again(clusters: Clusters, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -113,7 +116,7 @@ def test_each_change_is_idempotent_with_each_version_and_transport(
     (endpoint,) = clusters(version).bootstrap(1).endpoints
 
     def changed(module: types.ModuleType, **options: t.Any) -> bool:
-        """Whether it changes something; it says so beforehand, and the second time there is nothing left to do."""
+        """Run a module, and return whether it changed anything. Also verify check mode and idempotence."""
         options["transport"] = transport
         expected = call(module, endpoint, _ansible_check_mode=True, **options)
         found = call(module, endpoint, **options)
@@ -147,7 +150,7 @@ def test_each_change_is_idempotent_with_each_version_and_transport(
     assert not changed(user, name="operator", password="op-secret", roles=["root"], **operator)
 
     assert changed(auth, password="secret", new_password="new-secret")
-    # with the former password, as after an interrupted run
+    # Log in with the previous password, as after an interrupted run.
     assert not changed(user, name="root", password="new-secret", **login)
     assert changed(auth, password="new-secret", state="disabled", users=[{"name": "app", "state": "absent"}])
     assert call(role, endpoint, name="app", _ansible_check_mode=True)["changed"]

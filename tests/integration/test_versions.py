@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What one minor version leaves for the next, by etcd's own judgement: its check, and whether it starts."""
+"""Test upgrades between minor versions, judged by etcd's own check and by whether the next version starts."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ Clusters = t.Callable[..., Cluster]
 
 
 def etcdutl_is_content(server: Server) -> bool:
-    """Whether etcd's own check finds a user's keys. The server must be down."""
+    """Return whether ``etcdutl check v2store`` finds custom v2 content. The server must be stopped."""
     program = str(release(OLD) / "etcdutl")
     done = subprocess.run(
         [program, "check", "v2store", "--data-dir", str(server.data)], capture_output=True, text=True, check=False
@@ -59,7 +59,7 @@ def write(client: Client, count: int) -> None:
 
 
 def test_v2_data_is_found_if_etcd_finds_it(clusters: Clusters) -> None:
-    """With that API enabled, every health check leaves a request in the log, which 3.6 rejects, too."""
+    """With the v2 API enabled, every health check leaves a v2 request in the WAL, which etcd 3.6 also rejects."""
     cluster = clusters(OLD).bootstrap(1, ETCD_ENABLE_V2="true", ETCD_SNAPSHOT_COUNT="20")
     (server,) = cluster.servers.values()
     client = cluster.client()
@@ -132,7 +132,7 @@ def test_a_wal_of_3_5_needs_a_raft_snapshot_of_3_6_before_3_7(site: Site, client
     assert observed.snapshot_index is None
     assert observed.v2_index
 
-    copy = Server("n1", tmp_path / "copy", NEW)  # there are no writes, so it can be copied
+    copy = Server("n1", tmp_path / "copy", NEW)  # no client writes, so the live data can be copied
     shutil.copytree(site.file("n1", "data"), copy.data)
     copy.start()
     assert copy.wait_for_exit() == 2
@@ -147,7 +147,7 @@ def test_a_wal_of_3_5_needs_a_raft_snapshot_of_3_6_before_3_7(site: Site, client
 
 
 def test_an_upgrade_from_3_4_needs_a_raft_snapshot_before_3_6(site: Site, client: Client) -> None:
-    """Each health check leaves a request in the log on which 3.6 panics, until a snapshot of 3.5 covers it."""
+    """Each health check leaves a request in the WAL on which 3.6 panics, until a raft snapshot of 3.5 covers it."""
     site.version, site.settings = "3.4.23", {"ETCD_LOGGER": "zap"}
     site.bootstrap()
     site.version = OLD

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters as other tools set them up are adopted with one command, while a client writes.
+"""Adopt clusters that other tools have set up, with one command and while a client writes.
 
-The configurations are those that the tools write with their defaults: where files are, who owns them, how settings are
-given.
+The configurations match the defaults of those tools: the paths and owners of files, and the way that settings are
+passed.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ UNIT = "[Unit]\nDescription=etcd\n[Service]\nType=notify\n{}\n[Install]\nWantedB
 
 @dataclasses.dataclass(frozen=True)
 class Tool:
-    """Where a tool keeps certificates on a host, who owns that directory, and how it starts a member with settings."""
+    """The way in which another tool sets up a member. ``tls`` is its certificate directory, owned by ``owner``."""
 
     start: t.Callable[[Host, dict[str, t.Any]], None]
     tls: str
@@ -86,7 +86,7 @@ def autobase(host: Host, settings: dict[str, t.Any]) -> None:
 
 
 def etcdadm(host: Host, settings: dict[str, t.Any]) -> None:
-    """Its environment file has the name of the collection's."""
+    """Configure a member as etcdadm does. Its environment file has the same path as the collection's file."""
     host.write("/etc/etcd/etcd.env", environment(settings))
     host.write(
         "/etc/systemd/system/etcd.service",
@@ -95,7 +95,7 @@ def etcdadm(host: Host, settings: dict[str, t.Any]) -> None:
 
 
 def by_hand(host: Host, settings: dict[str, t.Any]) -> None:
-    """A unit of another name with a file in YAML, whose settings for TLS are in sections."""
+    """Configure a member with a custom unit name, and a YAML file that has the TLS settings in sections."""
     sections: dict[str, t.Any] = {"client-transport-security": {}, "peer-transport-security": {}}
     for name in [name for name in settings if name.endswith(("-file", "-cert-auth"))]:
         section = "peer-transport-security" if name.startswith("peer-") else "client-transport-security"
@@ -157,7 +157,7 @@ TOOLS = {
 
 @pytest.fixture(scope="module")
 def hosts(make_cluster: MakeCluster) -> Cluster:
-    """Three hosts with the program of a release, as a tool has unpacked it, and a spare one."""
+    """Return three hosts and a spare host, all with etcd binaries in ``/usr/local/bin``."""
     made = make_cluster(rolled_out=False, spares=1)
     archive = made.variables["etcd_release_sources"][0] + "/v3.5.35/etcd-v3.5.35-linux-amd64.tar.gz"
     for host in made.hosts.values():
@@ -169,12 +169,12 @@ def hosts(make_cluster: MakeCluster) -> Cluster:
 
 
 def former_members(cluster: Cluster) -> list[Host]:
-    """The hosts on which the tool has set up members."""
+    """Return the hosts on which the other tool sets up members."""
     return [cluster.hosts[name] for name in ("etcd1", "etcd2", "etcd3")]
 
 
 def clear(cluster: Cluster) -> None:
-    """Remove what the tool before has left."""
+    """Remove everything that the previous test's tool has left on the hosts."""
     for host in cluster.hosts.values():
         host.run(
             "systemctl disable --now etcd etcd-main 2>/dev/null;"
@@ -221,14 +221,14 @@ def set_up(cluster: Cluster, tool: Tool, authority: Authority) -> None:
 
 
 def run_again(tool: Tool, host: Host) -> None:
-    """Write the tool's unit once more, and restart it, as its role does if it was not taken out of the playbook."""
+    """Reinstall and restart the tool's unit, as happens if the tool's role is left in a playbook."""
     directory = host.run(f"ls -d /etc/{tool.service}/adopted /etc/quorum-{tool.service}/adopted", check=False).strip()
     unit = f"/etc/systemd/system/{tool.service}.service"
     host.run(f"cp {directory}/unit {unit} && systemctl daemon-reload && systemctl restart {tool.service}")
 
 
 def client_of(tool: Tool, host: Host) -> str:
-    """Variables for etcdctl on a host, with the certificate of its member."""
+    """Return shell variable assignments with which etcdctl uses the certificate of a host's member."""
     files = zip(("CACERT", "CERT", "KEY"), tool.names)
     words = " ".join(f"ETCDCTL_{kind}={tool.tls}/{name.format(host.name)}" for kind, name in files)
     return f"ETCDCTL_API=3 ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 {words}"
@@ -244,7 +244,7 @@ def play(cluster: Cluster, directory: Path, *arguments: str) -> Run:
 
 
 def adopted(cluster: Cluster, directory: Path) -> dict[str, t.Any]:
-    """The inventory that is written from the hosts' addresses alone."""
+    """Run ``quorum.etcd.adopt`` with only the hosts' addresses, and return the inventory that it writes."""
     addresses = "".join(f"{host.address}," for host in former_members(cluster))
     assert play(cluster, directory, "-i", addresses, "quorum.etcd.adopt").code == 0
     text = (directory / "inventory.yml").read_text()
@@ -256,7 +256,7 @@ def adopted(cluster: Cluster, directory: Path) -> dict[str, t.Any]:
 
 
 def set_up_with_writer_certificate(cluster: Cluster, tool: Tool, directory: Path) -> dict[str, t.Any]:
-    """Start a cluster as the tool would. Returns variables that are not read from hosts."""
+    """Start a cluster as the tool would, and return the variables that an adoption cannot read from the hosts."""
     directory.mkdir()
     authority = Authority(directory, "ca")
     authority.write_key()
@@ -340,7 +340,7 @@ def test_an_adopted_cluster_gets_new_cas_a_member_and_an_upgrade(hosts: Cluster,
 
 
 def test_the_server_of_debians_package_is_adopted_without_changes(hosts: Cluster, tmp_path: Path) -> None:
-    """The server runs as the package has started it, at localhost."""
+    """The server has the package's default configuration, and listens on localhost."""
     clear(hosts)
     host = hosts.hosts["etcd4"]
     host.run(f"userdel etcd; {APT} etcd-server etcd-client && systemctl start etcd")
@@ -358,7 +358,7 @@ def test_the_server_of_debians_package_is_adopted_without_changes(hosts: Cluster
 
 
 def test_a_cluster_with_separate_server_and_client_cas_is_adopted(hosts: Cluster, tmp_path: Path) -> None:
-    """The server certificates lack 127.0.0.1, and are no client certificates. Each remedy is followed."""
+    """The server certificates lack 127.0.0.1, and are not valid for clients. The test follows each remedy."""
     clear(hosts)
     server_ca, client_ca = Authority(tmp_path, "server-ca"), Authority(tmp_path, "client-ca")
     client = client_ca.issue("client", "client")

@@ -100,7 +100,7 @@ def test_a_container_next_to_etcd_is_not_cut_off(machines: Cluster) -> None:
     assert "[clients-would-be-cut-off]" in refusal
     assert "shop" in refusal
 
-    # The remedy. The port of the host differs from the port of the container.
+    # Follow the remedy. The port of the host differs from the port of the container.
     start_etcd("172.17.0.1:32769")
     start_watcher(host, "shop", "--network=shop", "--endpoints=http://172.17.0.1:32769")
     wait_for_application("172.17.0.1:32769", "second", "c2Vjb25k")

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Members that other tools run in containers are adopted while a client writes, and get other certificates.
+"""Adopt members that other tools run in containers, and replace their certificates, while a client writes.
 
-One is run by a unit with a script that calls Docker, one by Podman alone, and one as a static pod, as kubespray, people
-and kubeadm do it. The pod's kubelet is ``tests/lab/kubelet``, which only knows static pods.
+One member runs from a unit whose script calls Docker (kubespray), one directly in Podman (a manual setup), and one as a
+static pod (kubeadm). The pod's kubelet is ``tests/lab/kubelet``, which supports only static pods.
 """
 
 from __future__ import annotations
@@ -68,7 +68,7 @@ ENTRYPOINT = "--entrypoint=/usr/local/bin/etcd"
 
 
 def make_certificates(cluster: Cluster) -> None:
-    """An authority in the cluster's directory on this machine, with certificates for each host and the writer."""
+    """Create a CA in ``etcd_tls_dir``, and certificates for each host and for the writer."""
     directory = Path(cluster.variables["etcd_tls_dir"])
     directory.mkdir(parents=True)
 
@@ -99,7 +99,7 @@ def make_certificates(cluster: Cluster) -> None:
 
 
 def install_engines(cluster: Cluster) -> None:
-    """All at once, with the image of an etcd in each."""
+    """Install Docker or Podman on all hosts in parallel, and load an etcd image."""
     archive = ROOT / ".cache/mirror/images.tar"
     subprocess.run([LAB / "image", "save", VERSION, archive, IMAGE], check=True)
     url = f"{cluster.variables['etcd_release_sources'][0]}/images.tar"
@@ -125,7 +125,7 @@ def flags_of(host: Host, cluster: Cluster) -> list[str]:
 
 
 def run_by_unit(host: Host, flags: list[str]) -> None:
-    """As kubespray does it: the unit's program is a script that waits for Docker."""
+    """Start a member as kubespray does, from a unit whose script runs Docker in the foreground."""
     names = ((flag[2:].partition("=")) for flag in flags)
     variables = (f"ETCD_{name.upper().replace('-', '_')}={value}\n" for name, _equals, value in names)
     host.write("/etc/etcd.env", "".join(variables))
@@ -140,7 +140,7 @@ def run_by_engine(host: Host, flags: list[str]) -> None:
 
 
 def run_by_kubelet(host: Host, flags: list[str]) -> None:
-    """As kubeadm does it."""
+    """Start a member as a static pod, as kubeadm does."""
     volumes = {"etcd-data": "/var/lib/etcd", "etcd-certs": PKI}
     container = {
         "name": "etcd",
@@ -171,7 +171,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def adopt_variables(cluster: Cluster) -> None:
-    """Use the inventory that describes the members as they run."""
+    """Run ``quorum.etcd.adopt``, and add the variables that it writes to the inventory."""
     path = cluster.directory / "adopted.yml"
     cluster.play("quorum.etcd.adopt", etcd_inventory_file=str(path))
     group = yaml.safe_load(path.read_text())["etcd"]
@@ -217,8 +217,9 @@ def test_members_in_containers_are_adopted(cluster: Cluster, writer: Writer) -> 
 
 @soak
 def test_members_are_adopted_again_after_their_former_tools_have_run(cluster: Cluster, writer: Writer) -> None:
-    """kubespray restarts its unit. kubeadm writes a manifest, whose pod fails beside the service, but is faster after a
-    boot.
+    """kubespray restarts its unit, and kubeadm writes its manifest again.
+
+    The pod fails while the service runs, but would start before the service after a reboot.
     """
     host = cluster.hosts["etcd1"]
     run_by_unit(host, flags_of(host, cluster))

@@ -51,7 +51,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def listeners(host: Host) -> set[str]:
-    """Where other machines and this one reach etcd."""
+    """Return the addresses at which a host listens on etcd's ports."""
     lines = host.run("ss --listening --tcp --numeric --no-header").splitlines()
     return {place for line in lines for place in line.split() if place.endswith((":2379", ":2380"))}
 

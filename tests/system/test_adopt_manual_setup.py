@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster that was set up by hand, each member differently, is adopted while a client writes.
+"""Adopt a manually configured cluster whose members all differ, while a client writes.
 
-Those of the most used tools are in ``test_adopt.py``.
+``test_adopt.py`` covers clusters that common tools have set up.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ QUOTA = 4294967296
 
 
 def set_up(host: Host, flags: t.Mapping[str, t.Any], way: int) -> None:
-    """Configure etcd by flags, by a file or by environment variables."""
+    """Configure etcd with flags (``way`` 0), a configuration file (1) or environment variables (2)."""
     lines = "".join(f'ETCD_{flag.upper().replace("-", "_")}="{value}"\n' for flag, value in flags.items())
     host.write("/etc/default/etcd", lines if way == 2 else "")
     host.write(f"{PLACE}/etcd.yml", yaml.safe_dump(dict(flags)))

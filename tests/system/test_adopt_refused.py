@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, 
 
 @pytest.fixture(scope="module")
 def hosts(make_cluster: MakeCluster) -> Cluster:
-    """Three hosts with the programs of a release, and without a server."""
+    """Return three hosts that have etcd binaries, but no running server."""
     made = make_cluster(rolled_out=False)
     archive = made.variables["etcd_release_sources"][0] + "/v3.5.35/etcd-v3.5.35-linux-amd64.tar.gz"
     unpack = "tar -xz --strip-components=1 -C /usr/local/bin --wildcards '*/etcd' '*/etcdctl'"
@@ -28,7 +28,7 @@ def hosts(make_cluster: MakeCluster) -> Cluster:
 
 
 def start(*hosts: Host, members: t.Sequence[Host] = (), state: str = "new") -> None:
-    """Start a new member on each host, without its former data. ``members`` are all of the cluster."""
+    """Start a member with empty data on each host. ``members`` is the whole cluster, and defaults to ``hosts``."""
     peers = ",".join(f"{host.name}=http://{host.address}:2380" for host in members or hosts)
     starts = []
     for host in hosts:

@@ -50,7 +50,10 @@ pytestmark = pytest.mark.skipif(
 
 
 def alertmanager_program() -> list[str]:
-    """The command without arguments. It reads templates in ``/usr/share``, even if the package is not installed."""
+    """Return the command that starts Alertmanager, without options.
+
+    Alertmanager reads its templates from ``/usr/share``, so a package that is only unpacked needs an overlay mount.
+    """
     program = Path(debian_program("prometheus-alertmanager"))
     share = program.parents[1] / "share"
     overlay = f'mount -t overlay overlay -o lowerdir={share}:/usr/share /usr/share && exec "$@"'
@@ -62,7 +65,7 @@ def alertmanager_program() -> list[str]:
 
 
 def stop(process: subprocess.Popen[bytes]) -> None:
-    """End a process and all that it has started: a playbook would outlive ansible-rulebook."""
+    """Terminate a process and its descendants, because a playbook would outlive ansible-rulebook."""
     for pid in (process.pid, *_descendants(process.pid)):
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGTERM)
@@ -131,7 +134,7 @@ class Watch:
 
     @contextlib.contextmanager
     def running(self) -> t.Iterator[None]:
-        """All three, until the block ends."""
+        """Run Prometheus, Alertmanager and ansible-rulebook during the ``with`` block."""
         loopback = "127.0.0.1"
         commands = {
             "prometheus": [
@@ -175,11 +178,11 @@ class Watch:
 
     @property
     def output(self) -> str:
-        """What ansible-rulebook has printed."""
+        """The output of ansible-rulebook so far."""
         return (self.directory / "rulebook.log").read_text(errors="replace")
 
     def firing(self) -> dict[str, str]:
-        """The names of the alerts that Alertmanager has, with their descriptions."""
+        """Return the descriptions of Alertmanager's current alerts, by alert name."""
         with contextlib.suppress(OSError):
             url = f"http://127.0.0.1:{self.alertmanager}/api/v2/alerts"
             with urllib.request.urlopen(url, timeout=10) as answer:
@@ -188,7 +191,7 @@ class Watch:
         return {}
 
     def heals(self, fault: str, alert: str) -> None:
-        """Wait until the alert has fired and ended, and the cluster is whole. Then forget what was run."""
+        """Wait until the alert has fired and resolved and the cluster is healthy, then clear the record of repairs."""
         begun = time.monotonic()
         eventually(lambda: alert in self.firing(), f"{alert} fires", within=HEALED)
         eventually(lambda: alert not in self.firing(), f"{alert} ends", within=HEALED)

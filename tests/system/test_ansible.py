@@ -99,7 +99,7 @@ def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster
     journal = voter.run("journalctl --no-pager")
     for run in (first, later):
         deprecations = [line for line in run.output.splitlines() if "DEPRECATION" in line]
-        # Ansible deprecates all strategies of third parties.
+        # Ansible deprecates all third-party strategy plugins.
         assert [line for line in deprecations if "Use of strategy plugins" not in line] == []
         assert ROOT_PASSWORD not in run.output + json.dumps([one.result for one in run.results])
     assert ROOT_PASSWORD not in registered + journal
@@ -140,7 +140,7 @@ def test_the_tags_of_a_larger_playbook_select_the_role(cluster: Cluster) -> None
 
 
 def test_root_runs_no_file_of_another_user(cluster: Cluster) -> None:
-    """Neither from a configuration directory of the service user, nor from the home of the connecting user."""
+    """Files are planted in a configuration directory of the service user, and in the home of the login user."""
     del cluster.members["etcd2"]
     host = cluster.hosts["etcd1"]
     host.run(

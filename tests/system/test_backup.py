@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Scheduled backups: one member in each period takes one, and a failure is seen."""
+"""Test scheduled backups: one member takes the snapshot of each period, and failures are reported."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ PLACE = "/var/backups/etcd"
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """With authentication, so that the timer needs a password."""
+    """Return a cluster with authentication, so that scheduled backups need a password."""
     return make_cluster(
         etcd_cluster_name="B\u00fcro",
         etcd_auth_password="the root password",
         etcd_auth=True,
         etcd_backup_every="1d",  # the timers should not fire by themselves
-        etcd_backup_log_every=0,  # each member would also take a snapshot of its own
+        etcd_backup_log_every=0,  # with a WAL archive, each member would take its own snapshot
     )
 
 
@@ -33,7 +33,7 @@ def backups(cluster: Cluster) -> dict[str, list[str]]:
 
 
 def run_timer(cluster: Cluster) -> list[str]:
-    """Let the timers of all members fire at once; the hosts where they failed."""
+    """Start the backup service on all members at once, and return the hosts on which it failed."""
     processes = {name: cluster.host(name).start("systemctl start etcd-backup") for name in cluster.members}
     failed = [name for name, process in processes.items() if process.wait() != 0]
     for name in failed:
@@ -42,9 +42,10 @@ def run_timer(cluster: Cluster) -> list[str]:
 
 
 def files_of_a_period(cluster: Cluster) -> list[str]:
-    """What the timers store when they all fire; none if two members took a snapshot, which is removed.
+    """Run the scheduled backup on all members, and return the files that it stored.
 
-    That happens on a busy machine, where a health check of another member times out.
+    On a busy machine, a health check can time out, so that two members take a snapshot. In that case, remove the files
+    and return an empty list, so that the caller can retry.
     """
     assert run_timer(cluster) == []
     names = [name for names in backups(cluster).values() for name in names]
@@ -100,7 +101,7 @@ def test_a_failed_backup_is_reported_and_leaves_no_file(cluster: Cluster) -> Non
 
 @soak
 def test_backups_reach_the_hosts_the_repository_and_the_controller(cluster: Cluster) -> None:
-    """On the hosts, in a repository that they share, and on the controller. The password is a part of many names."""
+    """The repository's password is "etcd", which is also a part of many names in the results."""
     fetched, status = cluster.directory / "fetched here", cluster.directory / "status.json"
     for name in cluster.members:
         host = cluster.host(name)

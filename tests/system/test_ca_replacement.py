@@ -28,7 +28,7 @@ Install = t.Callable[[Cluster, t.Sequence[str], str], None]
 
 @pytest.fixture(scope="module")
 def install(tmp_path_factory: pytest.TempPathFactory) -> Install:
-    """Puts files on all hosts: the authorities that are trusted, and a certificate signed by one."""
+    """Return a function that installs the ``trusted`` CAs and a certificate from ``signer`` on each member."""
     directory = tmp_path_factory.mktemp("pki")
     authorities = {name: Authority(directory, name) for name in ("previous", "new")}
 
@@ -45,7 +45,7 @@ def install(tmp_path_factory: pytest.TempPathFactory) -> Install:
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster, install: Install) -> Cluster:
-    """Servers run as another user, and their files are in another directory."""
+    """Return a cluster with a non-default service user and configuration directory."""
     made = make_cluster(
         rolled_out=False,
         etcd_address="{{ ansible_host }}",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A running cluster gets certificates of the collection, loses them, and goes back."""
+"""Test enabling TLS with the collection's certificates on a running cluster, losing them, and disabling TLS again."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ AUTHORITIES = {"server": "ca", "peer": "peer-ca"}
 
 
 def expired(certificate: str, key: str) -> str:
-    """The same certificate, but for its time. ``key`` is that of its authority."""
+    """Return an expired copy of a certificate. ``key`` is the private key of its CA."""
     leaf, now = x509.load_pem_x509_certificate(certificate.encode()), dt.datetime.now(dt.timezone.utc)
     builder = x509.CertificateBuilder(leaf.issuer, leaf.subject, leaf.public_key(), x509.random_serial_number())
     for extension in leaf.extensions:

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     kill_at,
 )
 
-# The hosts keep those at which Ansible and the writer reach them.
+# Additional addresses for the members. Ansible and the writer keep using the hosts' original addresses.
 ADDRESS = "198.18.{}.{}"
 CONNECTS = KillPoint(
     "a member connects the others",
@@ -27,7 +27,7 @@ CONNECTS = KillPoint(
 
 
 def give(cluster: Cluster, network: int, *numbers: int) -> None:
-    """Give each host an address in place of its former one."""
+    """Replace the address of each member, on its host and in the inventory."""
     for (name, variables), number in zip(cluster.members.items(), numbers):
         variables["etcd_address"] = ADDRESS.format(network, number)
         cluster.hosts[name].run(

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whatever fails while a cluster changes, a further run repairs it. A seed decides where, when and for how long."""
+"""Inject failures while a cluster changes, and check that another run repairs the cluster.
+
+A seed decides the place, the time and the duration of each failure.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,7 @@ CUT = f"table inet cut {{ chain i {{ {_CHAIN.format('input')} }}; chain o {{ {_C
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Each member has a small disk that may be filled."""
+    """Return a cluster whose members have small data disks that tests can fill."""
     made = make_cluster(rolled_out=False, etcd_data_dir=f"{DISK}/data")
     for host in made.hosts.values():
         host.run(f"printf '{MOUNT}' >/etc/systemd/system/srv-etcd.mount && systemctl start srv-etcd.mount")

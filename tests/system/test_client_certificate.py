@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An application gets a certificate, judged by etcdctl and curl. The cluster has TLS by default."""
+"""Issue a client certificate for an application, and verify it with etcdctl and curl. TLS is enabled by default."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def test_the_service_only_reads_its_files_and_an_altered_ca_file_is_repaired(clu
     host, before = cluster.hosts["etcd1"], cluster.servers()
     trusted = host.run("sed -n 's/^ETCD_TRUSTED_CA_FILE=//p' /etc/etcd/etcd.env").strip().strip("\"'")
     genuine = host.run(f"cat {trusted}")
-    # As released versions have left the files, and what their owner could do.
+    # Restore the ownership that released versions used, and tamper with the CA file as that owner could.
     host.run(f"chown -R etcd: {MEMBER}; chmod 600 {MEMBER}/*.key; cat {MEMBER}/peer.crt >> {trusted}")
     output = cluster.site().output
     assert trusted in output

@@ -17,7 +17,7 @@ GREEN = {"green1": ("etcd1", 12379), "green2": ("etcd1", 22379), "green3": ("etc
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """The cluster ``etcd``, and beside it ``green``, of which two members are on one machine."""
+    """Return the cluster ``etcd``. Its hosts also run the cluster ``green``, which has two members on one machine."""
     made = make_cluster(rolled_out=False)
     hosts = {
         name: {
@@ -37,12 +37,12 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def green(cluster: Cluster) -> dict[str, Server]:
-    """The processes of the other cluster."""
+    """Return the processes of the cluster ``green``, by member."""
     return {name: cluster.hosts[machine].server(f"etcd-{name}") for name, (machine, _port) in GREEN.items()}
 
 
 def give(cluster: Cluster, etcd: t.Mapping[str, t.Any], other: t.Mapping[str, t.Any]) -> None:
-    """Set what the two clusters are to run with."""
+    """Set ``etcd_settings`` for the cluster ``etcd``, and for the cluster ``green`` (``other``)."""
     for host in cluster.members:
         cluster.members[host]["etcd_settings"] = dict(etcd)
     cluster.inventory["etcd"]["children"]["green"]["vars"]["etcd_settings"] = dict(other)

@@ -17,8 +17,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, 
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Each controller has certificate authorities of its own. One creates the cluster, if need be when it is run again
-    after both have refused.
+    """Let two controllers with different CAs create the cluster at the same time.
+
+    Exactly one controller must succeed. If both refuse at first, one succeeds in its next run.
     """
     made = make_cluster(rolled_out=False, etcd_tls=True)
     directories = [str(made.directory / name) for name in ("one", "other")]
@@ -41,7 +42,7 @@ class Downtime(t.NamedTuple):
 
 
 def downtimes(cluster: Cluster) -> list[Downtime]:
-    """When each server stopped and was started again, by its journal. The hosts share a clock."""
+    """Return the downtimes of all servers from their journals, in order. The hosts share a clock."""
     found = []
     for name, host in cluster.hosts.items():
         begin = None

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Members in containers of Docker and Podman, which find each other by DNS, are changed like any others."""
+"""Test members in Docker and Podman containers that find each other through DNS."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 OLD, NEW = "3.6.14", "3.6.16"
 REPOSITORY = "gcr.io/etcd-development/etcd"
 REGISTRY = "version: 0.1\nstorage: {filesystem: {rootdirectory: /var/lib/docker-registry}}\nhttp: {addr: ':5000'}\n"
-# what Podman needs where it runs in a container itself
+# Podman needs this configuration when it runs inside a container.
 STORAGE = '[storage]\ndriver = "vfs"\nrunroot = "/run/containers/storage"\ngraphroot = "/var/lib/containers/storage"\n'
 CONTAINERS = """[containers]
 default_ulimits = ["memlock=65536:65536", "nofile=10000:10000", "nproc=10000:10000"]
@@ -45,7 +45,7 @@ ENGINES = {
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """The fourth host has the registry; the first source of images cannot be reached."""
+    """Return a cluster in containers. etcd4 runs the image registry, and the first image source is unreachable."""
     engines: dict[str, t.Any] = {"etcd_version": OLD, "etcd_container_engine_install": True, "etcd_tls": True}
     made = make_cluster(members=3, spares=1, rolled_out=False, **engines)
     registry = made.hosts["etcd4"]
@@ -61,20 +61,20 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
         etcd_image_sources=[f"{registry.address}0:5000/etcd", f"{registry.address}:5000/mirror/etcd"],
         etcd_image_registries={f"{registry.address}:5000": {"insecure": True}},
         etcd_container_mounts=["/srv/audit:/audit"],
-        # with any of these, Podman ignores those of containers.conf
+        # If any limit is given, Podman ignores the limits in containers.conf.
         etcd_container_limits=["nofile=4096:8192", "memlock=65536:65536", "nproc=10000:10000"],
         etcd_container_options=["--label=team=data base"],
     )
     for name, engine in ENGINES.items():
         host = made.hosts[name]
         host.write("/srv/audit/rules", "all")
-        # what a host itself asks is on loopback, which a container cannot reach
+        # The host's own nameserver is on loopback, which a container cannot reach.
         made.members[name].update(engine, etcd_container_nameservers=[host.address], etcd_dns_addresses=[host.address])
         if engine["etcd_deployment"] == "podman":
             host.write("/etc/containers/storage.conf", STORAGE)
             host.write("/etc/containers/containers.conf", CONTAINERS)
             host.run(f"{APT} runc")
-        else:  # Docker takes an image without TLS only if its daemon is configured for it
+        else:  # Docker pulls an image without TLS only if its daemon is configured to allow that
             host.write("/etc/docker/daemon.json", f'{{"insecure-registries": ["{registry.address}:5000"]}}')
     domains = "{{ groups['etcd'] | quorum.etcd.dns_domains(hostvars) }}"
     made.play([role_play("dnsmasq", "etcd", dnsmasq_etcd_domains=domains, dnsmasq_manage_resolv_conf=True)])
@@ -89,7 +89,7 @@ def inspect(cluster: Cluster, host: str, what: str) -> str:
 
 
 def images(cluster: Cluster) -> set[str]:
-    """The names of the images that run. Docker's containers know theirs by its ID alone."""
+    """Return the tags of the images that the members run. Docker's containers refer to their images only by ID."""
     found = set()
     for host in cluster.members:
         engine = ENGINES[host]["etcd_deployment"]
@@ -157,7 +157,7 @@ def test_a_container_comes_back_with_its_unit_and_its_machine(cluster: Cluster, 
     shown = machine.run(
         f"cat /proc/{pid}/root/audit/rules; grep 'open files' /proc/{pid}/limits; grep /audit /proc/{pid}/mounts"
     )
-    # etcd itself raises the first of the two limits
+    # etcd raises the soft limit itself.
     assert re.match(r"(?s)allMax open files +\d+ +8192 .* /audit \S+ ro,", shown)
     assert inspect(cluster, host, 'index .Config.Labels "team"') == "data base"
     assert machine.run("journalctl --unit=etcd --output=cat --grep='serving client traffic' --lines=1")

@@ -21,7 +21,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def fill(cluster: Cluster, count: int) -> str:
-    """Write a value of 1 MB to the same key again and again; what etcdctl printed."""
+    """Write a 1 MB value to the same key ``count`` times, and return the output of etcdctl."""
     command = FILL.format(count=count, etcdctl="/etc/etcd/release/etcdctl")
     return cluster.hosts["etcd1"].run(f". /etc/etcd/etcdctl.env; {command} 2>&1", check=False)
 

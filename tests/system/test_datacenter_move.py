@@ -38,7 +38,7 @@ def voters(cluster: Cluster, host: str) -> set[str]:
 
 
 def power(cluster: Cluster, host: str, *, on: bool) -> None:
-    """Switch a machine on, and wait until it has booted, or off without a warning."""
+    """Power a machine on and wait until it has booted, or cut its power."""
     machine = cluster.hosts[host]
     container = f"quorum-etcd-{machine.lab}.{host}"
     close = ["ssh", *ssh_options(machine.lab), "-Oexit", f"root@{machine.address}"]
@@ -90,8 +90,8 @@ def test_a_cluster_switches_over_fails_over_and_drops_a_data_center(make_cluster
     for host in ("etcd2", "etcd3"):
         del cluster.members[host]
     del cluster.members["etcd1"]["etcd_datacenter"]
-    cluster.site()  # restarts the member, which reads in its log that two learners joined
+    cluster.site()  # restarts the member, whose WAL still shows that two learners joined
     cluster.add("etcd3")
-    cluster.site()  # and so does a new one
+    cluster.site()  # a new member replays the same entries
     assert voters(cluster, "etcd3") == {"etcd1", "etcd3"}
     assert not cluster.site().changes

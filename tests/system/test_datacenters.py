@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A second data center stands by, 50 ms away, and the sides change while clients write."""
+"""Test switchovers to a standby data center that is 50 ms away, while clients write."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ SIDES = {"fra": ("etcd1", "etcd2", "etcd3"), "ams": ("etcd4", "etcd5", "etcd6")}
 
 @pytest.fixture(scope="module")
 def sides(make_cluster: MakeCluster) -> Cluster:
-    """Two data centers, of which fra serves."""
+    """Return a cluster in two data centers, with ``fra`` as the primary."""
     cluster = make_cluster(
         members=6,
         rolled_out=False,
@@ -59,7 +59,7 @@ def link(cluster: Cluster, change: str, *hosts: str) -> None:
 
 
 def voters(cluster: Cluster) -> set[str]:
-    """The members with votes, as the first one lists them that answers. On a busy machine, none may do so at first."""
+    """Return the names of the voters. Retry until a member responds, which can take a while on a busy machine."""
 
     def listed() -> list[dict[str, t.Any]]:
         for host in cluster.members:
@@ -72,15 +72,18 @@ def voters(cluster: Cluster) -> set[str]:
 
 
 def other_side(cluster: Cluster) -> str:
-    """The data center that stands by."""
+    """Return the name of the standby data center."""
     return "fra" if voters(cluster) == set(SIDES["ams"]) else "ams"
 
 
 @contextlib.contextmanager
 def written(cluster: Cluster, directory: Path) -> t.Iterator[None]:
-    """A client writes meanwhile, and loses nothing. ``tests/bench/datacenters.py`` measures how long it has to wait."""
+    """Run a writer during the ``with`` block, and check that no write is lost.
+
+    ``tests/bench/datacenters.py`` measures the gaps between writes.
+    """
     writer = Writer(cluster, directory)
-    writer.max_gap_seconds = 60.0  # writes go on by themselves
+    writer.max_gap_seconds = 60.0  # only check that writes resume
     try:
         yield
     finally:
@@ -114,7 +117,7 @@ def test_standby_members_serve_metrics_and_the_status_shows_a_cut_link(sides: Cl
 
 @soak
 def test_a_killed_switchover_is_completed_by_the_next_run(sides: Cluster, tmp_path: Path) -> None:
-    """While members restart with open ports, once the votes have changed, and while the former voters join again."""
+    """The run is killed while members restart, after the voters have changed, and while the old voters rejoin."""
     points = (
         KillPoint("the second member restarts", text="Take turn", times=2, modules=True),
         KillPoint("the votes have changed", text="Plan the remaining steps", modules=True),

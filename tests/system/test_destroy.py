@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster is destroyed completely and only by name."""
+"""Check that destroying a cluster requires its name, and removes the whole cluster."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ DESTROY = "quorum.etcd.destroy"
 
 
 def left(cluster: Cluster) -> dict[str, str]:
-    """What is left on each host: files of the server and directories with data."""
+    """Return the etcd files, data directories and processes that remain on each host."""
     listed = "ls -d /etc/etcd/* /etc/systemd/system/etcd* /var/lib/etcd* 2>/dev/null; pgrep -x etcd || true"
     return {host: cluster.host(host).run(listed).strip() for host in cluster.members}
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Members find each other by a registry, also after first starts that failed."""
+"""Test bootstrapping with a discovery service, including after failed attempts."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import VERSION, Cluste
 
 PASSWORD = "rather-secret-7319"
 AUTHORITY = "/etc/ssl/registry.pem"
-# A registry with TLS, in which one user may read and write tokens, and nothing else.
+# Sets up a discovery service with TLS, and a user who may only read and write tokens.
 SET_UP = f"""set -e
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=registry \
   -addext subjectAltName=IP:ADDRESS -keyout /etc/ssl/registry.key -out {AUTHORITY} 2>/dev/null
@@ -38,7 +38,7 @@ $ctl auth enable
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Not started yet; the fourth host has the registry."""
+    """Return a cluster that is not deployed yet. etcd4 runs the discovery service."""
     made = make_cluster(members=3, spares=1, rolled_out=False, etcd_tls=True)
     address = made.hosts["etcd4"].address
     made.variables.update(
@@ -57,7 +57,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def files_with_the_password(host: Host) -> str:
-    """But for the journal: there etcd itself writes all of its variables."""
+    """List the files that contain the password, except for the journal, to which etcd logs all its variables."""
     places = "/etc /opt /root /run /srv /tmp /usr/local /var /proc/[0-9]*/environ"
     pattern = f"{PASSWORD[:-1]}[{PASSWORD[-1]}]"
     return host.run(f"grep -rla --exclude-dir=journal '{pattern}' {places} 2>/dev/null", check=False)
@@ -80,8 +80,8 @@ def test_a_failed_discovery_is_repeated_and_leaves_no_token_or_password(cluster:
         assert host.run("stat --format='%U %a' /etc/etcd/bootstrap.env") == "root 600\n"
     third.run(f"ip route del blackhole {registry.address}")
 
-    cluster.site("--forks=1")  # so that servers wait in the registry for members that start later
-    # etcd keeps its environment until it restarts, readable for root and its own user alone
+    cluster.site("--forks=1")  # makes servers wait in discovery for members that start later
+    # etcd keeps its environment until it restarts. Only root and the service user can read that environment.
     assert {host: files_with_the_password(cluster.host(host)).split() for host in cluster.members} == {
         host: [f"/proc/{server.pid}/environ"] for host, server in cluster.servers().items()
     }

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The members' logs move to another disk and back, while a client writes."""
+"""Move the members' WALs to another disk and back, while a client writes."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def logs(cluster: Cluster) -> set[str]:
-    """Where the members have their logs open."""
+    """Return the directories in which the members have WAL files open."""
     command = "readlink /proc/$(systemctl show --property=MainPID --value etcd)/fd/* | grep '[.]wal$' | xargs dirname"
     return {path for host in cluster.members for path in cluster.hosts[host].run(command).split()}
 

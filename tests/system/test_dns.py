@@ -32,10 +32,10 @@ ln -sf ../run/systemd/resolve/stub-resolv.conf /etc/resolv.conf
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Not started yet, with a DNS on each host.
+    """Return a cluster that is not deployed yet, with dnsmasq on each host.
 
-    The second has its own name for itself, as Debian's installer does, and the third is reached over IPv6 alone. On the
-    fourth, a spare one, systemd-resolved had port 53 before.
+    etcd2 maps its own name to 127.0.1.1, as Debian's installer does. etcd3 has only an IPv6 record. On the spare host
+    etcd4, systemd-resolved was using port 53 first.
     """
     made = make_cluster(
         members=3,
@@ -60,7 +60,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def run_dnsmasq(cluster: Cluster, hosts: str, *, fails: bool = False, **variables: t.Any) -> None:
-    """Run the role on these hosts; a second time it has nothing to do."""
+    """Run the role dnsmasq on these hosts, and check that a second run changes nothing."""
     wanted = {
         "dnsmasq_etcd_domains": "{{ groups['etcd'] | quorum.etcd.dns_domains(hostvars) }}",
         "dnsmasq_manage_resolv_conf": True,
@@ -76,7 +76,7 @@ def run_dnsmasq(cluster: Cluster, hosts: str, *, fails: bool = False, **variable
 
 
 def ask(host: Host, name: str, kind: str, how: t.Callable[..., t.Any] = dns.query.udp) -> list[str]:
-    """What a host's DNS answers."""
+    """Query the DNS server on a host, and return the sorted records."""
     answer = how(dns.message.make_query(name, kind), host.address, timeout=10).answer
     return sorted(str(row) for rrset in answer for row in rrset)
 

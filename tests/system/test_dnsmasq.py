@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A host that serves DNS and DHCP with Debian's dnsmasq gets the records of a cluster, and loses nothing of its own."""
+"""Add a cluster's records to an existing dnsmasq for DNS and DHCP, and check that its own configuration survives."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def role(state: str) -> list[dict[str, t.Any]]:
 
 
 def answers(host: Host) -> list[str]:
-    """The addresses that the DNS of this host has for its own name and for that of a member; empty for none."""
+    """Resolve an existing name and a member's name on this host's DNS server. An unknown name gives an empty string."""
     resolver = dns.resolver.Resolver(configure=False)
     resolver.nameservers = [host.address]
     found = []

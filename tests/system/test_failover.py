@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The serving data center is lost, once without power and once cut off, and comes back."""
+"""Test failovers after the primary data center loses power or is cut off, and the return of that data center."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ FAILOVER = "quorum.etcd.failover"
 
 
 def podman(host: Host, command: str, *words: str) -> str:
-    """Run a command of the engine on a host's container. Connections to the host are closed first."""
+    """Close the SSH connection to a host, run a Podman command on its container, and return the output."""
     subprocess.run(["ssh", *ssh_options(host.lab), "-Oexit", f"root@{host.address}"], capture_output=True, check=False)
     container = f"quorum-etcd-{host.lab}.{host.name}"
     done = subprocess.run([LAB / "podman", command, container, *words], capture_output=True, text=True, check=True)
@@ -35,7 +35,7 @@ def podman(host: Host, command: str, *words: str) -> str:
 
 
 def serves(cluster: Cluster, side: str) -> bool:
-    """Whether a member in this data center runs."""
+    """Return whether any server in a data center is running."""
     states = [podman(cluster.hosts[host], "exec", "sh", "-c", "systemctl is-active etcd || :") for host in SIDES[side]]
     return any(state.strip() == "active" for state in states)
 
@@ -47,7 +47,7 @@ def voters(cluster: Cluster, side: str) -> set[str]:
 
 
 def routes(cluster: Cluster, verb: str, side: str) -> None:
-    """Cut a data center off from the other one and from the controller (``add``), or let it out (``del``)."""
+    """Cut a data center off from the other data center and the controller (``add``), or reconnect it (``del``)."""
     outside = [host.address for name, host in cluster.hosts.items() if name not in SIDES[side]]
     outside.append(outside[0].rpartition(".")[0] + ".1")
     commands = "; ".join(f"ip route {verb} blackhole {address}/32" for address in outside)
@@ -83,7 +83,7 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
         podman(cluster.hosts[host], "exec", "sh", "-c", "systemctl is-system-running --wait || :")
     assert not serves(cluster, "fra"), "the other one does"
 
-    # The way back, without a run for both data centers before: neither cluster knows of the other.
+    # Fail back without first running on both data centers, so that neither cluster knows about the other.
     routes(cluster, "add", "ams")
     cluster.play(FAILOVER, etcd_failover_to="fra")
     assert serves(cluster, "fra")

@@ -29,7 +29,7 @@ FILL = "import sys, time; open(sys.argv[1], 'w').write('0'); memory = b'x' * int
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Not rolled out, with disks in memory, as that of the test machine may really be slow."""
+    """Return an undeployed cluster with in-memory disks, because the disk of the test machine may really be slow."""
     cluster = make_cluster(rolled_out=False, etcd_data_dir=f"{DISK}/data")
     for host in cluster.hosts.values():
         host.run(
@@ -40,7 +40,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 @contextlib.contextmanager
 def limited(host: Host, controller: str, limit: str, value: str) -> t.Iterator[str]:
-    """A control group with a limit, and its list of processes, which leave it in the end."""
+    """Create a control group with a limit, and yield the path of its ``cgroup.procs``. Remove the group afterwards."""
     root = f"/sys/fs/cgroup/{controller}"
     group = f"{root}/{host.lab}-{host.name}"
     host.run(f"mkdir -p {root}; mountpoint -q {root} || mount -t cgroup -o {controller} {controller} {root}")
@@ -54,14 +54,14 @@ def limited(host: Host, controller: str, limit: str, value: str) -> t.Iterator[s
 
 @contextlib.contextmanager
 def slow_disk(host: Host, writes: int) -> t.Iterator[str]:
-    """The processes for which the disk stores only so many writes in a second."""
+    """Yield the ``cgroup.procs`` path of a control group that is limited to ``writes`` disk writes per second."""
     device = host.run(f"mountpoint -d {DISK}").strip()
     with limited(host, "blkio", "blkio.throttle.write_iops_device", f"{device} {writes}") as processes:
         yield processes
 
 
 def codes(run: Run) -> list[tuple[str, str]]:
-    """The findings, without those of the processors: the test machine may really be busy."""
+    """Return the code and subject of each finding. CPU findings are omitted, because the machine may really be busy."""
     (clusters,) = [result.result["clusters"] for result in run.results if result.action == "status"]
     findings = [(finding["code"], finding["subject"]) for finding in clusters[0]["findings"]]
     return [finding for finding in findings if finding[0] != "processors-busy"]

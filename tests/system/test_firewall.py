@@ -22,7 +22,7 @@ FIREWALLS = {
 
 @pytest.fixture(scope="module", autouse=True)
 def collections() -> None:
-    """The field's modules for firewalls, from the package ansible."""
+    """Extract ``ansible.posix`` and ``community.general``, which have the firewall modules, from the package ansible."""
     place = ROOT / ".cache"
     if not (place / "ansible_collections" / "community").exists():
         download = (sys.executable, "-m", "pip", "download", "--quiet", "--no-deps", f"--dest={place}/packages")
@@ -34,7 +34,7 @@ def collections() -> None:
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Three members, of which the third has no firewall."""
+    """Return three undeployed hosts. The first two hosts have a firewall."""
     made = make_cluster(rolled_out=False)
     for host, command in FIREWALLS.items():
         made.hosts[host].run(command)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.tests.system.harness import APT, ROOT, MakeCluster
 
-# Default ACLs pass to new files as SELinux's labels do, and stay with files that are moved.
+# Default ACLs stand in for SELinux labels: new files inherit them, and moved files keep them.
 LABEL_TEMPORARY_FILES = """
 import os, struct
 entries = [(1, 7, -1), (2, 7, 12345), (4, 7, -1), (16, 7, -1), (32, 7, -1)]
@@ -27,7 +27,7 @@ for top in ("/etc", "/opt", "/usr/local", "/var/backups", "/var/lib/etcd"):
                 print(path)
 """
 
-# Debian with dnf, which takes it for Rocky Linux. Its only repository does not have the package of restic yet.
+# Makes Debian look like Rocky Linux, with dnf. The only package repository does not have restic yet.
 ROCKY = f"""set -e
 {APT} dnf rpm createrepo-c restic
 rm /etc/os-release
@@ -96,7 +96,7 @@ def test_a_bootstrap_is_repeated_after_a_closed_port_and_a_failed_unit(make_clus
     broken.run(f"rm -r {directory}; systemctl daemon-reload")
     run = cluster.site()
     assert "ansible-playbook -i inventory.json quorum.etcd.status" in run.output
-    # as sudo runs it on Red Hat's distributions
+    # Use the search path that sudo has on Red Hat's distributions.
     assert broken.run("env -i PATH=/sbin:/bin:/usr/sbin:/usr/bin /usr/local/bin/etcdctl put a b") == "OK\n"
     labelled = broken.run("python3 -", given=LABELLED)
     assert labelled == "/opt/moved\n", "SELinux would treat these as temporary files"

@@ -33,7 +33,7 @@ METRICS = "/srv/metrics"
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """With users, and a restic repository on a host that is not a member."""
+    """Return a cluster with users, and a restic repository on a host that is not a member."""
     cluster = make_cluster(spares=1, rolled_out=False, etcd_version="3.6.16", etcd_settings={"bcrypt-cost": 4})
     for host in cluster.hosts.values():
         host.run(f"umask 77; mkdir -p {METRICS} ~/.ssh; cat >~/.ssh/id_ed25519", given=KEY.read_text())
@@ -97,7 +97,7 @@ def test_the_history_names_who_deleted_keys_and_its_command_restores_them(
 
 
 class Noted(t.NamedTuple):
-    """What a client was answered: its user, the revision, and the time before and after."""
+    """An acknowledged write, with the times at which its request began and ended."""
 
     user: str
     revision: int
@@ -106,7 +106,7 @@ class Noted(t.NamedTuple):
 
 
 def writes(cluster: Cluster, user: str, stopping: threading.Event) -> list[Noted]:
-    """Write what others write, too, through all members in turn. What was not answered is not noted."""
+    """Write shared keys through random members until ``stopping`` is set, and return the acknowledged writes."""
     chance, noted = random.Random(user), []
     urls = [cluster.client_url(host) for host in cluster.members]
     with open_clients(urls, Connection(user=user, password=PASSWORD, timeout=10), "auto") as clients:
@@ -119,7 +119,7 @@ def writes(cluster: Cluster, user: str, stopping: threading.Event) -> list[Noted
 
 
 def test_each_change_has_its_user_and_time(cluster: Cluster) -> None:
-    """While a member is replaced and the version changes, each log has some changes late or not at all."""
+    """While a member is replaced and etcd is upgraded, each WAL gets some changes late or not at all."""
     began, stopping = time.time(), threading.Event()
     with concurrent.futures.ThreadPoolExecutor() as threads:
         writing = [threads.submit(writes, cluster, user, stopping) for user in USERS]
@@ -146,7 +146,7 @@ def test_each_change_has_its_user_and_time(cluster: Cluster) -> None:
 
 
 def test_the_history_is_read_from_the_repository_without_any_disk(cluster: Cluster) -> None:
-    """New machines have no etcd, either."""
+    """The hosts are reset, so they do not have etcd binaries either."""
     write_as(cluster, "eve", "put /app/last 1")
     wait_for_upload(cluster)  # this upload may have begun before the write
     wait_for_upload(cluster)

@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, MakeCluster
 
-# Runs Ansible's modules, and adds the content of a file to each answer.
+# A Python wrapper that runs Ansible's modules, and adds the content of a file to each result.
 INTERPRETER = """#!/usr/bin/python3
 import json, subprocess, sys
 printed = subprocess.run(["/usr/bin/python3", *sys.argv[1:]], stdout=subprocess.PIPE, text=True).stdout
@@ -43,7 +43,7 @@ def test_a_host_sets_no_variables_and_adds_no_hosts(cluster: Cluster, tmp_path: 
     run = cluster.play([status, play({"ansible.builtin.assert": {"that": "'added' not in groups.all"}})], fails=None)
     assert re.search(r"\[WARNING\].*etcd_status_file", run.output)
     assert "assert" not in [failure.action for failure in run.failures]
-    # The collection cannot filter the answer to a module of Ansible.
+    # The collection cannot filter the result of a built-in Ansible module.
     run = cluster.play([play({"ansible.builtin.ping": None}), status], fails=True)
     assert re.search(r"etcd1 .*etcd_status_file", run.messages)
     assert not (tmp_path / "chosen").exists()

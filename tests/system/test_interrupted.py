@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A run that is killed anywhere is simply run again.
+"""Kill runs at various points, and check that running them again completes the work.
 
-The point at which it is killed is something that shows on hosts or in the run's output, never a time. The run and its
-children on this machine get SIGKILL; what runs on the hosts by then is left to itself, or at some points killed, too.
+A kill point is a condition on the hosts or a text in the run's output, never a time. The run and its children on this
+machine get SIGKILL. Modules on the hosts keep running, unless the kill point also kills them.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ RESTART = (
     KillPoint("the second member is down", test="! pidof etcd >/dev/null", times=2, modules=True),
     KillPoint("the leader's files are being written", test="[ -e /etc/etcd/previous ]", times=3),
 )
-# In order: each run goes on where the one before was killed.
+# The order matters: each run continues where the previous run was killed.
 REPLACEMENT = (
     KillPoint("the member was removed", test=f'[ "$({LIST} | wc -l)" = 2 ]', modules=True),
     KillPoint("its data was moved aside", test="ls -d /var/lib/etcd?* >/dev/null 2>&1", modules=True),
@@ -58,7 +58,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 @pytest.fixture
 def formed(cluster: Cluster) -> None:
-    """The cluster runs before the writer starts."""
+    """Deploy the cluster if necessary, so that it runs before the writer starts."""
     if not cluster.is_rolled_out:
         cluster.site()
 
@@ -68,7 +68,7 @@ def named(point: KillPoint) -> str:
 
 
 def check_converged(cluster: Cluster) -> None:
-    """Every member runs with the inventory's setting, nothing is left over, and nothing is left to do."""
+    """Check that all members use the inventory's setting, no temporary file is left, and a run changes nothing."""
     setting = str(cluster.variables["etcd_settings"]["snapshot-count"])
     for host, server in cluster.servers().items():
         assert server.environment["ETCD_SNAPSHOT_COUNT"] == setting

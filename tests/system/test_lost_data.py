@@ -19,7 +19,7 @@ FIND = "systemctl stop etcd; rm -r /var/lib/etcd; mv /var/lib/kept /var/lib/etcd
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """On the last host something without a log lies where the data will be."""
+    """Return a cluster that was deployed although the data directory of etcd3 had leftovers without a WAL."""
     made = make_cluster(rolled_out=False)
     made.hosts["etcd3"].run("mkdir -p /var/lib/etcd/member/snap")
     made.site()
@@ -28,7 +28,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def everywhere(hosts: t.Iterable[Host], command: str) -> None:
-    """Run a command on all at the same time."""
+    """Run a command on all hosts in parallel."""
     for process in [host.start(command) for host in hosts]:
         assert process.wait() == 0, command
 
@@ -45,7 +45,7 @@ def test_a_member_without_its_data_is_not_started_empty(cluster: Cluster) -> Non
     assert f"{member:x}" in refused.messages
     assert not refused.changes
 
-    # systemd starts it as after a reboot. It must not form a cluster of its own.
+    # Start the server as systemd does after a reboot. The server must not form its own cluster.
     victim.run("systemctl start --no-block etcd")
     restarts = "systemctl show --property=NRestarts --value etcd"
     eventually(lambda: int(victim.run(restarts)) >= 2, "etcd exits again and again")
@@ -74,7 +74,7 @@ def test_a_wiped_member_is_replaced_without_its_name_unless_a_mount_is_missing(
 
 
 def test_files_that_belong_to_root_are_given_back(cluster: Cluster) -> None:
-    """On each member, other files belong to root."""
+    """On each member, a different set of files belongs to root."""
     before = {name: member.id for name, member in cluster.state().items()}
     everywhere(cluster.hosts.values(), "systemctl stop etcd")
     cluster.hosts["etcd1"].run("/etc/etcd/release/etcdutl defrag --data-dir /var/lib/etcd")

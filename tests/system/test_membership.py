@@ -18,7 +18,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 @pytest.fixture
 def four(cluster: Cluster) -> Cluster:
-    """The cluster with four members, whatever a test before has left."""
+    """Return the cluster with four members, regardless of what earlier tests have changed."""
     for host in ("etcd1", "etcd2", "etcd3", "etcd4"):
         cluster.add(host)
     cluster.site()

@@ -27,7 +27,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def accepts(address: str, files: Path) -> bool:
-    """Whether a member serves a client with the operator's certificate in a directory."""
+    """Return whether a member accepts the operator's certificate from the directory ``files``."""
     context = ssl.create_default_context()
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     context.load_cert_chain(files / "operator.crt", files / "operator.key")

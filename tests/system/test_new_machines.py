@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All machines are gone just after an upgrade. New ones with other addresses get what the repository has, though an
-empty cluster was started on them first.
+"""Restore a cluster from its repository onto new machines, after all machines were lost just after an upgrade.
+
+The new machines have different addresses, and an empty cluster was started on them before the restore.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ BACKUPS = "/var/backups/etcd"
 
 
 def wait_until_stored(cluster: Cluster) -> None:
-    """The repository has what was written until now, at the latest with the next minute's pieces of the log."""
+    """Wait until the repository has all writes so far, which the next minute's WAL upload guarantees."""
     newer = f"find {BACKUPS} -name 'stored-*' -newermt @{time.time() + 60}"
     hosts = [cluster.host(member) for member in cluster.members]
     eventually(lambda: any(host.run(newer, check=False) for host in hosts), "the repository has it", within=600)
@@ -42,7 +43,7 @@ def test_new_machines_restore_the_lost_cluster_by_its_id(make_cluster: MakeClust
     subprocess.run([LAB / "reset", *former], check=True)
     for member, name in zip(cluster.members, ("etcd5", "etcd6", "etcd7")):
         cluster.members[member]["ansible_host"] = cluster.hosts[name].address
-    first = cluster.site().output  # out of habit
+    first = cluster.site().output  # the operator runs site out of habit, before the restore
     (lost,) = re.findall(r"etcd_restore=(restic@\w+)", first)
     cluster.play("quorum.etcd.backup")
     refused = cluster.play("quorum.etcd.restore", fails=True, etcd_restore="restic", etcd_allow_data_loss=True)

@@ -14,7 +14,7 @@ GUIDE = (ROOT / "docs" / "operations.md").read_text()
 
 
 def code_block(heading: str, language: str) -> str:
-    """The first code block of this language below a heading."""
+    """Return the first code block in a language below a heading of the guide."""
     section = GUIDE.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
     block = re.search(rf"```{language}\n(.*?)```", section, re.DOTALL)
     assert block is not None, f"{heading} has no block of {language}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters with the programs of Debian's package, and with a release that was unpacked by hand."""
+"""Test clusters that use the binaries of Debian's package, or a manually unpacked release."""
 
 from __future__ import annotations
 
@@ -39,7 +39,11 @@ systemctl mask another.service
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Three members of the package; beside them clusters of one: ``unpacked``, and the package's own, as it comes."""
+    """Return three members that use Debian's package.
+
+    The inventory also has two single-member clusters: ``unpacked`` uses a manually unpacked release, and ``packaged``
+    is the server that the package starts by default.
+    """
     made = make_cluster(
         members=3, spares=2, rolled_out=False, etcd_install="package", etcd_python_client="package", etcd_version=DEBIAN
     )

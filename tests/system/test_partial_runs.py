@@ -24,7 +24,7 @@ ONE_BY_ONE = {**role_play("etcd", "etcd", etcd_hosts="{{ groups['etcd'] }}"), "s
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Rolled out at the second attempt: in the first, one host got no release."""
+    """Return a cluster that was deployed at the second attempt, after one host could not download etcd."""
     made = make_cluster(rolled_out=False, etcd_gate_timeout=3)
     made.members["etcd2"]["etcd_release_sources"] = ["file:///nowhere"]
     failed = made.site(fails=True)
@@ -38,7 +38,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def settings(cluster: Cluster) -> dict[str, str]:
-    """The setting that each member runs with."""
+    """Return the ``snapshot-count`` of each running member."""
     return {host: server.environment.get("ETCD_SNAPSHOT_COUNT", "") for host, server in cluster.servers().items()}
 
 

@@ -22,7 +22,7 @@ BACKUPS = "/var/backups/etcd"
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """With a restic repository on a host that is not a member."""
+    """Return a cluster with a restic repository on a host that is not a member."""
     cluster = make_cluster(spares=1, rolled_out=False, etcd_tls=True, etcd_auth=True, etcd_auth_password="a password")
     for host in cluster.hosts.values():
         host.run("umask 77; mkdir -p /srv/metrics ~/.ssh; cat >~/.ssh/id_ed25519", given=KEY.read_text())
@@ -37,7 +37,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def archived(cluster: Cluster) -> list[str]:
-    """The hosts that can restore a moment."""
+    """Return the hosts whose WAL archives can restore a point in time."""
     metric = "grep -h '^etcd_log_archive_since.* [1-9]' /srv/metrics/* || true"
     return [host for host in cluster.members if cluster.host(host).run(metric)]
 
@@ -86,7 +86,7 @@ def test_the_repository_restores_the_cluster_without_any_disk(cluster: Cluster) 
     """No more than a minute of writes is lost with all disks."""
     eventually(lambda: len(archived(cluster)) == 3, "the new cluster has snapshots, too", within=600)
     cluster.etcdctl("put /app/stored 1")
-    stored = f"find {BACKUPS} -name 'stored-*' -newermt @{time.time() + 60}"  # with all pieces until the next minute
+    stored = f"find {BACKUPS} -name 'stored-*' -newermt @{time.time() + 60}"  # the next minute's upload has the write
     hosts = [cluster.host(host) for host in cluster.members]
     eventually(lambda: any(host.run(stored) for host in hosts), "the repository has it", within=600)
     for host in cluster.members:
@@ -97,7 +97,7 @@ def test_the_repository_restores_the_cluster_without_any_disk(cluster: Cluster) 
 
 
 def test_a_full_archive_disk_stops_the_archive_but_not_the_cluster(cluster: Cluster) -> None:
-    """The cluster goes on, and the metric for an alert stays behind."""
+    """The cluster keeps serving, and the archive's metric stops advancing, so that an alert can fire."""
     assert not cluster.site().changes, "the restore has started the archives that the test before has stopped"
     host = cluster.hosts["etcd1"]
     host.run(f"mkdir -p {BACKUPS}; mount -t tmpfs -o size=100m,mode=0700 tmpfs {BACKUPS}")

@@ -38,7 +38,7 @@ THROUGH_GATEWAY = f"{CTL} --endpoints=https://127.0.0.1:2379 {CERTIFICATE}"
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """One member; on a host beside it a gateway and a gRPC proxy."""
+    """Return a single-member cluster, with a gateway and a gRPC proxy on a second host."""
     made = make_cluster(members=1, spares=1, etcd_tls=True)
     variables = {
         "proxy_endpoints": [f"https://{made.hosts['etcd1'].address}:2379"],
@@ -59,7 +59,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def grpc_play(cluster: Cluster, **options: t.Any) -> dict[str, t.Any]:
-    """A gRPC proxy with a certificate for the members."""
+    """Return a play that deploys a gRPC proxy with a client certificate for the members."""
     play = role_play("proxy", "proxies", **GRPC)
     certificate = {"authority": cluster.variables["etcd_tls_dir"], "path": FILES, **options}
     play["tasks"].insert(0, {"quorum.etcd.client_certificate": certificate})
@@ -71,7 +71,7 @@ def run_gateway(cluster: Cluster, *, fails: bool = False, **variables: t.Any) ->
 
 
 def serves(cluster: Cluster) -> bool:
-    """Whether clients are served by both, over gRPC."""
+    """Return whether a key that is written through the gRPC proxy can be read through the gateway."""
     commands = f"{THROUGH_GRPC} put word {cluster.directory.name}; {THROUGH_GATEWAY} get --print-value-only /own/word"
     return cluster.hosts["etcd2"].run(commands, check=False).split() == ["OK", cluster.directory.name]
 

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Machines reboot, one of a cluster at a time.
+"""Test rebooting the machines of a cluster one at a time.
 
-A test host that shuts down is started again, as a machine does it. Containers have the boot ID of this machine, so each
-host gets one of its own when it boots.
+A test host that shuts down is started again, to simulate a reboot. Containers share the boot ID of this machine, so
+each host gets its own boot ID when it boots.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ def container_of(host: Host) -> str:
 
 
 def power(host: Host) -> subprocess.Popen[bytes]:
-    """Let a host boot again whenever it has shut down."""
+    """Start a process that boots a host again whenever the host has shut down."""
     host.write("/etc/systemd/system/boot-id.service", BOOT_ID)
     host.run("systemctl enable --now boot-id")
     container = container_of(host)
@@ -83,7 +83,7 @@ def power(host: Host) -> subprocess.Popen[bytes]:
 
 
 def need_reboot(cluster: Cluster, *names: str) -> None:
-    """Updates ask for a reboot of these machines, until they have booted."""
+    """Mark these machines as needing a reboot, as a package update does."""
     for name in names:
         cluster.hosts[name].run("touch /run/reboot-required; echo libc6 >/run/reboot-required.pkgs")
 
@@ -97,13 +97,13 @@ def rebooted(cluster: Cluster, before: dict[str, str]) -> list[str]:
 
 
 def tasks(directory: Path, command: str) -> str:
-    """A file with a task for machines whose member is stopped."""
+    """Write a task file for ``etcd_reboot_tasks`` that runs a shell command, and return its path."""
     (directory / "patch.yml").write_text(json.dumps([{"name": "Update", "ansible.builtin.shell": command}]))
     return str(directory / "patch.yml")
 
 
 def reboot_at_once(cluster: Cluster, *names: str) -> None:
-    """Let machines reboot by themselves at the same moment, and wait until their members run again."""
+    """Reboot machines at the same time without a playbook, and wait until their servers run again."""
     before = boots(cluster)
     for name in names:
         cluster.hosts[name].run("systemctl reboot", check=False)
@@ -112,20 +112,20 @@ def reboot_at_once(cluster: Cluster, *names: str) -> None:
 
 
 def is_back(host: Host, former_boot: str) -> bool:
-    """Whether a host has booted again, and its member runs."""
+    """Return whether a host has rebooted and its server is running."""
     words = host.run("systemctl is-active etcd && cat /proc/sys/kernel/random/boot_id", check=False).split()
     return words[:1] == ["active"] and words[1:] != former_boot.split()
 
 
 def away(host: Host, *options: str) -> tuple[int, str]:
-    """The exit status of the command etcd-away on a host, and what it printed."""
+    """Run ``etcd-away`` on a host, and return its exit status and its output."""
     output = host.run(f"etcd-away {' '.join(options)} 2>&1; echo $?", check=False)
     text, _newline, status = output.rstrip("\n").rpartition("\n")
     return int(status), text
 
 
 class Scheduled(threading.Thread):
-    """Another controller, which changes a setting of all members again and again."""
+    """A second controller that keeps changing a setting of all members."""
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__()
@@ -147,7 +147,7 @@ class Scheduled(threading.Thread):
 
 
 def test_all_machines_reboot_beside_other_runs(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
-    """The writer would see it if two members were down at once."""
+    """The writer would detect an outage if two members were down at the same time."""
     leader, follower = cluster.leader, cluster.followers[0]
     need_reboot(cluster, leader, follower)
     shown = cluster.play(REBOOT, "--check").output
@@ -201,7 +201,7 @@ def test_a_machine_that_stays_down_stops_the_reboots_of_its_cluster_only(cluster
 
 @soak
 def test_a_missing_disk_after_a_reboot_stops_the_run(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
-    """The run fails on that machine, and leaves the others alone. What the messages say helps."""
+    """The run fails on that machine, and leaves the other machines alone. The messages name the cause and a remedy."""
     first, second = cluster.followers
     machine = cluster.hosts[first]
     machine.run(
@@ -218,7 +218,7 @@ def test_a_missing_disk_after_a_reboot_stops_the_run(cluster: Cluster, writer: W
     assert status == 1
     assert missing.search(text)
     assert f"etcd_replace_members={first}" in cluster.site(fails=True).messages
-    # systemd has mounted an empty directory, which it made.
+    # systemd has created and mounted an empty directory in place of the disk.
     machine.run("set -e; umount /var/lib/etcd; rmdir /srv/disk; mv /srv/renamed /srv/disk; mount /var/lib/etcd")
     cluster.site()
     cluster.check()
@@ -229,7 +229,7 @@ def test_a_firewall_that_blocks_peers_after_a_reboot_stops_the_run(
     cluster: Cluster, writer: Writer, tmp_path: Path
 ) -> None:
     first, second = cluster.followers
-    # In one direction only, the member would still be healthy.
+    # Block both directions, because the member would stay healthy if only one direction were blocked.
     chains = (f"chain {hook} {{ type filter hook {hook} priority 0; tcp dport 2380 drop; }}" for hook in HOOKS)
     rules = f"table inet peers {{ {'; '.join(chains)}; }}"
     enabled = tasks(tmp_path, f"echo '{rules}' >/etc/nftables.conf; systemctl enable nftables")
@@ -258,11 +258,11 @@ def test_etcd_away_drains_one_member_at_a_time(cluster: Cluster, writer: Writer)
     assert "etcd1" in text
     assert re.search(r"etcd1 .*reboot", cluster.site().output)
     assert away(first, "--back") == (0, "start etcd")
-    reboots, restarts = re.findall(r"^# (etcd-away .*)$", GUIDE, re.MULTILINE)  # as the manual has them
+    reboots, restarts = re.findall(r"^# (etcd-away .*)$", GUIDE, re.MULTILINE)  # the manual's commands
     pid = second.server().pid
     second.run(restarts)
     assert second.server().pid != pid
     boot = boots(cluster)["etcd2"]
-    second.run("etcd-away")  # by hand, or by a run that was killed
+    second.run("etcd-away")  # already drained, manually or by a killed run
     second.run(reboots)
     eventually(lambda: is_back(second, boot), "etcd2 is back")

@@ -33,20 +33,20 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 @pytest.fixture(autouse=True)
 def _blank_hosts(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[None]:
-    """Each test has its own cluster and inventory."""
+    """Give each test its own cluster and inventory."""
     monkeypatch.setattr(cluster, "inventory", copy.deepcopy(cluster.inventory))
     yield
     cluster.reset()
 
 
 def create(cluster: Cluster, release: str, *playbooks: str, **variables: t.Any) -> None:
-    """Run the playbook ``site`` of a released version, and then others."""
+    """Run ``site`` and then ``playbooks`` with a released version of the collection."""
     try:
         cluster.collections = checkout(release)
     except LookupError as error:
         pytest.skip(str(error))
     if release == FIRST:
-        del cluster.variables["etcd_tls"], cluster.variables["etcd_tls_dir"]  # it does not have them
+        del cluster.variables["etcd_tls"], cluster.variables["etcd_tls_dir"]  # that release lacks these variables
     cluster.variables.update(variables)
     for playbook in ("quorum.etcd.site", *playbooks):
         cluster.play(playbook)
@@ -54,7 +54,7 @@ def create(cluster: Cluster, release: str, *playbooks: str, **variables: t.Any) 
 
 
 def hand_over(cluster: Cluster) -> None:
-    """Run this version: it restarts no server, and a second run has nothing to do."""
+    """Run the current version, and check that it restarts no server and that a second run changes nothing."""
     before = processes(cluster)
     cluster.site()
     assert processes(cluster) == before
@@ -112,7 +112,7 @@ def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster) 
     cluster.collections = checkout(WITH_TLS)
     cluster.play("quorum.etcd.backup")
     cluster.collections = ROOT / ".cache"
-    cluster.variables["etcd_backup_log_every"] = 0  # otherwise, the latest has the next write, too
+    cluster.variables["etcd_backup_log_every"] = 0  # otherwise, "latest" would include the next write
     hand_over(cluster)
     cluster.etcdctl("put color red")
     cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
@@ -123,7 +123,7 @@ def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster) 
 @soak
 @pytest.mark.parametrize("release", RELEASES[2:])
 def test_the_wal_archive_continues_without_a_gap(cluster: Cluster, release: str) -> None:
-    """The former service writes what it has read when it ends. The new one has another program, and begins there."""
+    """The old service saves what it has read when it stops. The new service, another program, continues from there."""
     spans = functools.partial(archived_spans, cluster)
     create(cluster, release, etcd_backup_every="1h")
     (before,) = eventually(spans, "the first snapshot of this member")
@@ -144,7 +144,7 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
     (before,) = eventually(lambda: archived_spans(cluster), "the first snapshot of this member")
     fences = [host.run("systemctl show etcd-fence --property=MainPID,ActiveState") for host in hosts]
     assert all("ActiveState=active" in fence for fence in fences)
-    # What the unit would run if etcd started at this moment.
+    # Keep running the fencing check that the unit would run if etcd started now.
     checks = "until [ -e /run/done ]; do /etc/etcd/away --fence || exit 1; sleep 0.5; done; rm /run/done"
     with hosts[1].start(checks) as checking:
         try:
@@ -158,7 +158,7 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
         assert "/opt/etcd/quorum-etcd.pyz" in host.run("cat /etc/etcd/away")
     hosts[0].run("systemctl start etcd-backup")
     moment = time.time()
-    hosts[0].run("systemctl restart etcd-backup-log")  # writes the next piece now, and not in a minute
+    hosts[0].run("systemctl restart etcd-backup-log")  # writes the next archive file now, not in a minute
     later = eventually(lambda: [span for span in archived_spans(cluster) if span["until"] > moment], "the next piece")
     assert [span["since"] for span in later] == [before["since"]]
     assert hosts[1].run("etcd-away && etcd-away --back").split("\n") == ["stop etcd", "start etcd", ""]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Restores: rehearsed, from a snapshot, interrupted, onto other hosts, and from the one disk that is left."""
+"""Test restores: in check mode, from a snapshot, interrupted, onto other hosts, and from the only remaining disk."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ KILL_POINTS = (
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Three members with TLS, and three spare hosts."""
+    """Return three members with TLS, and three spare hosts."""
     return make_cluster(spares=3, etcd_tls=True)
 
 
@@ -47,7 +47,7 @@ def put(cluster: Cluster, key: str, value: str) -> None:
 
 
 def keys_on(cluster: Cluster) -> list[int]:
-    """How many keys each member has in its own copy."""
+    """Return the number of keys in each member's local data."""
     return [
         int(cluster.etcdctl("get '' --from-key --keys-only --limit=1 --consistency=s", host=host)[0].get("count", 0))
         for host in cluster.members
@@ -103,7 +103,7 @@ def test_a_restore_returns_to_the_snapshot_and_keeps_the_former_data(cluster: Cl
 @soak
 @pytest.mark.parametrize("point", KILL_POINTS, ids=lambda point: point.name)
 def test_an_interrupted_restore_is_run_again(cluster: Cluster, point: KillPoint) -> None:
-    """Never are there members with different data, nor an empty one that is healthy."""
+    """At no point may a healthy member serve incomplete or empty data."""
     expected = keys_on(cluster)[0]
     cluster.play(BACKUP)
     kill_at(cluster, point, RESTORE, etcd_restore="latest", etcd_allow_data_loss=True)
@@ -112,7 +112,7 @@ def test_an_interrupted_restore_is_run_again(cluster: Cluster, point: KillPoint)
         try:
             found = cluster.etcdctl("get '' --from-key --keys-only --limit=1 --consistency=s", host=host)
         except HostCommandError:
-            continue  # it is down, or without quorum
+            continue  # the member is down, or has no quorum
         assert found[0].get("count", 0) >= expected, f"{host} has lost keys"
     cluster.play(RESTORE, etcd_restore="latest", etcd_allow_data_loss=True)
     assert set(keys_on(cluster)) == {expected}
@@ -133,22 +133,22 @@ def test_a_member_that_was_away_does_not_bring_former_data_back(cluster: Cluster
 
 
 def written_to(host: Host) -> set[str]:
-    """The writer's keys in a host's log."""
+    """Return the writer's keys that are in a host's WAL."""
     pattern = "/writer/[0-9a-f]{12}/[0-9]{9}"
     return set(host.run(f"cat /var/lib/etcd/member/wal/*.wal | grep --text -oE {pattern}").split())
 
 
 def writes_in(cluster: Cluster) -> set[str]:
-    """The writer's keys in the cluster."""
+    """Return the writer's keys that the cluster serves."""
     found = cluster.etcdctl("get /writer/ --prefix --keys-only")[0].get("kvs", [])
     return {base64.b64decode(pair["key"]).decode() for pair in found}
 
 
 @pytest.mark.parametrize("crash", range(3) if SOAK else range(1))
 def test_one_surviving_disk_restores_the_cluster(cluster: Cluster, tmp_path: Path, crash: int) -> None:
-    """All members stop at once, and two disks are lost. Every write that the third one has is kept.
+    """All members stop at once, and two disks are lost. Every write on the third disk is kept.
 
-    That includes all acknowledged ones but the very last, which only the two others may have had.
+    That includes all acknowledged writes except the very last writes, which may have reached only the two lost disks.
     """
     chance = random.Random(crash)
     left = chance.choice(list(cluster.members))

@@ -28,13 +28,13 @@ PROXY = "http://192.0.2.1:3128"  # nothing answers there
 
 
 def checksum(version: str) -> str:
-    """Of the mirror's archive: it is built here, so upstream's is another."""
+    """Return the checksum of the mirror's archive, which is built locally and so differs from the upstream archive."""
     return (ROOT / ".cache" / "mirror" / f"v{version}" / "SHA256SUMS").read_text().split()[0]
 
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """On machines whose environment names an HTTP proxy."""
+    """Return a cluster on machines whose environment sets an HTTP proxy."""
     checksums = {version: {"amd64": checksum(version)} for version in (OLD, NEW)}
     made = make_cluster(rolled_out=False, etcd_version=OLD, etcd_release_checksums=checksums)
     for host in made.hosts.values():
@@ -46,7 +46,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def configuration(cluster: Cluster) -> dict[str, str]:
-    """What is in each member's configuration directory."""
+    """Return the file listing and the environment files of each member's configuration directory."""
     return {
         host: cluster.hosts[host].run("stat --format='%A %U %N' /etc/etcd/*; cat /etc/etcd/*.env")
         for host in cluster.members
@@ -113,7 +113,7 @@ def test_the_tag_install_installs_a_release_without_a_restart(cluster: Cluster) 
 
 
 def test_a_run_with_nothing_to_do_is_one_remote_task_per_host(cluster: Cluster) -> None:
-    """Nor is there anything to do for a newer release that the collection knows, where no version is set."""
+    """If no version is set, a newer etcd release that the collection knows causes no change either."""
     run = cluster.site(etcd_version="")
     assert not run.changes
     assert [len(run.remote_tasks(host)) for host in cluster.members] == [1, 1, 1]
@@ -153,7 +153,7 @@ def test_a_raised_quota_lets_the_cluster_write_again(cluster: Cluster) -> None:
     settings = {"quota-backend-bytes": 4 * 2**30, "memory-mlock": True}
     cluster.site(etcd_settings=settings)
     before = cluster.servers()
-    # more than the 8 MiB that systemd lets every service lock
+    # Write more than the 8 MiB that systemd lets a service lock by default.
     host.run("for number in $(seq 12); do head -c 1000000 /dev/zero | tr '\\0' x | etcdctl put large-$number; done")
     assert cluster.servers() == before
     assert not cluster.site(etcd_settings=settings).changes

@@ -41,7 +41,7 @@ def seaweedfs() -> Path:
 
 @pytest.fixture(scope="module")
 def cluster(seaweedfs: Path, make_cluster: MakeCluster, tmp_path_factory: pytest.TempPathFactory) -> Cluster:
-    """Three members, three new machines, and etcd7 for the S3 server."""
+    """Return three undeployed members, three replacement machines, and etcd7 for the S3 server."""
     return make_cluster(
         spares=4,
         rolled_out=False,

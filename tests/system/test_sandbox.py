@@ -94,7 +94,7 @@ def test_the_back_ends_of_restic_work(cluster: Cluster, repository: str) -> None
 
 @soak
 def test_backups_work_on_a_share_with_a_fixed_owner(cluster: Cluster) -> None:
-    """Like NFS with root_squash, this file system stores root's files as those of nobody, and refuses chown."""
+    """Like NFS with root_squash, this file system makes nobody the owner of root's files, and refuses chown."""
     host = cluster.hosts["etcd1"]
     host.run(f"{APT} bindfs")
     options = "--force-user=nobody --force-group=nogroup --chown-deny --chgrp-deny"

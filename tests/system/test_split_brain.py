@@ -40,12 +40,12 @@ class MakeSides(t.Protocol):
     def __call__(
         self, fra: int = 1, ams: int = 1, spares: int = 0, suite: str = "latest", **variables: t.Any
     ) -> Cluster:
-        """Start hosts for two data centers, first those of ``fra``. Nothing is rolled out."""
+        """Start the hosts of two data centers, with the hosts of ``fra`` first. Nothing is deployed."""
 
 
 @pytest.fixture
 def make_sides(request: pytest.FixtureRequest, tmp_path: Path) -> MakeSides:
-    """Unlike those of ``make_cluster``, the hosts are removed after each test."""
+    """Return a ``MakeSides`` function. Unlike with ``make_cluster``, the hosts are removed after each test."""
 
     def make(fra: int = 1, ams: int = 1, spares: int = 0, suite: str = "latest", **variables: t.Any) -> Cluster:
         hosts = lab([f"etcd{number + 1}" for number in range(fra + ams + spares)], suite)

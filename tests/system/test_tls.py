@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Peers, and later clients, get TLS with certificates that something else has made.
+"""Enable TLS for peers and then for clients, with certificates that the collection has not issued.
 
-The authority has no key usage extension, as openssl creates it. Python 3.13, which the hosts have, rejects that by
-default.
+The CA has no key usage extension, which is the default of openssl. The hosts have Python 3.13, which rejects such a CA
+by default.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ REQUEST = ("openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec
 
 
 def make_certificates(cluster: Cluster, directory: Path) -> None:
-    """An authority, and on each host a certificate for its address alone."""
+    """Create a CA, and install a certificate on each host that is valid only for the host's address."""
 
     def request(name: str, *words: str) -> None:
         files = ("-keyout", f"{directory}/{name}.key", "-out", f"{directory}/{name}.pem")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A host on which the service user, or someone else, can change what root relies on."""
+"""Test hosts on which the service user or another user can modify files that root relies on."""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ OLDEST, OLD, MIDDLE, NEW = "3.4.23", "3.5.35", "3.6.16", "3.7.3"
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    # etcd takes no snapshot by itself, however much is written meanwhile
+    # The high snapshot-count keeps etcd from taking a raft snapshot by itself.
     return make_cluster(etcd_version=OLDEST, etcd_settings={"snapshot-count": 1000000})
 
 
@@ -38,7 +38,7 @@ def versions(cluster: Cluster) -> set[str]:
 
 
 def downgrade(cluster: Cluster) -> str:
-    """The version that the cluster is on its way down to, empty for none."""
+    """Return the target version of the current downgrade, or an empty string if there is no downgrade."""
     (status,) = cluster.etcdctl("endpoint status")
     return str(status[0]["Status"]["downgradeInfo"].get("targetVersion", ""))
 
@@ -92,7 +92,7 @@ def test_a_downgrade_is_cancelled_and_then_goes_down_two_minor_versions(cluster:
     wait_for_version(cluster, "3.7.0")
     ids = {name: member.id for name, member in cluster.state().items()}
 
-    # the same as a run that is killed after its first turn
+    # Downgrade only one member, as a run does that is killed after its first turn.
     one = f"{{{{ '{MIDDLE}' if inventory_hostname == 'etcd2' else '{NEW}' }}}}"
     cluster.site(etcd_version=one, etcd_allow_downgrade=True)
     assert downgrade(cluster) == "3.6.0"

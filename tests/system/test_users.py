@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster with authentication, from its first run on: users, turns, another password.
+"""Test a cluster that has authentication from its first run: users, rolling restarts and a password change.
 
-It has TLS by default.
+TLS is enabled by default.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
 
 PASSWORD, NEW_PASSWORD, APP_PASSWORD = "rather-secret-7193", "newly-secret-5520", "app-secret-2048"
-# tokens that are out of date before most requests
+# Tokens expire after a second, so most requests meet an expired token.
 SETTINGS = {"bcrypt-cost": 4, "auth-token": "simple", "auth-token-ttl": 1}
 CHANGED = {**SETTINGS, "snapshot-count": 20000}
 USERS = {
@@ -35,7 +35,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def allowed(cluster: Cluster, command: str, user: str = "") -> bool:
-    """Whether etcd lets a user do this, or who names none."""
+    """Return whether etcd permits an etcdctl command for ``user``, or for an anonymous client by default."""
     etcdctl = f". /etc/etcd/etcdctl.env; ETCDCTL_USER={user} /etc/etcd/release/etcdctl {command}"
     found = cluster.host("etcd2").run(f"({etcdctl}) 2>&1; echo exit $?")
     assert "exit 0" in found or "permission denied" in found or "user name is empty" in found, found
@@ -94,7 +94,7 @@ def test_a_member_joins_and_leaves(cluster: Cluster, writer: Writer) -> None:
 def test_root_gets_another_password(cluster: Cluster) -> None:
     run = cluster.site("-vvv", etcd_auth_new_password=NEW_PASSWORD)
     assert len(run.changes) == 1
-    # the same again, as after a run that was killed: the inventory has the former one
+    # Repeat the run, as after a kill. The inventory still has the previous password.
     again = cluster.site(etcd_auth_new_password=NEW_PASSWORD)
     assert not again.changes
     assert NEW_PASSWORD not in run.output + json.dumps([one.result for one in run.results])

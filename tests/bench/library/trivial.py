@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A module that does nothing: what a play with one task costs at least."""
+"""Do nothing, so that benchmarks can measure the minimum cost of a play with one task."""
 
 from __future__ import annotations
 

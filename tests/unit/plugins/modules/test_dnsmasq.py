@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module dnsmasq on a host without systemd. Services are in _dns/test_dnsmasq.py and _dns/test_dedicated.py."""
+"""Test the dnsmasq module on a host without systemd.
+
+The tests for services are ``test_dnsmasq.py`` and ``test_dedicated.py`` in ``module_utils/_discovery/dns``.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ PRESENT = {"records": "txt-record=a,b\n", "config": "port=53\n", "unit": "[Servi
 
 @pytest.fixture
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A host with records of an earlier run."""
+    """Return the root directory of a fake host that has records from an earlier run."""
     left = tmp_path / "etc/dnsmasq.d/quorum-etcd.conf"
     left.parent.mkdir(parents=True)
     left.write_text("txt-record=a,b\n")

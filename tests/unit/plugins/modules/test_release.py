@@ -35,7 +35,7 @@ def run_module(capfd: pytest.CaptureFixture[str], **params: t.Any) -> dict[str, 
 
 @pytest.fixture
 def mirror(tmp_path: Path) -> Path:
-    """A directory laid out like upstream, whose programs are scripts that say their version."""
+    """Create a mirror with the upstream layout, whose binaries are scripts that print their version."""
     raw = io.BytesIO()
     with tarfile.open(fileobj=raw, mode="w:gz") as tar:
         for name in NAMES:

@@ -228,7 +228,7 @@ def test_the_latest_moment_is_not_an_hour_old() -> None:
     sources.verify_archive_age(3590.0, 3600.0, "etcd")
 
     def all_the_same() -> None:
-        """A moment that somebody names is not verified."""
+        """Name the point in time explicitly, which skips the check of the archive's age."""
         assert parse_time_or_none("1970-01-01T00:10:01Z") == 601.0
 
     tried(
@@ -246,7 +246,7 @@ def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
     sources.verify_timeline(furthest, 601.0, 3600.0)
 
     def named(text: str, since: float, until: float) -> None:
-        """A moment that somebody names is not verified, and must be in the archive."""
+        """Check that an explicit point in time is in the archive. Such a time skips the timeline check."""
         assert since <= t.cast("float", parse_time_or_none(text)) <= until
 
     tried(

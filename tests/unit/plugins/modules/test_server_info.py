@@ -98,7 +98,7 @@ def _fields(kind: t.Any) -> dict[str, t.Any]:
 
 
 def _shape(hint: t.Any) -> dict[str, t.Any]:
-    """What the documentation says of a type."""
+    """Return the documentation entry that corresponds to a type hint."""
     if dataclasses.is_dataclass(hint):
         return {"type": "dict", "contains": _fields(hint)}
     origin, arguments = t.get_origin(hint), [one for one in t.get_args(hint) if one not in (type(None), ...)]
@@ -121,7 +121,7 @@ def _documented(contains: dict[str, t.Any]) -> dict[str, t.Any]:
 
 
 def _all(contains: dict[str, t.Any]) -> t.Iterator[tuple[str, t.Any]]:
-    """The fields that contain no others."""
+    """Yield the name and the entry of each field that has no nested fields."""
     for name, entry in contains.items():
         if "contains" in entry:
             yield from _all(entry["contains"])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The gateway transport against recorded answers of real servers, and against a server that misbehaves."""
+"""Test the gateway transport with recorded responses of real servers, and with a server that misbehaves."""
 
 from __future__ import annotations
 
@@ -150,9 +150,9 @@ def test_other_errors_map_to_their_exception_classes(
 
 
 class Served:
-    """A server on loopback that gives prepared answers one after the other, and keeps what it was asked.
+    """A server on loopback that sends prepared responses in order, and records the requests.
 
-    An answer is ``(status, body)``, or ``None`` to close the connection without one.
+    A response is ``(status, body)``, or ``None`` to close the connection without responding.
     """
 
     def __init__(self, *answers: tuple[int, str] | None, family: socket.AddressFamily = socket.AF_INET) -> None:
@@ -238,7 +238,7 @@ def gateway_of(url: str, **options: t.Any) -> GatewayTransport:
 
 @pytest.fixture(autouse=True)
 def closed(served: Serve) -> t.Iterator[None]:
-    """Connections are closed before the servers are."""
+    """Close the client connections after the test, before the servers stop."""
     yield
     while _gateways:
         _gateways.pop().close()
@@ -438,7 +438,7 @@ def test_remedies_for_a_server_that_requires_a_certificate(served: Serve, tmp_pa
     context.verify_mode = ssl.CERT_OPTIONAL
 
     def serve(listener: socket.socket) -> None:
-        """The last client finds that the gateway has moved."""
+        """Answer clients that have a certificate, but drop the third client as if the gateway had moved."""
         for number in range(3):
             with context.wrap_socket(listener.accept()[0], server_side=True) as connection:
                 select.select([connection], [], [], 5)

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What gRPC's failures mean, and a host without its libraries. The rest needs them: see the integration tests."""
+"""Test how gRPC errors are classified, and how the gRPC libraries are found.
+
+Calls that need the real libraries are covered by the integration tests.
+"""
 
 from __future__ import annotations
 
@@ -90,7 +93,7 @@ def test_grpc_errors_have_the_same_classes_as_gateway_errors(code: int, details:
 
 @pytest.fixture
 def bare(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[None]:
-    """A Python without the libraries."""
+    """Make imports of the gRPC libraries fail."""
     for name in ("etcd3", "etcd3.etcdrpc", "etcd3.etcdrpc.rpc_pb2", "grpc"):
         monkeypatch.setitem(sys.modules, name, None)
     _grpc._import_grpc.cache_clear()
@@ -111,7 +114,7 @@ def test_grpc_libraries_are_missing() -> None:
 
 
 class _Failure(Exception):
-    """As the library raises it for a server that only speaks HTTP 1, or with TLS, has other pages."""
+    """A fake gRPC error from a port that serves only HTTP: a 404 with TLS, or an HTTP/1 response without TLS."""
 
     def code(self) -> t.Any:
         return types.SimpleNamespace(value=(12 if self.args[0] else 14, ""))
@@ -131,7 +134,7 @@ def _channel(target: str, *credentials: t.Any, **_options: t.Any) -> t.Any:
 
 @pytest.fixture
 def install(bare: None, monkeypatch: pytest.MonkeyPatch) -> t.Callable[[], None]:
-    """Installs what stands for the libraries. Port 8080 is one of ``listen-client-http-urls``."""
+    """Return a function that installs fake gRPC libraries, in which port 8080 serves only HTTP."""
     library = types.SimpleNamespace(
         RpcError=_Failure, insecure_channel=_channel, secure_channel=_channel, ssl_channel_credentials=lambda *pem: pem
     )

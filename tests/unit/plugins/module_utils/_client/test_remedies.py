@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What to do about etcd's own errors, which the servers here give for the same reasons as real ones."""
+"""Test the remedies for errors from etcd, with fake servers that fail for the same reasons as real servers."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def refuse(message: str, *, code: int = 3, status: int = 400) -> t.NoReturn:
 
 
 class User(t.NamedTuple):
-    """``password`` is ``None`` for a login by certificate."""
+    """An etcd user. ``password`` is ``None`` if the user logs in with a certificate."""
 
     password: str | None
     writes: bool = True
@@ -51,7 +51,7 @@ USERS = {"root": User("secret"), "app": User(None), "reader": User("secret", wri
 
 
 def put(*, user: str = "", password: str = "", common_name: str = "", over: str = "gateway") -> None:
-    """As a server with authentication and ``client-cert-auth`` allows it to these users."""
+    """Simulate a write to a server that has authentication and ``client-cert-auth`` enabled."""
     if common_name and over == "gateway":
         reason = "CommonName of client sending a request against gateway will be ignored and not used as expected"
         raise response_error("https://h:2379", "KV/Put", 400, reason)
@@ -109,7 +109,10 @@ def test_remedy_for_a_request_to_a_learner() -> None:
 
 @dataclasses.dataclass
 class Databases:
-    """Those of three members. The alarm stays until it is disarmed, and comes back where one is still too large."""
+    """The databases of three members.
+
+    The alarm stays until it is disarmed, and is raised again if a database is still too large.
+    """
 
     quota: int = 100
     sizes: tuple[int, ...] = (101, 101, 100)
@@ -227,7 +230,10 @@ def test_remedy_for_a_server_that_lacks_the_call() -> None:
 
 @contextlib.contextmanager
 def serving(tls: ssl.SSLContext | None) -> t.Iterator[str]:
-    """The address of a server with or without TLS. As Go's, it answers clients that expect the other, too."""
+    """Start a server with or without TLS, and yield its address.
+
+    Like Go's HTTP server, the server also responds to clients that use the wrong scheme.
+    """
 
     def answer(connection: socket.socket) -> None:
         by_tls = connection.recv(1, socket.MSG_PEEK) == b"\x16"
@@ -280,7 +286,7 @@ def test_remedies_for_tls_errors(tmp_path: Path) -> None:
         one.load_cert_chain(own["client_cert"], own["client_key"])
     strict.load_verify_locations(own["client_cert"])
     strict.verify_mode = ssl.CERT_REQUIRED
-    strict.maximum_version = ssl.TLSVersion.TLSv1_2  # later ones accept the connection first
+    strict.maximum_version = ssl.TLSVersion.TLSv1_2  # later versions check the certificate after the client's handshake
     with serving(context) as address, serving(strict) as with_certificates, serving(None) as plain:
         tried(
             "module_utils/_client/gateway.py",

@@ -456,7 +456,7 @@ SECOND = ("http://n2.example:2380",)
 
 
 def cluster_with(version: str = "3.6.16", *, size: int = 3, learner: bool = False, down: str = "") -> FakeCluster:
-    """A cluster of this version, with a learner ``n4``, or a member that is down."""
+    """Return a cluster of this version, optionally with a learner ``n4`` or a member that is down."""
     cluster = FakeCluster(size)
     if learner:
         cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
@@ -603,7 +603,7 @@ def test_remedies_for_what_etcd_rejects() -> None:
     )
 
     def overtaken() -> FakeCluster:
-        """Somebody else has added a voter since the cluster was observed."""
+        """Add a voter while another client adds a voter too, and return the cluster."""
         cluster = cluster_with("3.5.16", size=2)
 
         class Overtaken(FakeTransport):

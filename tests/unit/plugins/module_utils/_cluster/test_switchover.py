@@ -77,7 +77,7 @@ ALL = ["promote n4", "promote n5", "promote n6", "remove n2", "remove n3", "n4 l
 
 
 def two_sides(*, is_learner: bool = True) -> FakeCluster:
-    """``n1`` leads, and ``n4`` to ``n6`` are to come."""
+    """Return a cluster that ``n1`` leads, with ``n4`` to ``n6`` as the members that will take over."""
     cluster = FakeCluster()
     for number in (4, 5, 6):
         cluster.members[f"n{number}"] = FakeMember(0xA0 + number, f"n{number}", is_learner=is_learner)

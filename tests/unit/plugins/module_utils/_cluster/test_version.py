@@ -246,7 +246,7 @@ def test_rejected_downgrade_fails_at_once() -> None:
     assert etcd.now == 0
 
     def upgraded() -> None:
-        """The member whose version has kept that of the cluster low."""
+        """Repeat the validation after upgrading the member that kept the cluster version low."""
         etcd.refusal = None
         etcd.version_change().validate("3.6")
 

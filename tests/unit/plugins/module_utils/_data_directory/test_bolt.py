@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What etcd writes itself is read in ``tests/integration/test_many_keys.py``."""
+"""Test the bbolt reader with synthetic files. ``tests/integration/test_many_keys.py`` reads files from etcd."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ SIZE = 512
 
 
 def leaf(*entries: tuple[bytes, bytes]) -> bytes:
-    """The entries of a page, after its header."""
+    """Encode the entries of a leaf page, without the page header."""
     heads, contents = b"", b""
     for number, (key, value) in enumerate(entries):
         distance = 16 * (len(entries) - number) + len(contents)
@@ -39,7 +39,7 @@ def meta(number: int, root: int, transaction: int) -> bytes:
 
 @pytest.fixture
 def file(tmp_path: Path) -> Path:
-    """A bucket of two pages, of which one continues on the next, and one bucket within its entry."""
+    """Write a database with an inline bucket, and a bucket of two leaf pages whose second page overflows."""
     inline = struct.pack("<QQ", 0, 0) + page(0, 2, 1, leaf((b"x", b"y")))
     pages = {
         0: meta(0, 8, 6),

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""``fixtures/wal`` holds the beginning of a real log of each version: a member of three that waits for the others."""
+"""Test how a data directory is read.
+
+``fixtures/wal`` has the beginning of a real WAL for each etcd version, from a member that waits for its two peers.
+"""
 
 from __future__ import annotations
 
@@ -221,7 +224,7 @@ def test_unreadable_data_counts_as_initialised(tmp_path: Path, monkeypatch: pyte
     assert mentions(observed.problem, f"{tmp_path}/member/wal", "Permission denied")
 
 
-# --- what is left of etcd 2's API ---
+# --- leftovers of the v2 API ---
 
 
 def field(number: int, data: bytes) -> bytes:
@@ -229,7 +232,7 @@ def field(number: int, data: bytes) -> bytes:
 
 
 def v2_request(method: bytes, path: bytes, value: bytes = b"{}") -> bytes:
-    """As etcd writes it: all fields in their order, set or not."""
+    """Encode a v2 request as etcd does, with the fields in order and including unset fields."""
     return b"\x08" + varint(0x7E57) + field(2, method) + field(3, path) + field(4, value) + b"\x28\x00\x32\x00"
 
 
@@ -302,7 +305,7 @@ def test_v2_requests_before_a_snapshot_are_ignored(tmp_path: Path) -> None:
 
 
 def members(**urls: str) -> dict[str, t.Any]:
-    """etcd 2's store with these members."""
+    """Return an etcd v2 store with these members."""
     nodes = {
         f"{member_id:0>16}": {"Children": {"raftAttributes": {"Value": json.dumps({"peerURLs": [url]})}}}
         for member_id, url in urls.items()
@@ -490,7 +493,7 @@ def test_a_locked_database_is_detected(tmp_path: Path) -> None:
     assert not _datadir.is_database_locked(str(tmp_path))
 
 
-# --- at the edges ---------------------------------------------------------------------------------------------------
+# --- edge cases -----------------------------------------------------------------------------------------------------
 
 
 def test_ids_are_read_from_a_wal_without_its_first_files(tmp_path: Path) -> None:

@@ -37,7 +37,7 @@ def url(number: int) -> str:
 
 
 def change(index: int, kind: int, member: int, *urls: str) -> bytes:
-    """A change of the membership; without URLs a promotion."""
+    """Encode a WAL entry for a membership change. A change without URLs is a promotion."""
     context = json.dumps({"id": member, "peerURLs": list(urls) or None, "isPromote": not urls}).encode()
     body = b"\x08\x01\x10" + varint(kind) + b"\x18" + varint(member) + field(4, context)
     return normal(index, body, kind=1)
@@ -65,7 +65,7 @@ def test_older_changes_are_in_the_snapshot(tmp_path: Path) -> None:
 
 
 def database(path: str, **learners: bool) -> None:
-    """The members as the database has them: whether each is a learner."""
+    """Write a database with these members. Each keyword is a member, and its value is true for a learner."""
     stored = [
         (name.encode(), json.dumps({"peerURLs": [], **({"isLearner": True} if is_learner else {})}).encode())
         for name, is_learner in learners.items()

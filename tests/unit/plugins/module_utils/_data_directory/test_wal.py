@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The end of a log, compared with what reading all of it gives."""
+"""Test that reading only the end of a WAL gives the same result as reading the whole WAL."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def frame(kind: int, data: bytes, checksum: int) -> bytes:
 
 
 def write(directory: str, files: t.Sequence[t.Sequence[Record]]) -> str:
-    """A log as etcd writes it. Returns the path of its last file."""
+    """Write a WAL in etcd's format, and return the path of its last file."""
     checksum, path = 0, ""
     for number, records in enumerate(files):
         frames = [frame(wal_record.CHECKSUM, b"", checksum)]
@@ -63,7 +63,7 @@ def write(directory: str, files: t.Sequence[t.Sequence[Record]]) -> str:
 
 
 def read_all(files: t.Iterable[t.Iterable[Record]]) -> Mark:
-    """Term and index after all records in their order."""
+    """Return the last term and index, found by reading all records in order."""
     last = (0, 0)
     for kind, data in (record for records in files for record in records):
         fields = wal_record.decode_fields(data)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A log is read while it grows. ``tests/integration/test_moments.py`` reads that of real members."""
+"""Test reading a WAL while it grows. ``tests/integration/test_moments.py`` reads the WAL of real members."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def raft(index: int) -> Record:
 
 
 def segment(records: t.Iterable[Record], before: int) -> tuple[bytes, int]:
-    """A file of a log after one whose checksum is ``before``, and its own checksum."""
+    """Return a WAL segment and its final checksum. ``before`` is the checksum of the previous segment."""
     written = [encode_frame(CHECKSUM, b"", before)]
     for kind, data in ((METADATA, encode_message({1: 0x1F, 2: 0xF1})), *records):
         written.append(encode_frame(kind, data, before))
@@ -63,7 +63,7 @@ def segment(records: t.Iterable[Record], before: int) -> tuple[bytes, int]:
 
 
 def records_in(log: bytes, before: int) -> list[Record]:
-    """The records, whose checksums are verified."""
+    """Decode the records of a WAL, and verify their checksums."""
     records, start = [], 0
     while start < len(log):
         size, padding = decode_frame_length(int.from_bytes(log[start : start + 8], "little"))
@@ -92,7 +92,7 @@ def test_a_log_is_read_once_however_it_grows(sizes: list[int], ends: list[int]) 
     """Records that are half written are read later. The last one may look complete, as its end is zeros."""
     entries = [entry(index, size=size) for index, size in enumerate(sizes, 1)]
     text, checksum = segment([raft(0), *entries, (STATE, encode_message({3: 1})), raft(len(sizes))], 0)
-    head = len(segment([], 0)[0])  # which a file has from the beginning
+    head = len(segment([], 0)[0])  # the header that every segment starts with
     with tempfile.TemporaryDirectory() as directory:
         position = Position(write(directory, 0, b"").name, 0, 0, 0)
         collected, last = b"", 0
@@ -110,7 +110,7 @@ def test_a_log_is_read_once_however_it_grows(sizes: list[int], ends: list[int]) 
 
 
 class Overtaken(io.FileIO):
-    """While it is read for the first time, etcd writes records, and the reader only sees the end of them."""
+    """A file whose first large read has a gap of zeros, as if etcd had written records during the read."""
 
     is_first = True
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 
 @pytest.fixture
 def files(tmp_path: Path) -> Files:
-    """A managed instance on a machine with dpkg."""
+    """Return the files of a managed instance on a machine with dpkg."""
     (tmp_path / "etc/dpkg/dpkg.cfg.d").mkdir(parents=True)
     made = Files(str(tmp_path / "etcd"), guard=PackageGuard("etcd", str(tmp_path / "etcd"), root=str(tmp_path)))
     made.select_release("/usr/bin")

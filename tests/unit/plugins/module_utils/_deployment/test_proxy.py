@@ -68,7 +68,7 @@ def run_something_else(host: Host) -> None:
 
 
 def lose_the_restart(host: Host) -> None:
-    """As a run does that is killed after it has written the unit."""
+    """Leave the host as if a run was killed after writing the unit and before the restart."""
     host.write_unit("[Service]\n")
     host.restart()
     host.write_unit(add_digest(UNIT)[0])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Directories on one file system, and on two: a link to another one fails with ``EXDEV``."""
+"""Test moving data within a file system, and between file systems, where hard links fail with ``EXDEV``."""
 
 from __future__ import annotations
 
@@ -49,11 +49,11 @@ EVERYTHING = {**FILES, "log": b"entries"}
 
 
 class Killed(BaseException):
-    """As SIGKILL."""
+    """Raised to simulate SIGKILL."""
 
 
 class Machine:
-    """A member's data in ``old``. ``apart``: each directory beside it is a file system of its own."""
+    """A machine with a member's data in ``old``. With ``apart``, each top-level directory is its own file system."""
 
     def __init__(self, root: Path, *, apart: bool) -> None:
         self.root = root
@@ -94,7 +94,7 @@ class Machine:
 
     @staticmethod
     def found(places: DataDirectories) -> dict[str, bytes]:
-        """What etcd would have there."""
+        """Return the content of the data files and the WAL in these directories."""
         data = {name: (Path(places.data) / name).read_bytes() for name in FILES}
         return {**data, "log": (Path(places.log) / _SEGMENT).read_bytes()}
 
@@ -160,7 +160,7 @@ def test_a_move_that_is_killed_at_any_step_can_be_repeated(
     reached = 0
     for attempt in range(1, 200):
         present = machine.before
-        # The first run is killed, the next one is not. The user may have changed his mind.
+        # The first run is killed, and the second run completes. The user may change the target in between.
         for goal, killed_at in ((after, attempt), (after if attempt % 2 else machine.before, 0)):
             count, fatal = 0, killed_at
             try:

@@ -24,7 +24,7 @@ FILES = ("clients.pem", "peers.pem", "own.pem", "token.pub", "token.key")
 
 @pytest.fixture
 def on_host(tmp_path: Path) -> t.Callable[[str], str]:
-    """The server has the files in another place, as in a container."""
+    """Create the files, and return a function that maps a path in the server's container to the path on the host."""
     for name in FILES:
         (tmp_path / name).write_text("a")
         os.utime(tmp_path / name, (1, 1))

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is put together from the parts; the parts have their own tests, and real members are in tests/integration."""
+"""Test how the observation of a host is assembled from its parts.
+
+The parts have their own tests, and ``tests/integration`` covers real members.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +82,7 @@ def process(environment: dict[str, str] | None = None, *arguments: str) -> Obser
 
 
 def hidden_process() -> ObservedProcess:
-    """One of another user."""
+    """Return a process of another user, whose executable cannot be read."""
     return dataclasses.replace(process(), executable="")
 
 
@@ -431,7 +434,7 @@ def test_the_data_is_found_through_the_unit_of_a_package(tmp_path: Path, instanc
     assert find_data_directories(instance, service, {"ETCD_DATA_DIR": "/written"}, None) == ("/written", None)
 
 
-# --- what may not be read -----------------------------------------------------------------------------------------
+# --- unreadable files ---------------------------------------------------------------------------------------------
 
 
 def test_the_free_space_of_unreadable_data_is_unknown(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -624,7 +627,7 @@ ETCD = "quay.io/coreos/etcd"
 
 
 def engine_rows(**images: str) -> t.Callable[..., tuple[int, str, str]]:
-    """An engine with these images: ID by tag."""
+    """Return a fake container engine command that lists these images, given as ``tag=ID``."""
     rows = "".join(f"{image}\t{ETCD}\tv{tag.replace('_', '.')}\t<none>\n" for tag, image in images.items())
 
     def run(args: list[str], **kwargs: t.Any) -> tuple[int, str, str]:

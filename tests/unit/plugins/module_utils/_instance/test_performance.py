@@ -51,7 +51,7 @@ LOG = (
 
 
 class Server:
-    """A server with these pages, the service that runs it, and its clock."""
+    """A fake server that returns these metrics pages in order. It also acts as the service and the clock."""
 
     def __init__(self, *pages: str | Exception) -> None:
         self.pages = list(pages)
@@ -65,7 +65,7 @@ class Server:
         return page
 
     def close(self) -> None:
-        """The client's."""
+        """Do nothing, because the fake client has no connection to close."""
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         self.since = since

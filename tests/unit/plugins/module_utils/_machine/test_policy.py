@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a host with SELinux or fapolicyd shows. The labels are those of Red Hat's policy; the files are made here."""
+"""Test what is observed on a host with SELinux or fapolicyd, using fake files with the labels of Red Hat's policy."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ LABELS = {"opt/etcd": "usr_t", "opt/etcd/3.6.16/etcd": "user_tmp_t", "srv": "var
 
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
-    """A machine on which SELinux is enforcing."""
+    """Return the root directory of a fake machine on which SELinux is enforcing."""
     for path in ("sys/fs/selinux", "opt/etcd/3.6.16", "srv", "run/systemd/units", "data"):
         (tmp_path / path).mkdir(parents=True)
     (tmp_path / "sys/fs/selinux/enforce").write_text("1")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which machines need a reboot."""
+"""Test how a machine is found to need a reboot."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ HOUR = 3600
 
 @pytest.fixture
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """It has booted an hour from now, so that its files are older."""
+    """Return the root of a fake machine whose boot time is an hour ahead, so that its files predate the boot."""
     (tmp_path / "run/systemd").mkdir(parents=True)
     (tmp_path / "boot").mkdir()
     _boot(monkeypatch, time.time() + HOUR)

@@ -80,7 +80,7 @@ def test_a_module_is_run(
 
 @pytest.fixture
 def validated(monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., t.Any]:
-    """What Ansible makes of options, with these environment variables alone."""
+    """Return a function that validates connection options as Ansible does, with only the given environment."""
 
     def validate(environment: t.Mapping[str, str], **options: t.Any) -> t.Any:
         for name in VARIABLES:

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import 
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
-    """Returns what it was asked for."""
+    """A handler that echoes the path and the body of each request."""
 
     protocol_version = "HTTP/1.1"
 
@@ -36,7 +36,7 @@ class Echo(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture
 def member() -> t.Iterator[str]:
-    """The ``HOST:PORT`` of a server."""
+    """Start an echo server, and yield its ``HOST:PORT``."""
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Echo) as server:
         threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}).start()
         yield f"127.0.0.1:{server.server_address[1]}"

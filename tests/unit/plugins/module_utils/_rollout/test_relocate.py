@@ -45,7 +45,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 class Member(Host):
-    """A host with real data. The log must be where the server looks for it, and whole."""
+    """A fake host with real data files, which asserts at each start that the server finds its complete WAL."""
 
     def __init__(self, root: Path) -> None:
         super().__init__(root)
@@ -70,7 +70,7 @@ class Member(Host):
 
 @pytest.fixture(params=[False, True], ids=["linked", "copied"])
 def member(tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Member:
-    """It runs, with its data in ``data``."""
+    """Return a running member that has its data in ``data``."""
     made = Member(tmp_path)
     for name in ("snap/db", "wal/0.wal"):
         path = tmp_path / "data" / "member" / name
@@ -180,7 +180,7 @@ def test_data_that_was_restored_to_the_desired_directory_is_not_overwritten(
 
 
 def step_at_files(member: Member, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let a run be killed before each change of a file or directory, too."""
+    """Allow a run to be killed before each change to a file or directory, too."""
 
     def stepping(name: str, original: t.Callable[..., t.Any]) -> t.Callable[..., t.Any]:
         def call(*args: t.Any, **options: t.Any) -> t.Any:
@@ -253,7 +253,7 @@ VOLUME = "docker/volumes/kv/_data"
 
 @pytest.fixture(params=["unit", "container"])
 def unmanaged(member: Member, request: pytest.FixtureRequest) -> Member:
-    """Something else runs the member, with its data in a volume or a home directory."""
+    """Return an unmanaged member that has its data in a volume or a home directory."""
     update(member, moved(member, VOLUME))
     member.files.clear()
     member.written = member.loaded = None if request.param == "container" else "theirs"
@@ -265,7 +265,7 @@ def unmanaged(member: Member, request: pytest.FixtureRequest) -> Member:
 
 
 def theirs(member: Member) -> str:
-    """The log of the member where its former unit or container has it."""
+    """Return the content of the WAL in the directory that the previous unit or container uses."""
     return (member.root / VOLUME / "member/wal/0.wal").read_text()
 
 

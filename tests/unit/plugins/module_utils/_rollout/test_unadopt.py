@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Adopted servers return to what ran them before."""
+"""Test returning an adopted server to its previous supervisor."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 @pytest.fixture(params=[None, "theirs", "container"], ids=["packaged unit", "hand-written unit", "container"])
 def adopted(formed: Host, request: pytest.FixtureRequest) -> Host:
-    """A member that something else had set up."""
+    """Return a member that was unmanaged and has been adopted."""
     formed.files.clear()
     formed.written = formed.loaded = None if request.param == "container" else request.param
     formed._run()

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
 
 @pytest.fixture(params=[None, "theirs", "container"], ids=["packaged unit", "hand-written unit", "container"])
 def unmanaged(formed: Host, request: pytest.FixtureRequest) -> Host:
-    """A member that something else has set up; the unit of a package is in another directory than ours."""
+    """Return an unmanaged member. A package's unit is in a different directory than the collection's unit."""
     formed.files.clear()
     formed.written = formed.loaded = None if request.param == "container" else request.param
     formed._run()

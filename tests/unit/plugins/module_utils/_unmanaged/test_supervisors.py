@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Servers in containers of other tools: who keeps them running, and where their files are."""
+"""Test finding the supervisor and the files of an unmanaged server that runs in a container."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def test_paths_in_a_container_map_to_paths_on_the_host(path: str, paths: list[st
 
 @pytest.fixture
 def manifest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A kubelet with this configuration runs a server."""
+    """Simulate a kubelet that runs etcd as a static pod, and return the path of the manifest."""
     path = tmp_path / "manifests/etcd.yaml"
     path.parent.mkdir()
     path.write_text(MANIFEST)
@@ -104,7 +104,7 @@ def test_a_manifest_is_kept_and_comes_back(manifest: Path) -> None:
 
 
 def taken_over(keeper: Supervisor | None) -> None:
-    """Refuse to adopt its server if it has a problem, as a plan does."""
+    """Refuse the adoption if the supervisor has a problem, as a plan does."""
     if keeper is not None and keeper.problem:
         raise Refused(keeper.problem, remedy=keeper.remedy)
 
@@ -153,7 +153,7 @@ def container(
     program: str = "/entrypoint.sh",
     image: str = "quay.io/coreos/etcd:v3.5.9",
 ) -> dict[str, t.Any]:
-    """What ``docker inspect`` has of it."""
+    """Return the output of ``docker inspect`` for a container."""
     policy, _colon, retries = restarts.partition(":")
     return {
         "Name": f"/{name}",
@@ -166,7 +166,7 @@ def container(
 
 
 class Engines:
-    """Docker and Podman as command lines, of which one has a container."""
+    """Fake Docker and Podman commands. Only ``engine`` has a container."""
 
     def __init__(
         self, *, changes: bool = True, unit: str = "", restarts: str = "always", engine: str = "docker"
@@ -190,7 +190,7 @@ class Engines:
 
 @pytest.fixture
 def server(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A server below the main process of its container, with its data on the host."""
+    """Simulate a server that descends from the main process of its container, and has its data on the host."""
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
     monkeypatch.setattr(supervisor_search, "find_pod_by_arguments", lambda _arguments: None)
     monkeypatch.setattr(_process, "ancestors", lambda _pid: [70, 1])
@@ -524,7 +524,7 @@ def test_a_supervisor_that_will_restart_its_server_counts_as_activating(
 
 @pytest.fixture
 def data(tmp_path: Path) -> Path:
-    """The data of a member that is down."""
+    """Return the data directory of a member that is down."""
     path = tmp_path / "data"
     (path / "member").mkdir(parents=True)
     return path

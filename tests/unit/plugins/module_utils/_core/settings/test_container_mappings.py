@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A server that leaves its container is reached by the same machines as before."""
+"""Test that a server that moves out of its container stays reachable from the same machines."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ANY = "http://0.0.0.0:2379"
 
 
 def container(**ports: t.Sequence[str]) -> dict[str, t.Any]:
-    """The description of a container, with the places of each port (``p2379``)."""
+    """Return the description of a container that publishes these ports, as in ``p2379=["127.0.0.1:2379"]``."""
     places = {
         f"{port[1:]}/tcp": [{"HostIp": place.rpartition(":")[0], "HostPort": place.rpartition(":")[2]} for place in own]
         for port, own in ports.items()

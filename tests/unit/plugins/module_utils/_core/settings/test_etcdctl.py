@@ -22,7 +22,7 @@ class Instance(t.NamedTuple):
     link: Path
 
     def run(self, *arguments: str, **variables: str) -> list[str]:
-        """Run the command. Returns the arguments, and then the environment, that the script printed."""
+        """Run the command, and return the printed lines: first the arguments, then the environment."""
         command = ["etcdctl", *arguments]
         environment = {"PATH": f"{self.link.parent}:{os.environ['PATH']}", **variables}
         return subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout.splitlines()
@@ -30,7 +30,7 @@ class Instance(t.NamedTuple):
 
 @pytest.fixture(params=["", "etcd"], ids=["release", "container"])
 def instance(tmp_path: Path, request: pytest.FixtureRequest) -> Instance:
-    """An instance with a script instead of etcdctl. The script prints its arguments and its environment."""
+    """Return an instance whose etcdctl is a script that prints its arguments and its environment."""
     program, link = tmp_path / "program", tmp_path / "bin" / "etcdctl"
     program.write_text('#!/bin/sh\necho "$*"\nenv\n')
     program.chmod(0o755)

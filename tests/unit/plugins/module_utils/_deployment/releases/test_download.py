@@ -25,7 +25,7 @@ NEVER = 300.0  # a timeout that even a busy machine does not reach
 
 @contextlib.contextmanager
 def server(answer: t.Callable[[socket.socket, threading.Event], t.Any]) -> t.Iterator[str]:
-    """Answers every connection with ``answer(connection, over)``; the URL."""
+    """Start a server that calls ``answer(connection, over)`` for each connection, and yield its URL."""
     over = threading.Event()
     listener = socket.create_server(("127.0.0.1", 0))
     threads: list[threading.Thread] = []

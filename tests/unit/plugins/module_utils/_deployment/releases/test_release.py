@@ -43,7 +43,7 @@ def sha256(data: bytes) -> str:
 
 
 class FakeFetcher(UrlFetcher):
-    """A network of files by URL; what is an exception is raised. Files of ``file://`` are the real ones."""
+    """A fetcher that serves ``files`` by URL, and raises values that are exceptions. ``file://`` URLs are real."""
 
     def __init__(self, files: t.Mapping[str, bytes | Exception]) -> None:
         self.files = dict(files)
@@ -70,7 +70,7 @@ class FakeFetcher(UrlFetcher):
 
 
 def run(args: list[str], **_kwargs: t.Any) -> tuple[int, str, str]:
-    """Programs that run say what is in them."""
+    """Simulate running a binary. The text in its file determines the output or the failure."""
     assert args[1] == ("--version" if args[0].endswith("/etcd") else "version")
     text = Path(args[0]).read_text()
     if "cannot" in text:
@@ -81,14 +81,14 @@ def run(args: list[str], **_kwargs: t.Any) -> tuple[int, str, str]:
 def mirror(
     data: bytes, *, base: str = MIRROR, version: str = "3.6.16", sums: str | None = None
 ) -> dict[str, bytes | Exception]:
-    """A mirror that serves an archive and its SHA256SUMS."""
+    """Return the files of a mirror by URL: an archive and its SHA256SUMS."""
     name = f"etcd-v{version}-linux-amd64.tar.gz"
     text = f"{sha256(b'x')}  etcd-v{version}-linux-arm64.tar.gz\n{sha256(data)}  {name}\n" if sums is None else sums
     return {f"{base}/v{version}/{name}": data, f"{base}/v{version}/SHA256SUMS": text.encode()}
 
 
 class Place:
-    """A directory for a release, and a short way to ask for one."""
+    """A destination directory for a release, with a shortcut to install the release there."""
 
     def __init__(self, root: Path) -> None:
         self.root = root
@@ -111,7 +111,7 @@ class Place:
         )
 
     def left(self) -> list[str]:
-        """What is beside the release."""
+        """Return the names of the other entries in the parent directory of the release."""
         if not self.dest.parent.exists():
             return []
         return sorted(path.name for path in self.dest.parent.iterdir() if path != self.dest)
@@ -394,11 +394,11 @@ def test_programs_of_another_architecture_are_not_executed(place: Place) -> None
     base = f"{MIRROR}/v3.6.16"
     network = FakeFetcher({f"{base}/SHA256SUMS": sums, f"{base}/etcd-v3.6.16-linux-arm64.tar.gz": data})
     assert place.ensure(network, arch="arm64").changed
-    # and they are not what a machine of this architecture wants
+    # The binaries have the wrong architecture for this machine.
     assert place.ensure(FakeFetcher(mirror(archive()))).changed
 
 
-# --- cache and go ---------------------------------------------------------------------------------------------------
+# --- the cache, and builds with Go ----------------------------------------------------------------------------------
 
 
 class FakeBuilder:
@@ -470,7 +470,7 @@ def test_a_release_without_a_pinned_checksum_is_a_warning(
 
 def test_build_is_cached(place: Place) -> None:
     builder = FakeBuilder()
-    # the pinned checksum is upstream's archive's, not this one's
+    # The pinned checksum belongs to the upstream archive, not to this archive.
     pinned = {"3.6.16": {"amd64": "0" * 64}}
     for name in ("one", "two"):
         place.dest = place.root / name
@@ -500,7 +500,7 @@ def test_a_failed_build_installs_nothing(place: Place, says: str, reason: str) -
     assert not place.dest.exists()
 
 
-# --- interruptions and company --------------------------------------------------------------------------------------
+# --- interrupted and concurrent runs --------------------------------------------------------------------------------
 
 
 def test_concurrent_runs_download_once(place: Place) -> None:
@@ -534,7 +534,7 @@ def test_remove_directories_of_interrupted_runs(place: Place) -> None:
 
 
 class Killed(BaseException):
-    """What a run that is killed looks like from inside."""
+    """Raised to simulate that the run is killed."""
 
 
 @pytest.mark.long

@@ -31,7 +31,7 @@ FILE = "/etc/dnsmasq.d/quorum-etcd.conf"
 THEIRS = {"README": "# More files\n", "lan.conf": "dhcp-range=192.0.2.10,192.0.2.20\n"}
 # No real process has such an ID.
 PID = 5_000_000
-# As Debian's package and that of Red Hat start it.
+# How the packages of Debian and Red Hat configure dnsmasq.
 DEBIAN = ("-x", "/run/dnsmasq/dnsmasq.pid", "-u", "dnsmasq", "-7", "/etc/dnsmasq.d,.dpkg-dist,.dpkg-new")
 RED_HAT = "# a comment\nconf-dir=/etc/dnsmasq.d,.rpmnew,.rpmsave  # more\n"
 ANY = "00000000:0035"
@@ -39,7 +39,7 @@ ANY = "00000000:0035"
 
 @pytest.fixture(autouse=True)
 def waiting_at(monkeypatch: pytest.MonkeyPatch) -> list[set[str]]:
-    """The addresses at which queries waited, for each restart. Ports of this machine are not used."""
+    """Record the addresses at which queries are held during each restart, without opening real ports."""
     addresses: list[set[str]] = []
 
     def queries_wait(given: t.Iterable[str], port: int) -> t.ContextManager[None]:
@@ -57,7 +57,7 @@ def _without_real_processes(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 class Killed(BaseException):
-    """What a run that is killed looks like from inside."""
+    """Raised to simulate that the run is killed."""
 
 
 @dataclasses.dataclass
@@ -70,7 +70,7 @@ class Unit:
 
 
 class Host:
-    """A host's files under a directory, with a systemd and a dnsmasq that reads ``/etc/dnsmasq.d``."""
+    """A fake host below a directory, with systemd and a dnsmasq that reads ``/etc/dnsmasq.d``."""
 
     def __init__(self, root: Path) -> None:
         self.root = root
@@ -96,7 +96,7 @@ class Host:
     def process(
         self, program: str, group: str, *arguments: str, address: str = ANY, table: str = "tcp", state: str = "0A"
     ) -> int:
-        """A process that listens at an address, as /proc shows it; without an address it does not."""
+        """Add a process to the fake ``/proc``, and return its PID. It listens on ``address`` unless that is empty."""
         self.pids += 1
         pid = PID + self.pids
         self.write(f"/proc/{pid}/cgroup", f"9:name=systemd:/\n0::{group}\n")
@@ -110,7 +110,7 @@ class Host:
         return pid
 
     def serve(self, unit: str = "dnsmasq", *, enabled: bool = True) -> None:
-        """Start a dnsmasq as a service, with what its directory says now."""
+        """Start dnsmasq as a service, with the current content of its configuration directory."""
         text = self.configuration()
         address = "" if "port=0" in text else "00000000:14E9" if "port=5353" in text else ANY
         pid = self.process("/usr/sbin/dnsmasq", f"/system.slice/{unit}.service", *self.arguments, address=address)
@@ -498,7 +498,7 @@ def test_conflicting_listen_addresses_are_found(address: str, listen: t.Sequence
 
 @pytest.fixture
 def silent_port(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[int]:
-    """A port that answers as little as one behind a firewall: its queue is full."""
+    """Yield a port with a full backlog, so that connections time out as they do behind a firewall."""
     monkeypatch.setattr(dnsmasq, "_CONNECT_TIMEOUT_SECONDS", 0.2)
     with contextlib.ExitStack() as stack:
         server = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=0))
@@ -510,7 +510,7 @@ def silent_port(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[int]:
 
 
 def records(*servers: tuple[str, str, int]) -> str:
-    """A cluster's records: the name, domain and port of each member."""
+    """Return the dnsmasq records of a cluster, given the name, domain and port of each member."""
     return "".join(
         f"srv-host=_etcd-server-ssl._tcp.{domain},{name}.{domain},{port}\nhost-record={name}.{domain},127.0.0.1\n"
         for name, domain, port in servers

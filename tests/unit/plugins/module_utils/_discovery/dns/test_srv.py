@@ -54,7 +54,7 @@ WELL = domain(RECORDS, HOSTS)
 
 
 def errors(verdict: DomainCheck) -> dict[str, t.Any]:
-    """What the verdict finds wrong, by kind."""
+    """Return the problems that a domain check has found, by kind."""
     kinds = ("missing", "surplus", "wrong_port", "wrong_scheme", "wrong_addresses", "unresolved", "mixed")
     return {kind: getattr(verdict, kind) for kind in kinds if getattr(verdict, kind)}
 

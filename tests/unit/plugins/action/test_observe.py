@@ -42,7 +42,10 @@ VARIABLES = {
 
 
 class Connection:
-    """A connection with or without the option for pipelining; ``origin`` is where its value is from."""
+    """A fake connection with the pipelining option.
+
+    ``origin`` is the source of the option's value. If ``origin`` is empty, the connection has no such option.
+    """
 
     def __init__(self, origin: str = "default", value: bool = False) -> None:
         self.origin = origin
@@ -67,7 +70,7 @@ def make_plugin(options: dict[str, t.Any], variables: dict[str, t.Any], connecti
 def observe(
     shown: dict[str, t.Any], options: dict[str, t.Any], **variables: t.Any
 ) -> tuple[dict[str, t.Any], mock.Mock]:
-    """What the plugin gives where the module gives ``shown``; and the module, called or not."""
+    """Run the plugin with a mock module that returns ``shown``, and return the plugin's result and the mock."""
     known = {**OMIT, "inventory_hostname": "etcd1", **variables}
     plugin = make_plugin(options, known, Connection())
     with mock.patch.object(plugin, "_execute_module", return_value=dict(shown)) as module:

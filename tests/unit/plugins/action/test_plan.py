@@ -110,7 +110,7 @@ def described(number: int, **changes: t.Any) -> dict[str, t.Any]:
 
 
 class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
-    """As Ansible's: templated where it is asked as a mapping, and as it was set by ``raw_get``."""
+    """A fake of Ansible's ``HostVars``, whose ``raw_get`` returns the variables of a host without templating."""
 
     raw_get = dict.__getitem__
 
@@ -136,7 +136,7 @@ def variables(theirs: t.Mapping[str, t.Any], **lists: t.Sequence[str]) -> dict[s
 
 
 def run_of(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **options: t.Any) -> Run:
-    """A run with these hosts of any clusters."""
+    """Return a run with these hosts, which can belong to different clusters."""
     everyone = play_hosts(hosts, known)
     errors = gather_clusters.find_cluster_conflicts(everyone)
     given: dict[str, t.Any] = {"operation": "converge", "other_hosts": (), "loader": DataLoader(), **options}
@@ -148,14 +148,14 @@ def run_of(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **options: t.An
 
 
 def gather(host: str, hosts: t.Sequence[str], known: t.Mapping[str, t.Any], *, rounds: int = 0) -> Cluster:
-    """What a run knows of the cluster of ``host``."""
+    """Return the cluster of ``host``, as a run gathers it from the variables."""
     made = run_of(hosts, known)
     name = next(one.known.cluster for one in made.hosts if one.known.host == host)
     return gather_clusters.gather_cluster(name, made.hosts, made.errors.get(name, ()), made.evaluate, rounds=rounds)
 
 
 def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any) -> dict[str, t.Any]:
-    """The result of the task ``Plan the cluster``, in a run that changes nothing on the controller."""
+    """Run the task ``Plan the cluster`` in check mode, and return its result."""
     loader, task = DataLoader(), Task()
     task.check_mode = True
     plugin = action.ActionModule(task, mock.Mock(), mock.Mock(), loader, Templar(loader), mock.Mock())
@@ -165,7 +165,7 @@ def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any
         return plugin.act({**options, "hosts": hosts, "again": False, "client_installed": False, **arguments}, given)
 
 
-# --- who is there -------------------------------------------------------------------------------------------------
+# --- which hosts are members --------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("left_out", [{}, {"__etcd_observed": {"skipped": True}}])
@@ -273,7 +273,7 @@ def test_the_status_leaves_out_clusters_that_a_limit_excludes() -> None:
 
 
 class Factless(t.Dict[str, t.Any]):
-    """The variables of a host, some of which need facts that were not gathered."""
+    """Host variables in which the value ``...`` marks a variable that fails because facts were not gathered."""
 
     def get(self, key: str, default: t.Any = None) -> t.Any:
         if self.__getitem__(key) is ...:
@@ -403,7 +403,7 @@ def test_a_timer_of_another_tool_is_reported_before_anything_changes() -> None:
 
 
 def restoring(prefixes: t.Any) -> Cluster:
-    """A cluster in a run with ``etcd_restore_keys``."""
+    """Return the cluster of a run that has ``etcd_restore_keys`` set to ``prefixes``."""
     specs = {host: {"restore_keys": prefixes} for host in HOSTS}
     return gather("etcd1", HOSTS, variables(hostvars(observe(world()), **specs)))
 
@@ -509,7 +509,7 @@ def test_machines_are_identified_by_all_addresses() -> None:
     assert machines[0] == machines[2]
 
 
-# --- what each host is given --------------------------------------------------------------------------------------
+# --- the plan of each host ----------------------------------------------------------------------------------------
 
 
 def members_of(cluster: Cluster) -> Members:
@@ -517,7 +517,7 @@ def members_of(cluster: Cluster) -> Members:
 
 
 def host_part(desired: Desired, cluster_plan: Plan, cluster: Cluster, **options: t.Any) -> dict[str, t.Any]:
-    """The plan of a host as the role gets it."""
+    """Return the plan of a host, encoded as the role receives it."""
     return encode_host_plan(build_host_plan(desired, cluster_plan, cluster, members_of(cluster), **options))
 
 
@@ -948,7 +948,7 @@ def test_host_plans_contain_no_secrets() -> None:
 
 
 def two_clusters(**of_b: t.Any) -> dict[str, t.Any]:
-    """The variables of a run that creates the clusters etcd, on two hosts, and b, on the third."""
+    """Return the variables of a run that creates cluster ``etcd`` on two hosts and cluster ``b`` on a third host."""
     return variables(hostvars(observe(world()), etcd3={"cluster": "b", **of_b}))
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which machine runs Ansible, and how its user reboots it."""
+"""Test how a reboot plan recognizes the controller, and which reboot command it suggests to the user."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def observed(service: str = "etcd", files: ObservedFiles = UNMANAGED, **shown: t
 
 
 def planned(boot: str, namespace: str, **variables: str) -> str:
-    """The plan's text for two machines that are to reboot. The second one is elsewhere."""
+    """Return the text of a reboot plan for two machines, of which only the first can be the controller."""
     arguments = {"registries": [], "dns_hosts": [], "without_members": [], "selected": ["all"], "with_tasks": False}
     hosts = {"a": observed(boot_id=boot, pid_namespace=namespace), "b": observed(boot_id=ELSEWHERE)}
     known = [PlayHost(KnownHost(name, "etcd", name, name), observed=host) for name, host in hosts.items()]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The rulebook's only action, with a program in place of ansible-playbook."""
+"""Test the action that the rulebook runs, with a fake ``ansible-playbook``."""
 
 from __future__ import annotations
 
@@ -52,7 +52,10 @@ cat "$OUTCOME" >"$QUORUM_ETCD_OUTCOME_FILE"
 
 @pytest.fixture
 def inventory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Inventory:
-    """Two clusters, the name of one in ``group_vars``. Runs end with what ``outcome.json`` has."""
+    """Return an inventory with two clusters, and install a fake ``ansible-playbook``.
+
+    The name of one cluster comes from ``group_vars``. The fake reads the outcome of a run from ``outcome.json``.
+    """
     program = tmp_path / "bin" / "ansible-playbook"
     program.parent.mkdir()
     program.write_text(PROGRAM)
@@ -181,7 +184,7 @@ def test_other_data_is_refused(alerts: str) -> None:
 
 @pytest.fixture
 def alertmanager() -> t.Iterator[http.server.HTTPServer]:
-    """A server on loopback that keeps what it gets, and answers with its ``status``."""
+    """Start a fake Alertmanager on loopback that records ``requests`` and answers with its ``status``."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self) -> None:

@@ -28,7 +28,7 @@ FACTS = {"ansible_default_ipv4": {"address": "192.0.2.7"}, "ansible_eth1": {"ipv
 def validate(
     shown: dict[str, t.Any] | None = None, *, role: str = "etcd", **given: str
 ) -> tuple[dict[str, t.Any], mock.Mock]:
-    """What the plugin gives for variables of the role; and the module that gathers facts, called or not."""
+    """Run the plugin with these role variables, and return its result and the mock module that gathers facts."""
     loader = DataLoader()
     play = {"ansible_facts": {}, "ansible_play_hosts_all": ["etcd1"], "ansible_check_mode": False, "hostvars": {}}
     known = variables(role, **play, **{name: trust_as_template(value) for name, value in given.items()})

@@ -23,7 +23,7 @@ BROKEN = {"msg": "no space left"}
 
 
 def stats(**hosts: str) -> AggregateStats:
-    """Hosts with what Ansible counts for them."""
+    """Return playbook statistics in which each host has ``ok`` and the given space-separated counters."""
     made = AggregateStats()
     for host, words in hosts.items():
         for word in ("ok", *words.split()):

@@ -32,7 +32,7 @@ MEMBER = {
 
 
 def render(inventory: InventoryData, text: str) -> t.Any:
-    """What a play's template gives on the first host."""
+    """Render a template with the variables of the only host in the inventory."""
     (host,) = inventory.hosts.values()
     variables = {**OMIT, **host.get_vars(), "groups": inventory.get_groups_dict()}
     return Templar(DataLoader(), variables).template(trust_as_template(text))

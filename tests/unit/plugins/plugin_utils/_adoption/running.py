@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory im
 
 @dataclasses.dataclass(frozen=True)
 class Tool:
-    """How a tool runs its members. ``settings`` has the settings of a host, from its name and address."""
+    """The way in which a tool runs its members. ``settings`` maps a name and an address to etcd settings."""
 
     settings: t.Callable[[str, str], dict[str, t.Any]]
     version: str = "3.5.26"
@@ -43,7 +43,7 @@ class Tool:
 def cluster(
     tool: Tool, *hosts: str, names: t.Sequence[str] = (), addresses: t.Sequence[str] = (), number: int = 1
 ) -> list[ObservedServer]:
-    """The servers of a healthy cluster, each on a host of its own."""
+    """Return the servers of a healthy cluster, each on its own host."""
     names = names or hosts
     addresses = addresses or [f"192.0.2.{10 * number + index}" for index in range(1, len(hosts) + 1)]
     settings = [tool.settings(name, address) for name, address in zip(names, addresses)]

@@ -56,7 +56,7 @@ def content(
 
 
 def change(server: ObservedServer, part: str = "", **changes: t.Any) -> ObservedServer:
-    """The server with another observation; ``part`` is a field such as ``local``."""
+    """Return the server with a changed observation. ``part`` selects a nested field, such as ``local``."""
     observed = server.observed
     if part:
         changes = {part: dataclasses.replace(getattr(observed, part), **changes)}
@@ -187,7 +187,7 @@ def test_braces_of_a_server_are_no_template() -> None:
     assert not has_same_content(text, "a: [")
 
 
-# --- what is refused ----------------------------------------------------------------------------------------------
+# --- refusals -----------------------------------------------------------------------------------------------------
 
 
 def refused(servers: t.Sequence[ObservedServer], absent: t.Mapping[str, str] | None = None) -> PlanRefused:

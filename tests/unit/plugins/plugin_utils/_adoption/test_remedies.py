@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What to do about a server that cannot be adopted as it is."""
+"""Test the remedies for servers that cannot be adopted in their current state."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def test_remedy_for_a_command_in_a_drop_in() -> None:
 
 def test_remedy_for_data_that_is_deleted_with_its_server() -> None:
     def restore() -> None:
-        """The server is stopped, and has left nothing."""
+        """Plan a restore after the server has stopped and its data has been deleted."""
         scene = unmanaged(Scene(1)).down(1)
         scene.change(1, "data", state="absent", member_id="", cluster_id="", last_index=None)
         assert scene.plan(operation=RESTORE, source=SNAPSHOT).turns

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters as the most used tools set them up: a short inventory, with which a run changes nothing in effect."""
+"""Test adopting clusters that popular tools have set up.
+
+The generated inventory must be short, and a run with that inventory must keep the effective settings.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ def urls(address: str, scheme: str = "https") -> dict[str, str]:
 
 
 def kubespray(name: str, address: str) -> dict[str, t.Any]:
-    """An environment file with booleans of Python and many defaults, and a certificate for each host."""
+    """Return the settings of Kubespray, with Python-style booleans, many defaults, and a certificate per host."""
     host = name.replace("etcd", "node")
     pair = {"cert-file": f"/etc/ssl/etcd/ssl/member-{host}.pem", "key-file": f"/etc/ssl/etcd/ssl/member-{host}-key.pem"}
     return {
@@ -74,7 +77,7 @@ def kubespray(name: str, address: str) -> dict[str, t.Any]:
 
 
 def githubixx(name: str, address: str) -> dict[str, t.Any]:
-    """Flags, also empty ones, and the same file names on all hosts."""
+    """Return the settings of the githubixx role, with empty flags and the same file names on all hosts."""
     return {
         "name": name,
         "data-dir": "/var/lib/etcd",
@@ -104,7 +107,7 @@ def githubixx(name: str, address: str) -> dict[str, t.Any]:
 
 
 def autobase(name: str, address: str) -> dict[str, t.Any]:
-    """Few settings, without TLS by default."""
+    """Return the settings of Autobase, which sets few options and has no TLS by default."""
     return {
         "name": name,
         "data-dir": "/var/lib/etcd",
@@ -118,7 +121,7 @@ def autobase(name: str, address: str) -> dict[str, t.Any]:
 
 
 def by_hand(name: str, address: str) -> dict[str, t.Any]:
-    """Other ports and directories, from a file in YAML."""
+    """Return the settings of a manual setup with a YAML file, and with custom ports and directories."""
     return {
         "name": name,
         "data-dir": "/srv/etcd",
@@ -132,7 +135,7 @@ def by_hand(name: str, address: str) -> dict[str, t.Any]:
 
 
 def debian(_name: str, _address: str) -> dict[str, t.Any]:
-    """Debian's package: a single member at localhost, whose name is that of the machine."""
+    """Return the settings of Debian's package: a single member on localhost, named after the machine."""
     return {"name": "db1", "data-dir": "/var/lib/etcd/default"}
 
 
@@ -227,7 +230,7 @@ INVENTORIES = {
 
 
 def connected(servers: t.Sequence[ObservedServer]) -> list[ObservedServer]:
-    """The same hosts, with their addresses in the inventory."""
+    """Return the servers with ``ansible_host`` set to their default addresses."""
     return [
         dataclasses.replace(server, connection={"ansible_host": server.observed.system.default_address})
         for server in servers
@@ -262,7 +265,7 @@ def written(servers: t.Sequence[ObservedServer]) -> str:
 
 
 def specs_of(text: str, servers: t.Sequence[ObservedServer]) -> list[MemberSpec]:
-    """What the role makes of an inventory."""
+    """Return the member specs that the role derives from the inventory in ``text``."""
     group = yaml.safe_load(text)["etcd"]
     specs = []
     for server in servers:

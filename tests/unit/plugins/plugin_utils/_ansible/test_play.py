@@ -38,7 +38,7 @@ GROUPS = {"all": [*HOSTS, "web1"], "etcd": HOSTS, "etcd_others": ["web1"], "prod
 
 
 def unread(place: Path, *, inventory: str = "inventory/hosts", plays: str = "x") -> list[str]:
-    """The files, from ``place`` on, that do not count for a play of the playbook in ``plays``."""
+    """Return the variable files, relative to ``place``, that Ansible ignores for a playbook in ``plays``."""
     (place / "inventory").mkdir(exist_ok=True)
     (place / "inventory" / "hosts").touch()
     command_line = {"args": (str(place / "site.yml"),), "inventory": [str(place / inventory), "web1,"]}
@@ -177,7 +177,7 @@ def test_facts_do_not_replace_variables_of_an_excluded_host(monkeypatch: pytest.
 
 def test_values_from_a_vault_are_text() -> None:
     class AnsibleVaultEncryptedUnicode:
-        """A value in a dictionary, before ansible-core 2.19."""
+        """A fake of the type that a vault value in a dictionary has before ansible-core 2.19."""
 
         def __str__(self) -> str:
             return "secret"

@@ -72,7 +72,7 @@ class Action(CopyingAction):
 
 @pytest.fixture
 def mirror(tmp_path: Path) -> Path:
-    """A directory on the controller with a mirror, a single archive and a damaged one."""
+    """Create a directory on the controller with a mirror, a single archive and a damaged archive."""
     for name, text in {
         "mirror/v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz": "good",
         "flat/etcd-v3.6.16-linux-amd64.tar.gz": "good",

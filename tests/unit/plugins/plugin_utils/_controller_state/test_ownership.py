@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""``prod.yml`` and ``staging.yml`` in one directory, each with a cluster called ``etcd``."""
+"""Test which cluster owns a directory on the controller.
+
+The inventories ``prod.yml`` and ``staging.yml`` share a directory, and each has a cluster named ``etcd``.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ STAGING = NamedCluster((), ("10.0.1.1:2380", "10.0.1.2:2380"), ("etcd1", "etcd2"
 
 
 class Controller:
-    """A directory with inventories. The runs of a cluster create what they need there."""
+    """A directory with inventories, in which the runs of each cluster create their files."""
 
     def __init__(self, top: Path) -> None:
         self.top = top
@@ -50,7 +53,7 @@ class Controller:
             (top / cluster.inventories[0]).touch()
 
     def find(self, cluster: NamedCluster, accepts: t.Collection[str] = (), restored: Identity | None = None) -> str:
-        """The name of a cluster's directory; empty if a run asks."""
+        """Return the name of the cluster's directory, or an empty string if the user has to decide."""
         path = f"{self.top}/.etcd/pki/etcd"
         with contextlib.suppress(InvalidInput):
             return Path(
@@ -70,7 +73,7 @@ class Controller:
         return name
 
     def use(self, *hosts: str, name: str = "etcd", place: Path | None = None) -> None:
-        """Leave what the operator gets after each run. Released versions have left nothing else."""
+        """Write ``etcdctl.env`` as each run does. Released versions left no other record of the owner."""
         directory = self.top / ".etcd/pki" / name
         directory.mkdir(parents=True, exist_ok=True)
         urls = ",".join(f"https://{host}:2379" for host in hosts)

@@ -82,7 +82,7 @@ def test_records_have_the_schemes_of_the_members(variables: dict[str, t.Any], tl
 
 
 def observed(peers: str, clients: str) -> dict[str, t.Any]:
-    """The variables of a member that serves at these URLs."""
+    """Return the variables of a member that serves at these URLs."""
     environment = {"ETCD_LISTEN_PEER_URLS": peers, "ETCD_ADVERTISE_CLIENT_URLS": clients}
     files = ObservedFiles(environment=environment)
     host = ObservedHost("0", SYSTEM, ObservedService("etcd", exists=True), files, DATA)

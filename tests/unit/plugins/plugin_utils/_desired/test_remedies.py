@@ -102,25 +102,25 @@ def host(**variables: t.Any) -> t.Iterable[object]:
 
 
 def hosts(**variables: Values) -> t.Iterable[object]:
-    """Hosts on machines of their own."""
+    """Return the errors for hosts that are on separate machines."""
     return check_cluster([spec(number, **changes) for number, changes in enumerate(variables.values(), start=1)])
 
 
 def machine(**variables: Values) -> t.Iterable[object]:
-    """Hosts on one machine."""
+    """Return the errors for hosts that share a machine."""
     return check_cluster(
         [simultaneous(number, **changes) for number, changes in enumerate(variables.values(), start=1)]
     )
 
 
 def settings(**given: t.Any) -> t.Iterable[object]:
-    """``etcd_settings``, for a ``version``."""
+    """Return the errors for these ``etcd_settings``. The keyword ``version`` selects the etcd version."""
     version = given.pop("version", "3.6.16")
     return host(version=version, settings=given)
 
 
 def role(**variables: t.Any) -> t.Iterable[object]:
-    """A host for which the other variables have the defaults of the role."""
+    """Return the errors for a host with these variables and the role's other defaults."""
     return check_cluster([member_spec(**variables)])
 
 
@@ -132,14 +132,14 @@ def records(*names: str) -> t.Iterable[object]:
 
 
 def steps(release: str) -> t.Iterable[object]:
-    """An upgrade over two minor versions."""
+    """Return the errors for an upgrade across two minor versions."""
     return check_upgrade_steps(
         [[spec(version=version, release=release.format(version))] for version in ("3.5.35", "3.6.16")]
     )
 
 
 def proxy(*, unmanaged: bool = False, runs: bool = True, **variables: t.Any) -> t.Iterable[object]:
-    """The second host is beyond ``etcd_discovery_size``."""
+    """Return the errors for two hosts, of which the second becomes a proxy because of ``etcd_discovery_size``."""
     observed: t.Any = {"etcd2": types.SimpleNamespace(files=ObservedFiles(unmanaged_proxy=unmanaged))}
     return check_proxies([spec(1, **variables), spec(2, **variables)], ["etcd2"] * runs, observed)
 
@@ -162,7 +162,7 @@ def failover(to: str) -> t.Iterable[object]:
 
 
 def unreadable(obstacle: str, user: str = "etcd") -> t.Iterable[object]:
-    """A certificate of the user's, which root owns."""
+    """Return the errors for a user-provided certificate that only root can read."""
     shown = own.observed(own.signed())
     found = dataclasses.replace(shown.certificates[0], obstacle="" if user == "root" else obstacle)
     shown = dataclasses.replace(shown, certificates=(found, shown.certificates[1]))
@@ -186,12 +186,12 @@ LEAF = certificates.sign(AUTHORITY, certificates.make_key()[1], ["a"], NOW)
 
 
 def authority(certificate: str = OWN, key: str = KEY, now: dt.datetime = NOW) -> list[object]:
-    """Somebody's authority."""
+    """Return the errors from loading a user-provided CA."""
     return raised(lambda: certificates.load_ca(certificate, key, now, path="ca.crt"))
 
 
 def company(extension: str, **variables: t.Any) -> list[object]:
-    """A cluster that is to have certificates of a company's authority."""
+    """Return the errors for a cluster whose certificates a company's CA with this extension should sign."""
     path = Path(tempfile.mkdtemp(dir="."))
     authority_of_openssl(path, CA, IDENTIFIER, extension)
     cluster = Cluster(path, **variables)
@@ -202,7 +202,10 @@ def company(extension: str, **variables: t.Any) -> list[object]:
 def secured(
     *, years: int = 0, missing: str = "", before: str = "", aside: str = "", openssl: str = "", option: str = ""
 ) -> list[object]:
-    """A run some years after a cluster was made, and perhaps another one with an option ``before``."""
+    """Return the errors of a run ``years`` after the cluster was created.
+
+    ``option`` applies to that run, and ``before`` to an earlier run.
+    """
     path = Path(tempfile.mkdtemp(dir="."))
     cluster = Cluster(path)
     for given in ("", before):
@@ -223,7 +226,10 @@ NEW_AUTHORITY = "etcd_tls_new_authority=true"
 
 
 def by_variable(*, option: str = "", years: int = 0, missing: str = "", elsewhere: bool = False) -> list[object]:
-    """The authorities come from ``etcd_tls_authorities``, after a run with the option on a machine that keeps them."""
+    """Return the errors of a run whose CAs come from ``etcd_tls_authorities``.
+
+    With ``elsewhere``, the CAs were first replaced on a machine that stores them in a directory.
+    """
     path = Path(tempfile.mkdtemp(dir="."))
     cluster = Cluster(path)
     cluster.run()
@@ -237,7 +243,7 @@ def by_variable(*, option: str = "", years: int = 0, missing: str = "", elsewher
 
 
 def directory(path: str, *, password: str = "", exists: bool = True) -> list[object]:
-    """One whose keys are encrypted."""
+    """Return the errors from reading a CA directory whose keys are encrypted with Ansible Vault."""
     vault = VaultLib([("default", VaultSecret(b"secret"))])
     if exists:
         Directory("pki", vault).apply(Update("etcd"), NOW)
@@ -250,7 +256,7 @@ def creating(path: str) -> list[object]:
 
 
 def as_job(path: str, *, texts: bool = False) -> list[object]:
-    """In a job of AWX, to which /exposed is exposed."""
+    """Return the errors from using a CA directory in an AWX job, where only ``exposed`` is a mounted directory."""
     Directory("kept").apply(Update("etcd"), NOW)
     given = {file.name: file.read_text() for file in Path("kept").iterdir()} if texts else {}
     exposed = os.path.abspath("exposed")
@@ -266,7 +272,7 @@ def for_clients(path: str) -> list[object]:
 
 
 def restoring(setting: str, *, observed: t.Any = None, place: str = "") -> list[object]:
-    """``etcd_restore``, while etcd1 has the log of some hours."""
+    """Return the errors for a value of ``etcd_restore``. By default, etcd1 has a WAL archive."""
     Path("snapshot.db").write_bytes(gzip.compress(b"a backup"))
     Path("copies").touch()
     shown = observed or {
@@ -279,7 +285,7 @@ def restoring(setting: str, *, observed: t.Any = None, place: str = "") -> list[
 
 
 def gathered(**changes: t.Any) -> list[object]:
-    """A run, of which etcd3 or its variables may be missing."""
+    """Return the errors from gathering a cluster in a run that may lack etcd3 or its variables."""
     theirs = changes.get("theirs") or plans.hostvars(plans.observe(plans.world()))
     theirs.update(changes.get("raw", {}))
     active = plans.HOSTS if "raw" not in changes else plans.HOSTS[:2]
@@ -291,7 +297,7 @@ def gathered(**changes: t.Any) -> list[object]:
 
 
 def named(*clusters: str, members: int = 3) -> t.Any:
-    """The variables of hosts of which some are one cluster, with these names of it."""
+    """Return host variables with these cluster names, where the first ``members`` hosts form one cluster."""
     world = World(3, random.Random(3))
     run(world, [make_desired(number + 1) for number in range(members)], PlanOptions("etcd"))
     specs = {host: {"cluster": name} for host, name in zip(plans.HOSTS, clusters)}
@@ -317,7 +323,7 @@ def rebooting(selected: str) -> list[object]:
 
 
 def upgrading(*, problem: str = "", upgrade: t.Sequence[str] = ("3.5", "3.6.16")) -> list[object]:
-    """The snapshot before a step of an upgrade."""
+    """Return the errors from taking the snapshot before an upgrade step."""
     known = turns.variables(Step("etcd1", "backup", "x", options=BackupOptions()))
     known["planned"]["upgrade"] = upgrade
     turn = turns.Turn([{"snapshot": {**turns.SNAPSHOT, "problem": problem}}])
@@ -327,7 +333,7 @@ def upgrading(*, problem: str = "", upgrade: t.Sequence[str] = ("3.5", "3.6.16")
 
 
 def playing(strategy: str, origin: str = "default", configured: str = "linear") -> list[object]:
-    """A play with a strategy, where another one may be the default."""
+    """Return the errors for a play with this strategy. ``configured`` is the default strategy."""
     task = types.SimpleNamespace(play=types.SimpleNamespace(strategy=strategy))
     with mock.patch.object(constants, "config") as config:
         config.get_config_value_and_origin.return_value = (configured, origin)
@@ -922,7 +928,7 @@ CASES: dict[str, Case] = {
 }
 
 
-# What the code says about settings of etcd, as whole remedies.
+# Complete remedies, written in the code, for errors in etcd settings.
 SETTINGS: dict[str, Case] = {
     "a number as the name": Case(host, {"settings": {1: "x"}}, {"Remove it.": {"settings": {}}}),
     "the configuration file": Case(

@@ -48,7 +48,10 @@ def spec(number: int, **changes: t.Any) -> MemberSpec:
 
 
 def cluster(*versions: str, down: t.Container[int] = ()) -> list[ObservedHost]:
-    """Hosts with these versions; some have no member, and of some the version is unknown."""
+    """Return the observations of hosts with these versions.
+
+    ``BLANK`` is a host without a member, and ``UNKNOWN`` is a member whose version is unknown.
+    """
     formed = World(len(versions), random.Random(3))
     run(formed, [make_desired(number + 1) for number in range(len(versions))], PlanOptions("etcd"))
     blank = World(1, random.Random(3))
@@ -187,7 +190,7 @@ def test_a_new_member_serves_where_the_inventory_has_its_host(named: list[str], 
         (["203.0.113.1", "203.0.113.1"], "203.0.113.1"),
         (["203.0.113.1", "10.0.0.1"], ""),
         (["10.0.0.1"], ""),
-        (["192.0.2.9"], ""),  # which none of the hosts has
+        (["192.0.2.9"], ""),  # no host has this address
         ([], ""),
     ],
 )

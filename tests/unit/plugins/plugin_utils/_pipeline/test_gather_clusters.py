@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hosts whose variables depend on their cluster, from the observation to the plan, with the role's own variables."""
+"""Test variables that depend on a host's cluster, from the observation to the plan, with the role's real variables."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
 
 
 def observations(members: int, version: str = "3.6.16") -> dict[str, ObservedHost]:
-    """Three hosts, of which the first have the members of a cluster."""
+    """Return the observations of three hosts, of which the first ``members`` form a cluster."""
     formed, blank = World(members, random.Random(3)), World(3, random.Random(4))
     if members:
         run(formed, [make_desired(number + 1, version=version) for number in range(members)], PlanOptions("etcd"))
@@ -55,7 +55,7 @@ def observations(members: int, version: str = "3.6.16") -> dict[str, ObservedHos
 
 
 def role(host: str, hostvars: HostVars, **given: t.Any) -> dict[str, t.Any]:
-    """The variables of a task in the role."""
+    """Return the variables that a task of the role sees on ``host``."""
     known = {
         "hostvars": hostvars,
         "inventory_hostname": host,

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
 
 def find_source(setting: str, cluster: str, observed: t.Any, directory: str, **known: tuple[str, ...]) -> Source:
-    """As ``find``, for a cluster of which only this is known."""
+    """Call ``find`` with a cluster identity that has only the ``known`` fields."""
     return find(setting, cluster, observed, directory, Identity(**known))
 
 
@@ -62,7 +62,7 @@ def test_the_latest_snapshot_is_not_guessed(tmp_path: Path) -> None:
 
 
 def observed_with(**moments: tuple[tuple[float, float], ...]) -> t.Any:
-    """Hosts with an archived log, and a snapshot from the beginning of the last span."""
+    """Return hosts whose WAL archives cover these time spans, with a snapshot from the start of the last span."""
     hosts = Scene().observed
     return {
         host: dataclasses.replace(
@@ -299,7 +299,7 @@ def test_the_only_cluster_is_taken_whatever_its_members_were_called(tmp_path: Pa
 
 
 def hosts_with(**data: dict[str, t.Any]) -> t.Any:
-    """Hosts of which each has the data of a member."""
+    """Return hosts that each have the data of a member, with these changes."""
     host = Scene().observed["etcd1"]
     common = {"last_term": 2, "restored": 0, "former_ids": (), "peer_urls": {"1": ("http://10.0.0.1:2380",)}}
     return {

@@ -18,12 +18,12 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_co
 ROOT = Path(__file__).resolve().parents[5]
 PLACES = ("action", "plugin_utils")
 SOURCES = [path for place in PLACES for path in sorted((ROOT / "plugins" / place).rglob("*.py"))]
-# What each refusal of a change of version gets (version_checks.check_version_changes).
+# The placeholders that every refusal of a version change receives (version_checks.check_version_changes).
 VERSIONS = {"before", "after", "old", "new"}
 
 
 def placeholders() -> dict[str, set[str]]:
-    """The values that the texts need, by the names that the code uses: CODE, or CODE/CASE."""
+    """Return the placeholders in the texts of each refusal, by ``CODE`` or ``CODE/CASE``."""
     needed = {}
     for code, entry in texts().items():
         cases = {f"{code}/{case}": value for case, value in entry.items() if isinstance(value, dict)}

@@ -120,18 +120,18 @@ class Case(t.NamedTuple):
 
 
 def again(_scene: Scene) -> None:
-    """Only another command."""
+    """Change nothing, for remedies that only need a different command."""
 
 
 def site(scene: Scene) -> None:
-    """``quorum.etcd.site`` runs until there is nothing more to do."""
+    """Run ``quorum.etcd.site`` often enough for the cluster to converge."""
     for _run in range(4):
         run(scene.world, scene.desired, OPTIONS)
     scene.observe()
 
 
 def site_then(operation: str) -> Follow:
-    """``quorum.etcd.site``, and then the command that was refused."""
+    """Return a remedy that runs ``quorum.etcd.site``, and then repeats the refused operation."""
 
     def follow(scene: Scene) -> Options:
         site(scene)
@@ -141,23 +141,23 @@ def site_then(operation: str) -> Follow:
 
 
 def as_source(**changes: t.Any) -> Follow:
-    """The command or the hosts change, so that the run finds another source."""
+    """Return a remedy after which the run finds a restore source with these changes."""
     return lambda _scene: {"source": dataclasses.replace(COPY_OF_OWN, **changes)}
 
 
 def destroy_then_restore(scene: Scene) -> Options:
-    """``quorum.etcd.destroy`` empties the hosts, and then the refused restore is repeated."""
+    """Empty the hosts as ``quorum.etcd.destroy`` does, and return the options that repeat the refused restore."""
     scene.down(1, 2, 3).wipe(1, 2, 3).change(1, fence=None)
     return {"operation": RESTORE, "source": dataclasses.replace(COPY_OF_OWN, restore=Restore(COPY))}
 
 
 def desired(number: int, **changes: t.Any) -> Follow:
-    """The inventory changes."""
+    """Return a remedy that changes the desired state of a host."""
     return lambda scene: scene.set_desired(number, **changes)
 
 
 def shows(number: int, part: str = "", **changes: t.Any) -> Follow:
-    """A host shows something else, for 0 all of them."""
+    """Return a remedy that changes the observed state of a host, or of all hosts if ``number`` is 0."""
 
     def follow(scene: Scene) -> Scene:
         for each in range(1, len(scene.desired) + 1) if number == 0 else (number,):
@@ -185,7 +185,7 @@ def with_process(scene: Scene, *numbers: int, **environment: str) -> Scene:
 
 
 def unlisting(problem: str = "", *, denied: bool = False) -> Scene:
-    """Healthy members that do not return the member list."""
+    """Return a cluster whose healthy members do not return the member list."""
     scene = Scene()
     for number in (1, 2, 3):
         scene.change(number, "local", members=None, status=None, denied=denied, problem=problem)
@@ -193,12 +193,12 @@ def unlisting(problem: str = "", *, denied: bool = False) -> Scene:
 
 
 def reset(scene: Scene) -> None:
-    """What was wrong on the hosts is mended."""
+    """Repair the hosts by discarding the changes to their observed state."""
     scene.observe()
 
 
 class Steps(Scene):
-    """An upgrade from 3.4 over two minor versions."""
+    """A scene that plans an upgrade from 3.4 across two minor versions."""
 
     def plan(self, **options: t.Any) -> Plan:
         gone = {absent.host for absent in self.absent}
@@ -210,7 +210,7 @@ class Steps(Scene):
 
 
 class Machines(machines.Inventory):
-    """A reboot of all machines."""
+    """An inventory that plans a reboot of all machines."""
 
     by_hand = ""
     selected = "all"
@@ -250,12 +250,12 @@ def sets(**changes: t.Any) -> Follow:
 
 
 def moving(scene: Scene) -> Scene:
-    """etcd1 is to take the address of etcd2, which moves to that of etcd1."""
+    """Swap the desired peer URLs of etcd1 and etcd2."""
     return scene.set_desired(1, peer_urls=(peer_url(2),)).set_desired(2, peer_urls=(peer_url(1),))
 
 
 def restored(scene: Scene, number: int) -> None:
-    """A disk with its data is back."""
+    """Give a member its data back, as if its disk had been reattached."""
     identifier, cluster = scene.ids[number], Scene().observed["etcd1"].data.cluster_id
     scene.change(
         number, "data", state="initialised", member_id=identifier, cluster_id=cluster, last_index=9, last_term=2
@@ -263,13 +263,13 @@ def restored(scene: Scene, number: int) -> None:
 
 
 def relisted(scene: Scene, number: int, identifier: str) -> Scene:
-    """The same cluster, with this ID of a member."""
+    """Change the ID of a member, both in the member list and in its data."""
     scene.relist(number, id=identifier).change(number, "data", member_id=identifier)
     return scene
 
 
 def with_keeper(scene: Scene | None = None, **problem: t.Any) -> Scene:
-    """An unmanaged member that the kubelet runs."""
+    """Return a cluster in which the kubelet runs etcd2 as an unmanaged server."""
     scene = scene or unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
@@ -288,21 +288,21 @@ def with_container_client(dialed: str, scene: Scene | None = None) -> Scene:
 
 
 def with_alarm(kind: str) -> Scene:
-    """All members report this alarm of etcd2."""
+    """Return a cluster in which all members report this alarm for etcd2."""
     scene = Scene()
     shows(0, "local", alarms=(Alarm(scene.ids[2], kind),))(scene)
     return scene
 
 
 def namesakes() -> Scene:
-    """Two members have the same name, as somebody has set it by hand."""
+    """Return a cluster in which two members have the same name."""
     scene = Scene()
     run(scene.world, [scene.desired[0], scene.desired[1], make_desired(3, name="etcd2")], OPTIONS)
     return scene.observe()
 
 
 def copied() -> Scene:
-    """All are down, and two machines have the data of a member that was at another address."""
+    """Return a stopped cluster in which two machines have the data of a member that had another address."""
     scene = Scene().down(1, 2, 3)
     listed = {scene.ids[1]: (ELSEWHERE,), scene.ids[2]: (peer_url(2),), scene.ids[3]: (peer_url(3),)}
     shows(0, "data", peer_urls=listed)(scene)
@@ -310,19 +310,19 @@ def copied() -> Scene:
 
 
 def joining_elsewhere() -> Scene:
-    """A host that was to join, and an address that has changed since."""
+    """Return a scene in which etcd1 was about to join a cluster, and the address of etcd2 has changed since."""
     scene = interrupted(1).set_desired(2, peer_urls=(ELSEWHERE,))
     first = {**(scene.observed["etcd1"].files.bootstrap or {}), "ETCD_INITIAL_CLUSTER_STATE": "existing"}
     return scene.change(1, "files", bootstrap=first)
 
 
 def begun_anew(scene: Scene) -> None:
-    """The machine has left its cluster, and another one begins."""
+    """Make etcd1 blank, as it is after its removal from the previous cluster."""
     blank(scene, 1)
 
 
 def alone(scene: Scene) -> None:
-    """The etcd of a package stays a cluster of its own."""
+    """Reduce the inventory to the server that a package has started, which stays a single-member cluster."""
     del scene.desired[1:]
     local = ("http://localhost:2380",), ("http://localhost:2379",)
     scene.desired[0] = make_desired(
@@ -331,32 +331,32 @@ def alone(scene: Scene) -> None:
 
 
 def with_stranger() -> Scene:
-    """A voter that has never started, and a host that is to join."""
+    """Return a cluster with a voter that has never started, and a new host."""
     scene = Scene(2)
     return scene.members(*scene.listed, dataclasses.replace(UNSTARTED, is_learner=False)).more(3)
 
 
 def taking_over() -> Scene:
-    """A new host has the address of a member without a host."""
+    """Return a cluster in which a new host has the address of a member that is not in the inventory."""
     scene = Scene()
     return scene.members(*scene.listed, dataclasses.replace(OLD, peer_urls=(peer_url(4), ELSEWHERE))).more(4)
 
 
 def newer(number: int, version: str, scene: Scene | None = None) -> Scene:
-    """A host is to join with this version."""
+    """Return a scene in which a host should join with this etcd version."""
     scene = scene or Scene().more(number)
     scene.desired[number - 1] = make_desired(number, version=version)
     return scene
 
 
 def trusting() -> Scene:
-    """Members that use TLS among each other, and are to do so without an authority."""
+    """Return a cluster whose members use peer TLS with a CA that the desired state lacks."""
     scene = with_process(Scene(), 1, 2, 3, **TRUST)
     return scene.members(*(dataclasses.replace(one, peer_urls=(f"https://{one.name}:2380",)) for one in scene.listed))
 
 
 def readdressed(version: str, scene: Scene | None = None) -> Scene:
-    """etcd2 has another address since it was last configured."""
+    """Return a cluster in which the address of etcd2 has changed since it was last configured."""
     made = scene or Scene()
     environment = {**(made.observed["etcd2"].files.environment or {}), "ETCD_LISTEN_PEER_URLS": peer_url(2)}
     made.change(2, "files", environment=environment).change(2, "system", addresses=("10.9.9.2",))
@@ -367,7 +367,7 @@ def readdressed(version: str, scene: Scene | None = None) -> Scene:
 
 
 def second_side(scene: Scene, *standing_by: int) -> Scene:
-    """Three more hosts, and which members are to be learners for good."""
+    """Add three hosts, and make ``standing_by`` the standby members. The default is the new hosts."""
     numbers = standing_by or (4, 5, 6)
     scene.more(4, 5, 6)
     roles = {number: {STANDS_BY: "ams"} if number in numbers else {} for number in range(1, 7)}
@@ -379,7 +379,7 @@ def second_side(scene: Scene, *standing_by: int) -> Scene:
 
 
 def changing_sides() -> Scene:
-    """The second side is to serve instead of the first one."""
+    """Return a cluster whose standby data center should take over from the primary data center."""
     scene = second_side(Scene())
     site(scene)
     scene.desired = [dataclasses.replace(each, stands_by=not each.stands_by) for each in scene.desired]
@@ -1119,19 +1119,19 @@ CASES: dict[str, Case] = {
 
 
 def started(scene: Scene) -> None:
-    """All members run as before, and not by the collection."""
+    """Start all members as unmanaged servers."""
     for host in scene.world.hosts:
         scene.world.start(host)
     unmanaged(scene.observe())
 
 
 def all_down(keeper: Supervisor) -> Scene:
-    """Unmanaged members that this has run."""
+    """Return a cluster of stopped, unmanaged members that have this supervisor."""
     return t.cast("Scene", shows(0, "service", keeper=keeper)(unmanaged(Scene().down(1, 2, 3))))
 
 
 def with_certificates() -> Scene:
-    """An unmanaged member that uses TLS, which the inventory does not know."""
+    """Return an unmanaged cluster in which etcd2 uses peer TLS that the inventory does not configure."""
     scene = with_process(unmanaged(Scene()), 2, **{variable_for_flag(name): value for name, value in PEER_TLS.items()})
     return scene.relist(2, peer_urls=("https://10.0.0.2:2380",))
 
@@ -1144,12 +1144,12 @@ PEER_TLS = {
 
 
 def owned_by(owner: str) -> Scene:
-    """An unmanaged member whose data belongs to this user."""
+    """Return an unmanaged cluster in which the data of etcd2 belongs to ``owner``."""
     path = ObservedPath("/var/lib/etcd", owner, "", "0700")
     return unmanaged(Scene()).set_desired(2, user="etcd").change(2, directories=(path,))
 
 
-# What the code says about an unmanaged member that is down or differs from the inventory, as whole remedies.
+# Complete remedies, written in the code, for an unmanaged member that is down or differs from the inventory.
 DIFFERENCES: dict[str, Case] = {
     "a stopped member of another version": Case(
         lambda: bare(Scene().down(1), 1).set_desired(1, version="3.7.3"),
@@ -1232,7 +1232,7 @@ DIFFERENCES: dict[str, Case] = {
         {"Start it the way it was run before: move its manifest back to `/pods/etcd.yaml`.": started},
     ),
 }
-# What is not refused, and printed with an advice.
+# States that are not refused, but cause a warning or a note with advice.
 NOTES: dict[str, Case] = {
     "a member without a host": Case(
         lambda: Scene().members(*Scene().listed, OLD), {"`-e etcd_remove_members=old`": again}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Judged by openssl, which must accept what the collection signs."""
+"""Test that openssl accepts the certificates that the collection signs."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def public_key() -> str:
 
 
 def verify(tmp_path: Path, certificate: str, authority: certificates.SigningCA, *purpose: str) -> str:
-    """What ``openssl verify`` says; empty if it accepts the certificate."""
+    """Return the error output of ``openssl verify``, or an empty string if the certificate is valid."""
     (tmp_path / "ca").write_text(certificates.to_pem(authority.certificate))
     (tmp_path / "leaf").write_text(certificate)
     command = ["openssl", "verify", "-x509_strict", "-CAfile", "ca", "-untrusted", "leaf", *purpose, "leaf"]
@@ -52,7 +52,7 @@ def verify(tmp_path: Path, certificate: str, authority: certificates.SigningCA, 
 def authority_of_openssl(
     path: Path, *extensions: str, key: str = "P-256", strings: str = "utf8only", serial: int = 1, name: str = "/CN=ca"
 ) -> tuple[str, str]:
-    """The texts of an authority's certificate and key, as people make them. A key that is there is used again."""
+    """Create a CA with openssl, and return its certificate and key as text. An existing key is reused."""
     lines = ["[req]", "distinguished_name=name", "x509_extensions=own", f"string_mask={strings}", "[name]", "[own]"]
     (path / "cnf").write_text("\n".join([*lines, *extensions, ""]))
     if not (path / "ca.key").exists():

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A company's authority and its key, as Windows and people hand them out."""
+"""Test reading a company's CA certificate and key in the formats that Windows and other tools export."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ CERTIFICATE, KEY = certificates.serialize_ca(COMPANY)
 
 
 def pkcs7(text: str) -> bytes:
-    """As a text, which openssl and Windows call .p7b, too. Keys are never in one."""
+    """Convert certificates to PKCS #7 in PEM form (``.p7b``). The format has no keys, so a key stays unchanged."""
     if "PRIVATE KEY" in text:
         return text.encode()
     own = certificates.read_certificates(text)

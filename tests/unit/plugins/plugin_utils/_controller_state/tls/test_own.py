@@ -185,7 +185,7 @@ def test_a_certificate_that_only_openssl_accepts_is_refused(tmp_path: Path, opti
 
 def test_remedy_for_unusable_files() -> None:
     def errors(leaf: str = "", authority: str = "") -> t.Any:
-        """With problems of these files."""
+        """Return the errors for a host whose certificate and CA file have these problems."""
         host = observed(signed(), leaf)
         trusted = dataclasses.replace(host.certificates[1], problem=authority)
         host = dataclasses.replace(host, certificates=(host.certificates[0], trusted))

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster's way to TLS, to other authorities and back, as the plans of one run after the other take it.
+"""Test enabling TLS, replacing the CAs and disabling TLS, over the plans of consecutive runs.
 
-Members do what a plan says at once: they get the certificates, and then run with the settings.
+The fake members apply each plan at once: they receive the certificates, and then run with the new settings.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ YEAR = dt.timedelta(days=365)
 
 
 class Cluster:
-    """Three members, and the directory of their authorities."""
+    """Three fake members, and the directory of their CAs."""
 
     def __init__(self, path: Path, **variables: t.Any) -> None:
         self.now = NOW
@@ -150,7 +150,7 @@ class Cluster:
         return planned
 
     def run(self, *, absent: t.Collection[str] = (), new_authority: bool = False) -> list[builtins.set[str]]:
-        """Plans until there is nothing more to do; what the members that restart change in each."""
+        """Apply plans until nothing is left to do, and return the names of the settings that each plan changed."""
         rounds = []
         for number in range(6):
             planned = self.plan(new_authority=new_authority and not number, absent=absent)
@@ -183,7 +183,7 @@ class Cluster:
         self.files[host].update(files)
 
     def urls(self) -> builtins.set[tuple[str, str]]:
-        """The schemes for clients and peers that members listen with."""
+        """Return the pairs of client and peer URL schemes on which the members listen."""
         return {
             (
                 ",".join(dict.fromkeys(url.partition(":")[0] for url in found["ETCD_LISTEN_CLIENT_URLS"].split(","))),

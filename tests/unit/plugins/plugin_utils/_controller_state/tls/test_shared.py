@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two clusters that a released version has given the same directory, and what applications of both can do."""
+"""Test two clusters that share a CA directory from a released version, and which clients each cluster accepts."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
 
 
 class Neighbour(Cluster):
-    """One of several clusters called ``etcd`` beside one inventory."""
+    """A cluster named ``etcd`` whose inventory shares a directory with the inventories of other such clusters."""
 
     def __init__(self, default: Path, number: int) -> None:
         super().__init__(default)
@@ -61,7 +61,7 @@ class Neighbour(Cluster):
         return any(is_certified(spec, self.observe()[spec.host], authorities) for spec in self.specs)
 
     def site(self) -> tuple[list[set[str]], str]:
-        """What members change, and the note."""
+        """Simulate ``quorum.etcd.site``, and return the changed settings and the note about the CA directory."""
         own = self.own()
         self.directory = Directory(own.path)
         changed = self.run(new_authority=own.replaces)
@@ -69,7 +69,7 @@ class Neighbour(Cluster):
         return changed, own.note
 
     def serves(self, application: str) -> bool:
-        """Whether members accept a client with this certificate."""
+        """Return whether the members accept a client with this certificate."""
         accepted = certificates.read_certificates(
             self.files["etcd1"][os.path.basename(self.environments["etcd1"]["ETCD_TRUSTED_CA_FILE"])]
         )
@@ -89,7 +89,7 @@ Pair = t.Tuple[Neighbour, Neighbour]
 
 @pytest.fixture
 def pair(tmp_path: Path) -> Pair:
-    """Production and staging as 1.0 has left them, and production after its next run."""
+    """Return production and staging as version 1.0 left them, after one more run for production."""
     default = tmp_path / ".etcd/pki/etcd"
     pair = Neighbour(default, 1), Neighbour(default, 2)
     for each in pair:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster with certificates of another tool keeps them, or changes to those of the collection while it serves."""
+"""Test that a cluster keeps another tool's certificates, or changes to the collection's without downtime."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ SETTINGS = {
 
 
 def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.SigningCA:
-    """An authority of another tool, with a key of another kind, and another way to calculate its identifier."""
+    """Return another tool's CA, with the given key and a key identifier that the collection would not compute."""
     own = certificates._Identity(
         certificates.generate_ca(name, NOW).certificate.subject,
         key.public_key(),
@@ -75,12 +75,12 @@ def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.SigningCA:
 
 @functools.lru_cache(maxsize=None)
 def rsa_key(_name: str = "") -> rsa.RSAPrivateKey:
-    """One for all tests: to make it takes longer than most of them."""
+    """Return an RSA key, cached by name because generating a key takes longer than most tests."""
     return rsa.generate_private_key(65537, 2048)
 
 
 class FormerCluster(Cluster):
-    """Members as another tool has set them up, with a certificate for a load balancer, too."""
+    """A cluster that another tool has set up, whose certificates are also valid for a load balancer."""
 
     def __init__(self, path: Path, files: str = KUBEADM, **environment: str) -> None:
         super().__init__(path, tls="true")
@@ -123,7 +123,7 @@ class FormerCluster(Cluster):
         return hosts
 
     def hand_over(self, authority: certificates.SigningCA, *names: str) -> None:
-        """Put an authority into the directory, in the format in which kubeadm has it."""
+        """Put a CA into the directory, in the format that kubeadm uses."""
         directory = Path(self.directory.path)
         directory.mkdir(exist_ok=True)
         kind = serialization.PrivateFormat.TraditionalOpenSSL

@@ -115,7 +115,7 @@ def test_the_same_address_twice_is_one_error_that_names_it() -> None:
 
 
 def on_one_machine(**variables: t.Any) -> list[MemberSpec]:
-    """Two hosts with the same address, as these variables of the role ``etcd`` make them."""
+    """Return the specs of two hosts on one machine. Each keyword is a role variable with a value for each host."""
     specs = [
         member_spec(inventory_hostname=host, **{name: values[number] for name, values in variables.items()})
         for number, host in enumerate(("a", "b"))

@@ -37,7 +37,7 @@ PLAN = HostPlan(
 
 
 def calls_of(step: Step, phase: str = "turn", plan: HostPlan = PLAN, **how: t.Any) -> list[Call]:
-    """All calls, where adding a member gives ``ADDED``."""
+    """Return all module calls of a step. A call that adds a member receives ``ADDED`` as its result."""
     running = generate_step_calls(plan, step, Timing(phase=phase), **how)
     found = [next(running)]
     while True:

@@ -194,7 +194,7 @@ def test_a_member_that_is_renamed_is_not_removed_by_either_name() -> None:
 
 
 def by_position(gone: int, size: int = 4) -> Scene:
-    """Members are named by their position in the inventory, and one host was taken out of it."""
+    """Return a cluster whose members are named by inventory position, after host ``gone`` has left the inventory."""
     scene = Scene(size)
     for position, number in enumerate((number for number in range(1, size + 1) if number != gone), start=1):
         scene.set_desired(number, name=host_name(position))

@@ -57,7 +57,7 @@ def test_only_the_first_of_two_concurrent_runs_replaces_a_member(damaged: bool) 
 
 
 def killed(scene: Scene, where: str) -> Scene:
-    """A replacement of etcd2 that was interrupted."""
+    """Return the scene after a replacement of etcd2 was interrupted at the stage ``where``."""
     (others) = tuple(one for one in scene.listed if one.id != scene.ids[2])
     new = Member("22", "", (peer_url(2),), (), is_learner=True)
     scene.wipe(2).members(*others)

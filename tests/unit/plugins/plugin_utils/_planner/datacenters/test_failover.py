@@ -50,7 +50,7 @@ def _quick_restores(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 class TwoDatacenters:
-    """A cluster in two data centers, and what happens to them. ``fra`` serves at first."""
+    """A simulated cluster in two data centers, of which ``fra`` serves at first."""
 
     def __init__(self) -> None:
         self.world = World(6, random.Random(7))
@@ -61,7 +61,7 @@ class TwoDatacenters:
         return [self.world.hosts[number - 1] for number in SIDES[side]]
 
     def desired(self, to: str = "") -> list[Desired]:
-        """What the variables come to, with the roles that a run gives the hosts that it sees."""
+        """Return the desired states, with the standby roles that a run assigns to the reachable hosts."""
         seen = {host.name: self.world.observe(host) for host in self.world.hosts if host.reachable}
         places = self.world.datacenters
         specs = [spec(int(host[4:]), datacenter=places[host], failover_to=to) for host in seen]
@@ -88,7 +88,7 @@ class TwoDatacenters:
         return any(host.reachable for host in (self.hosts(side) if side else self.world.hosts))
 
     def fail_over(self, to: str, budget: int | None = None) -> str:
-        """Without the next plan, which is that of ``site``."""
+        """Run only the failover, without the plan of ``site`` that follows it."""
         if not self.sees_anybody(to):
             return "refused"
         seen = {host.name: self.world.observe(host) for host in (*self.hosts(to), *self.world.hosts) if host.reachable}
@@ -97,7 +97,7 @@ class TwoDatacenters:
         return run(self.world, self.desired(to), options, budget)
 
     def restore(self, budget: int | None = None) -> str:
-        """``quorum.etcd.restore`` with the newest data that is left, on the hosts that it reaches."""
+        """Run ``quorum.etcd.restore`` on the reachable hosts, with the newest surviving data."""
         seen = {host.name: self.world.observe(host) for host in self.world.hosts if host.reachable}
         if not seen:
             return "refused"
@@ -127,7 +127,7 @@ class TwoDatacenters:
             self.world.start(host)
 
     def isolate(self, side: str) -> None:
-        """Its machines run on, and reach only each other."""
+        """Cut off a data center. Its machines keep running, and reach only each other."""
         for host in self.hosts(side):
             host.place, host.reachable = "alone", False
 
@@ -136,7 +136,7 @@ class TwoDatacenters:
             host.reachable, host.place = host.reachable or bool(host.place), ""
 
     def serving(self) -> list[str]:
-        """The data centers whose members accept writes."""
+        """Return the data centers whose members accept writes."""
         clusters = {host.data.cluster for host in self.world.hosts if host.process and host.data}
         leaders = [leader for cluster in sorted(clusters) for leader in [self.world.leader(cluster)] if leader]
         return sorted(self.world.datacenters[leader.name] for leader in leaders)

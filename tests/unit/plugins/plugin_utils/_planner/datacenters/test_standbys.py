@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Members of a second data center: learners for as long as the other one serves."""
+"""Test standby members, which stay learners while the primary data center serves."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def desired(stands_by: tuple[int, ...], **changes: str) -> list[Desired]:
 
 
 def roles(world: World) -> tuple[set[int], set[int]]:
-    """The numbers of the hosts whose members vote, and of those that learn."""
+    """Return the host numbers of the voters and of the learners."""
     config = world.config()
     assert config is not None
     homes = {host.data.member: host.number for host in world.hosts if host.data}
@@ -55,7 +55,7 @@ def roles(world: World) -> tuple[set[int], set[int]]:
 
 
 def serving_alone(world: World) -> list[tuple[int, ...]]:
-    """The data centers that go on if the link between them breaks now, with every acknowledged write."""
+    """Return the data centers that would still accept writes if the link between them broke now."""
     found: list[tuple[int, ...]] = []
     for side, others in ((FRA, AMS), (AMS, FRA)):
         alone = copy.deepcopy(world)
@@ -71,7 +71,7 @@ def settled(world: World, hosts: list[Desired]) -> bool:
 
 @pytest.fixture
 def scene() -> Scene:
-    """Three members, and three new hosts."""
+    """Return a scene with three members and three new hosts."""
     return Scene(3).more(*AMS)
 
 

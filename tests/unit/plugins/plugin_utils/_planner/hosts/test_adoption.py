@@ -51,7 +51,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import (
 
 
 def unmanaged(scene: Scene) -> Scene:
-    """The same cluster, set up by something else: other units, with flags."""
+    """Turn the cluster into an unmanaged cluster, whose servers have other units and use flags."""
     for desired in scene.desired:
         number = int(desired.host[-1])
         process = scene.observed[desired.host].process
@@ -230,7 +230,7 @@ def test_a_server_embedded_in_another_product_is_not_adopted() -> None:
 
 
 def packaged(scene: Scene, *numbers: int, unused: bool = True) -> Scene:
-    """Hosts on which a package has started an etcd by itself."""
+    """Give these hosts an etcd server that a package has started automatically."""
     member = Member("8e9e05c52164694d", "host", ("http://localhost:2380",), ("http://localhost:2379",))
     status = Status(member.id, "cdf818194e3a8c32", "3.4.23", leader_id=member.id)
     local = ObservedEndpoint("http://127.0.0.1:2379", True, "", Versions("3.4.23", "3.4.0"), status, (member,))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hosts that are in several clusters, and clusters whose members are in another inventory."""
+"""Test hosts that have split into several clusters, and clusters whose members are in another inventory."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ NEW = "abcdef"
 
 
 def parted(*, restored: bool = True, size: int = 3) -> Scene:
-    """etcd1 was cut off, and is now a cluster of its own. The others serve as before."""
+    """Return a scene in which etcd1 was cut off and forms its own cluster, while the other members still serve."""
     scene = Scene(size)
     observed = scene.observed["etcd1"]
     local = observed.local
@@ -114,7 +114,7 @@ def test_a_restore_includes_the_members_that_missed_an_earlier_restore() -> None
 
 
 def taken(size: int = 3) -> Scene:
-    """An inventory with etcd1 of this cluster, and a new host."""
+    """Return a scene whose inventory has only etcd1 of an existing cluster, and a new host."""
     scene = Scene(size).more(size + 1)
     scene.desired = [scene.desired[0], scene.desired[-1]]
     scene.observed = {desired.host: scene.observed[desired.host] for desired in scene.desired}

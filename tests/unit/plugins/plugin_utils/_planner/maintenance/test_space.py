@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Quotas and the databases that are there already."""
+"""Test how a plan compares quotas with the sizes of existing databases."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ QUOTA = "ETCD_QUOTA_BACKEND_BYTES"
 
 
 def grown(size: int, *, quota: int = 8 * GIB, members: int = 3) -> Scene:
-    """Members that run with this quota and databases of this size."""
+    """Return a cluster whose members run with this quota, and have databases of this size."""
     scene = Scene(members)
     for number in range(1, members + 1):
         observed = scene.observed[f"etcd{number}"]

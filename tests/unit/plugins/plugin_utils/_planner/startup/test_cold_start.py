@@ -145,7 +145,7 @@ def test_a_running_member_without_quorum_needs_the_others() -> None:
 
 
 def denying(scene: Scene) -> Scene:
-    """Servers that are running but deny access."""
+    """Make all servers deny access because of an expired certificate."""
     for number in range(1, len(scene.desired) + 1):
         local = ObservedEndpoint(client_url(number), False, "certificate has expired", denied=True)
         scene.change(number, local=local)
@@ -171,7 +171,7 @@ def test_the_refusal_names_a_ca_file_that_a_server_has_not_loaded() -> None:
 
 
 def without_leader(scene: Scene, number: int, *listed: Member) -> Scene:
-    """A running server without quorum, with its last known member list."""
+    """Make a server run without quorum, with ``listed`` as its last known member list."""
     observed = scene.observed[host_name(number)]
     status = Status(observed.data.member_id, observed.data.cluster_id, "3.6.16")
     local = ObservedEndpoint(client_url(number), False, "no leader", status=status, last_known=listed)

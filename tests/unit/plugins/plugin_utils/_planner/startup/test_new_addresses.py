@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters without quorum whose members have new addresses."""
+"""Test plans for clusters without quorum whose members have new addresses."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import other_url, run
 
 
 def moved(*numbers: int, size: int = 3) -> Scene:
-    """All members are down, and these have new addresses."""
+    """Return a cluster whose members are all down, and in which the given members have new addresses."""
     scene = Scene(size).down(*range(1, size + 1))
     for number in numbers:
         scene.set_desired(number, peer_urls=(other_url(number),))
@@ -28,7 +28,7 @@ def moved(*numbers: int, size: int = 3) -> Scene:
 
 
 def reconnecting(plan: Plan) -> dict[str, t.Any]:
-    """The host that reconnects the others, with the peer URLs that it gets."""
+    """Return the peer URLs that the plan gives to each host that reconnects the members."""
     return {
         step.host: step.options.peer_urls
         for turn in plan.turns

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each finding with its real fault is in tests/integration/test_findings.py; here is what lies next to the limits."""
+"""Test findings near their thresholds. ``tests/integration/test_findings.py`` causes the real faults."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def server(name: str = "etcd1", metrics: t.Mapping[str, float] = MappingProxyTyp
            settings: dict[str, str] | None = None, before: t.Mapping[str, float] = MappingProxyType({}),
            shift: float = 0.0, peers: tuple[ObservedPeer, ...] = (), leader_changes: int = 0,
            memory: tuple[int, int] = (1, 8), ran: float = 0.5, waited: float = 0.0) -> Server:  # fmt: skip
-    """A healthy member without load, except for what is set."""
+    """Return a healthy, idle member, with the given changes."""
     values = {**QUIET, "etcd_server_is_leader": float(name == "etcd1"), **metrics}
     host = ObservedHost(
         nonce="",
@@ -71,7 +71,7 @@ def server(name: str = "etcd1", metrics: t.Mapping[str, float] = MappingProxyTyp
 
 
 def writes(series: str, *, fast: float, slow: float) -> dict[str, float]:
-    """A histogram with writes of 1 ms to 2 ms, and of 32 ms to 64 ms."""
+    """Return a histogram with ``fast`` writes of 1 ms to 2 ms, and ``slow`` writes of 32 ms to 64 ms."""
     name = f"etcd_disk_{series}_duration_seconds_bucket"
     counts = {"0.001": 0.0, "0.002": fast, "0.032": fast, "0.064": fast + slow, "+Inf": fast + slow}
     return {f'{name}{{le="{bound}"}}': count for bound, count in counts.items()}

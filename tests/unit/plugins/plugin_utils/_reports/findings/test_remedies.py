@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What ends each finding."""
+"""Test that following the remedy of each finding clears the finding."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def test_remedy_for_a_package_with_the_names_of_the_server(tmp_path: Path) -> No
         observe()
 
     def read_the_guide() -> None:
-        """It says to set ``etcd_install`` to ``release``."""
+        """Follow the guide, which says to set ``etcd_install`` to ``release``."""
         run_site()
 
     tried("module_utils/_core/finding.py", observe, run_site, mentions=["quorum.etcd.site"])
@@ -106,7 +106,7 @@ def test_remedy_for_a_package_with_the_names_of_the_server(tmp_path: Path) -> No
 
 def test_remedy_for_a_slow_disk() -> None:
     def restarted(*, fast: float, slow: float) -> None:
-        """With another disk, as its data moves only while it is stopped."""
+        """Check a server that has restarted, because moving its data to another disk requires a stop."""
         check(server(metrics={"process_start_time_seconds": NOW - HOUR, **writes("wal_fsync", fast=fast, slow=slow)}))
 
     tried(

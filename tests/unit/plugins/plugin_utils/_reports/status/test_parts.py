@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hosts with one ``etcd_cluster_name`` that are in several clusters."""
+"""Test the status of hosts that have the same ``etcd_cluster_name`` but belong to different clusters."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.st
 
 
 def of(cluster: str, number: int, *members: int, listed: bool = True) -> ObservedHost:
-    """A member of a cluster that lists the members with these numbers, or cannot list them."""
+    """Return a host whose cluster has these members. If ``listed`` is false, the host cannot list them."""
     observed = host(number, leader=f"{members[0]}a", members=tuple(MEMBERS[other - 1] for other in members))
     assert observed.local is not None
     assert observed.local.status is not None
@@ -43,7 +43,7 @@ def test_separately_started_hosts_are_shown_as_separate_clusters() -> None:
         ("c2", True, ["leader"]),
         ("c3", True, ["leader"]),
     ]
-    # What programs that know nothing of parts read.
+    # These fields are read by programs that do not know about parts.
     assert (status.id, status.quorum, len(status.rows)) == ("", None, 3)
 
 

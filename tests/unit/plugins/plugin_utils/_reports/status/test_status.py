@@ -112,7 +112,7 @@ def standing_by(number: int, **changes: t.Any) -> ObservedHost:
 
 
 def silent(number: int) -> ObservedHost:
-    """A learner without a leader: the link between the data centers is cut."""
+    """Return a standby member that does not answer, because the link between the data centers is cut."""
     return dataclasses.replace(standing_by(number), local=ObservedEndpoint("u", False, "It did not answer."))
 
 
@@ -245,13 +245,13 @@ PROCFILE = ObservedFiles(unit="etcd: etcd")
 
 
 def answering(number: int, **local: t.Any) -> ObservedHost:
-    """A server that runs, and tells no more than ``local``."""
+    """Return a host whose server is running, but whose endpoint reports only the fields in ``local``."""
     found = ObservedEndpoint("u", **{"healthy": False, **local})
     return dataclasses.replace(host(number), local=found)
 
 
 def hidden(number: int, *, process: ObservedProcess | None = None, **service: t.Any) -> ObservedHost:
-    """The observation of a host by a user other than root, who cannot read its data."""
+    """Return a host as observed by a user other than root, who cannot read the data directory."""
     return ObservedHost(
         nonce="n",
         system=dataclasses.replace(SYSTEM, uid=1000),

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the roles install from the packages of a distribution, and what they refuse there."""
+"""Test which packages the roles install on each distribution, and which variables they refuse there."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ PODMAN = {**DOCKER, "deployment": "podman"}
 
 
 def packages(tmp_path: Path, release: str) -> dict[str, list[str]]:
-    """What the role etcd can install on a host with this os-release."""
+    """Return the packages that the role ``etcd`` can install on a host with this os-release file."""
     (tmp_path / "etc").mkdir()
     (tmp_path / "etc/os-release").write_text(release)
     server = {"system": {"os_family": system.observe(root=str(tmp_path)).os_family}}
@@ -52,7 +52,7 @@ def packages(tmp_path: Path, release: str) -> dict[str, list[str]]:
 
 
 def refused(known: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any]) -> list[str]:
-    """The variables that a plan refuses on a host with these packages."""
+    """Return the names of the variables that a plan refuses on a host with these packages."""
     found, errors = parse_member_spec("etcd1", "m1", {**VARIABLES, "packages": known, **given})
     assert found is not None, errors
     return [error.subject for error in check_cluster([found])]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation matches the code: shared options, the action group, and the variables of roles.
+"""Test that the documentation matches the code: shared options, the action group, and the variables of roles.
 
 Sanity tests compare each module's own options with its documentation.
 """
@@ -58,7 +58,7 @@ GALAXY: Json = load((ROOT / "galaxy.yml").read_text()) if (ROOT / "galaxy.yml").
 
 
 def documentation(path: Path) -> dict[str, str]:
-    """A module's documentation blocks, without running it. Those of an action are in a YAML file."""
+    """Return the documentation blocks of a module without running it, or of an action from its YAML file."""
     if path.suffix == ".yml":
         return {
             name: block if name == "EXAMPLES" else yaml.dump(block) for name, block in load(path.read_text()).items()
@@ -79,7 +79,7 @@ def by_name(path: Path) -> str:
 
 
 def environment_variables(option: Json) -> set[str]:
-    """Those that stand in for an option: named by the fallback, or read by a function of our own."""
+    """Return the environment variables that the fallback of an option reads."""
     fallback = option.get("fallback")
     if fallback is None:
         return set()
@@ -117,7 +117,7 @@ def test_connection_option_tells_its_environment_variables(name: str) -> None:
 
 
 def fragments(path: Path) -> set[str]:
-    """Those of ours that a module's documentation takes in; names of parts know no case."""
+    """Return the documentation fragments that a module extends, in lower case and without the collection's prefix."""
     named = load(documentation(path)["DOCUMENTATION"])["extends_documentation_fragment"]
     return {name.removeprefix("quorum.etcd.").lower() for name in named}
 
@@ -221,7 +221,7 @@ def test_role_has_a_readme(role: Path) -> None:
 
 
 def headings(page: Path) -> set[str]:
-    """The anchors that GitHub gives to a page's headings."""
+    """Return the anchors that GitHub generates for the headings of a page."""
     text = re.sub(r"(?ms)^```.*?^```$", "", page.read_text())
     found = re.findall(r"(?m)^#+ (.+)$", text)
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in found}
@@ -294,7 +294,7 @@ def test_the_readme_installs_the_collection_where_plays_find_it(tmp_path: Path) 
     assert done.returncode == 0, done.stderr
     installed = tmp_path / ".ansible/collections/ansible_collections/quorum/etcd"
     assert (installed / "playbooks/site.yml").is_file(), done.stdout
-    # what users and Ansible Galaxy need, and no tools of the checkout
+    # The collection contains what users and Ansible Galaxy need, and no development tools.
     assert {path.name for path in installed.iterdir()} == {
         *("CHANGELOG.md", "CODE_OF_CONDUCT.md", "CONTRIBUTING.md", "COPYING", "README.md", "SECURITY.md"),
         *("FILES.json", "LICENSES", "MANIFEST.json", "REUSE.toml", "changelogs"),

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Random histories after a failover: the two data centers never keep serving together."""
+"""Test with random histories after a failover that the two data centers do not keep serving at the same time."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def live_through(world: World) -> None:
 
 
 def verify_primary(world: World) -> None:
-    """The cluster that has taken over keeps serving, and starts again after a power cut."""
+    """Check that the cluster that has taken over keeps serving, and starts again after a power cut."""
     world.watch()
     machines = world.machines_of(world.new)
     assert all(machine.is_running for machine in machines), "the serving cluster was stopped"
@@ -62,7 +62,7 @@ def verify_primary(world: World) -> None:
 
 
 def verify_exception(world: World, unchecked: list[Machine]) -> None:
-    """Both serve. That is possible only in the cases that the manual names, and they have to be reported.
+    """Check that both data centers serve only in a case that the manual names, and that the case is reported.
 
     :param unchecked: the lost members that were already running when the link came back.
     """

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs that see only a part of the world do no harm, and report no success for what has failed.
+"""Test that runs that observe only some hosts do no harm, and do not report a failure as a success.
 
-A failure names a history: ``play(SEED, HISTORY)`` repeats it. See ``hidden_world``.
+A failed test prints a history, which ``play(SEED, HISTORY)`` reproduces. See ``hidden_world``.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ def generate(seed: int) -> list[Event]:
 
 
 def without_the_rest(seed: int, history: list[Event], rule: str) -> str:
-    """A history as short as possible that still breaks the rule."""
+    """Remove the events that are not needed to break the rule, and return a message with the shortened history."""
     position = 0
     while position < len(history):
         shorter = history[:position] + history[position + 1 :]
@@ -59,7 +59,7 @@ def without_the_rest(seed: int, history: list[Event], rule: str) -> str:
 
 
 class Outcome(t.NamedTuple):
-    """The first history that breaks each rule, and how often runs came to each decision."""
+    """The first history that breaks each rule, and how often the runs made each decision."""
 
     broken: dict[str, tuple[int, list[Event]]]
     decisions: t.Counter[str]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A file's place is its layer: it may import its own package and those above it in this list, and no others."""
+"""Test the layers of the code: a file may import only its own package and the packages before it in ``LAYERS``."""
 
 from __future__ import annotations
 
@@ -44,10 +44,10 @@ PACKAGES = (
 )
 LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "callback")
 
-# Hosts get what modules import: nothing that needs the controller's Python.
+# Ansible copies the imports of a module to the host, so this code must not need the controller's Python.
 ON_HOSTS = ("module_utils", "modules")
 
-# Nothing of these reads or changes the world; neither does what they import.
+# These paths and their imports must not read or change external state.
 PURE_PATHS = (
     "module_utils/_core/",
     "plugin_utils/_desired/",
@@ -89,12 +89,12 @@ PURE = {
     "urllib.parse",
     "yaml",
 }
-# A filter fails with Ansible's own error, and its results are no templates.
+# Filters need these imports to raise Ansible's own error, and to keep their results from being templated.
 FILTER_IMPORTS = {"ansible.errors", f"{PREFIX}plugin_utils._ansible.compat"}
 
 # The only files that may use undocumented parts of ansible-core.
 COMPATIBILITY_FILES = (PLUGINS / "module_utils/_module_support/compat.py", PLUGINS / "plugin_utils/_ansible/compat.py")
-# What Ansible's developer guide has plugins import, by module. All of ansible.module_utils is public, too.
+# The imports that Ansible's developer guide documents for plugins. All of ansible.module_utils is public, too.
 DOCUMENTED_IMPORTS = {
     "ansible.errors": {"AnsibleError", "AnsibleActionFail", "AnsibleParserError", "AnsibleUndefinedVariable"},
     "ansible.parsing.dataloader": {"DataLoader"},
@@ -119,7 +119,7 @@ UNDOCUMENTED_NAMES = {
 
 
 class Import(t.NamedTuple):
-    """An import as it is written, and the line where it is."""
+    """An imported name and its line number."""
 
     name: str
     line: int
@@ -132,7 +132,7 @@ def layer_of(path: Path) -> str:
 
 @functools.lru_cache(maxsize=None)
 def imports_of(path: Path, source: str) -> list[Import]:
-    """All imports, at any depth, except those for the type checker alone. Relative ones are made absolute."""
+    """Return the imports at any depth, except under ``TYPE_CHECKING``. Relative names become absolute."""
     package = ".".join((PREFIX[:-1], *path.relative_to(PLUGINS).parts[:-1]))
     found: list[Import] = []
     waiting: list[ast.AST] = [ast.parse(source)]
@@ -157,13 +157,13 @@ def imports_of(path: Path, source: str) -> list[Import]:
 
 
 def file_of(name: str) -> Path:
-    """The file that an absolute name of the collection stands for."""
+    """Return the file of a module of the collection, given its absolute name."""
     return PLUGINS.joinpath(*name[len(PREFIX) :].split(".")).with_suffix(".py")
 
 
 @functools.lru_cache(maxsize=None)
 def impure_imports(path: Path) -> frozenset[str]:
-    """What a file imports that is not pure, itself or by way of others of the collection."""
+    """Return the imports outside ``PURE`` that a file has, directly or through other files of the collection."""
     found: set[str] = set()
     for name, _line in imports_of(path, path.read_text()):
         if name.startswith(PREFIX):
@@ -174,7 +174,7 @@ def impure_imports(path: Path) -> frozenset[str]:
 
 
 def problems(path: Path, source: str) -> list[str]:
-    """What a file imports and must not."""
+    """Return a message for each forbidden import in a file."""
     layer, is_pure = layer_of(path), str(path.relative_to(PLUGINS)).startswith(PURE_PATHS)
     if layer == "doc_fragments":
         allowed: tuple[str, ...] = ()

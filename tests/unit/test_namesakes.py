@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two clusters with the same name in every place that docs/files.md lists."""
+"""Test two clusters that have the same name, in each shared place that docs/files.md lists."""
 
 from __future__ import annotations
 
@@ -161,7 +161,7 @@ def metrics(place: Path) -> None:
 
 
 def names(_place: Path) -> None:
-    """A run with the inventory of one cluster would remove the names of the other one's members."""
+    """Check that a run refuses to remove the DNS records of another cluster's running members."""
     with socket.create_server(("127.0.0.1", 0)) as member:
         service = f"srv-host=_etcd-server-ssl._tcp.a.example.com,n1.a.example.com,{member.getsockname()[1]}\n"
         before = f"{service}host-record=n1.a.example.com,127.0.0.1\n"

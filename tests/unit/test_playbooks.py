@@ -93,7 +93,7 @@ def test_plays_for_services_are_left_out_where_there_are_none(groups: dict[str, 
 
 
 def roles_used() -> t.Iterator[tuple[str, str, set[str]]]:
-    """Each use of a role in a playbook of the collection: the play, the role, and the variables that it is given."""
+    """Yield the play name, the role and the variable names for each use of a role in the collection's playbooks."""
     for playbook in PLAYBOOKS:
         for play in yaml.safe_load(playbook.read_text()):
             for task in play.get("tasks", ()):

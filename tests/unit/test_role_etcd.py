@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Values of the role's internal variables."""
+"""Test the values of the internal variables of the role ``etcd``."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ HOSTVARS = {name: {"inventory_hostname": name, **known} for name, known in HOSTS
 
 
 def value_of(variable: str, **given: t.Any) -> t.Any:
-    """What a variable of the role is with ``given`` ones besides its defaults."""
+    """Evaluate a variable of the role, with ``given`` overriding the defaults."""
     return roles.value_of("etcd", variable, hostvars=HOSTVARS, **given)
 
 
@@ -110,7 +110,7 @@ def test_only_a_grpc_proxy_uses_the_certificates_of_its_host(kind: str, scheme: 
 
 
 def unit_of(deployment: str, variables: dict[str, t.Any] | None = None, **settings: t.Any) -> list[str]:
-    """The lines of a unit with these settings of etcd, and other ``variables`` of the role."""
+    """Return the lines of the unit for these etcd settings and role variables."""
     known = {
         "etcd_settings": {name.replace("_", "-"): value for name, value in settings.items()},
         "etcd_group": "db",
@@ -265,7 +265,7 @@ def test_the_directory_of_a_unix_socket_is_created_and_writable() -> None:
 
 
 def started_with(unit: t.Sequence[str]) -> list[str]:
-    """The words that an engine's client is called with, once systemd and the shell have read the unit."""
+    """Return the arguments that the container engine receives after systemd and the shell have parsed the unit."""
     text = "\n".join(unit).replace("\\\n", " ")
     (quoted,) = re.findall(r"(?m)^ExecStart=/bin/sh -c '((?:[^'\\]|\\.)*)'$", text)
     script = re.sub(r"\\(.)", lambda found: {"n": "\n"}.get(found[1], found[1]), quoted)
@@ -354,7 +354,7 @@ def test_etcdctl_in_a_container_connects_as_its_server_listens(listens: str, sch
 
 
 def options_of(unit: t.Sequence[str], option: str) -> list[str]:
-    """The values of an option of the engine's ``run``."""
+    """Return the values of an option of the container engine's ``run`` command."""
     return re.findall(rf"--{option}=(\S+)", "\n".join(unit))
 
 
@@ -448,7 +448,7 @@ def test_a_rehearsal_asks_no_members_whose_ports_are_closed(action: str, rehears
 
 
 def is_done(task: t.Mapping[str, t.Any], given: dict[str, t.Any]) -> bool:
-    """Whether the conditions of a task are met."""
+    """Return whether the ``when`` conditions of a task are met."""
     templar = Templar(DataLoader(), roles.variables("etcd", **given))
     results = [templar.template(trust_as_template(f"{{{{ {condition} }}}}")) for condition in task["when"]]
     assert {type(result) for result in results} == {bool}, "ansible-core refuses any other since 2.19"

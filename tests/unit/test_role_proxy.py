@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.tests.unit.roles import rendered, value_of
 
 
 def release_path(unit: str | None, **given: t.Any) -> t.Any:
-    """The directory that a proxy is started from, on a host with this unit."""
+    """Return the release directory of a proxy on a host with this unit."""
     found = {"msg": "file not found"} if unit is None else {"content": base64.b64encode(unit.encode()).decode()}
     return value_of("proxy", "proxy_release_path", __proxy_unit=found, **given)
 

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the role does on a machine that is to reboot, with a stand-in for the module that stops and starts its member.
+"""Test the tasks that reboot a machine, with a fake of the module that stops and starts the member.
 
-The machine is this one, which runs Ansible and therefore stays.
+The tasks run on the controller, so the role does not reboot the machine.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from pathlib import Path
 import pytest
 
 TASKS = Path(__file__).parents[2] / "roles/etcd/tasks/reboot/machine.yml"
-# Notes its calls. One that fails has the result that a file names for its state.
+# A fake module that records its calls. The file "failures" has the result for each state that should fail.
 SERVER = """\
 #!/usr/bin/python
 # WANT_JSON
@@ -36,7 +36,7 @@ SPEC = dict.fromkeys((*FIELDS, "auth_user"), "")
 
 
 def carry_out(place: Path, tasks: list[t.Any], **failures: dict[str, t.Any]) -> tuple[list[str], str]:
-    """Returns the calls of the module, and the output."""
+    """Run the reboot tasks with ``tasks`` as ``etcd_reboot_tasks``, and return the module calls and the output."""
     modules = place / "ansible_collections/quorum/etcd/plugins/modules"
     modules.mkdir(parents=True)
     (modules / "server.py").write_text(SERVER)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Variables may also be text, as from INI inventories, ``-e NAME=VALUE`` and vaults.
+"""Test that role variables can be strings, as they are from INI inventories, ``-e NAME=VALUE`` and vaults.
 
 Modules convert their options. Expressions and templates must convert a value before they use it: booleans with
 ``bool``, integers with ``int`` unless they are only printed, lists and dictionaries with ``quorum.etcd.typed``.
@@ -37,7 +37,7 @@ JINJA = jinja2.Environment(trim_blocks=True)
 
 
 def templates(found: t.Any, key: str = "") -> t.Iterator[tuple[str, str]]:
-    """All templates in the content of a YAML file, with the key that each is the value of."""
+    """Yield the key and the text of each template in the content of a YAML file."""
     if isinstance(found, dict):
         for name, value in found.items():
             yield from templates(value, str(name))
@@ -56,18 +56,21 @@ def read(path: Path) -> t.Iterator[tuple[str, str]]:
 
 
 def variable_of(node: nodes.Node) -> str:
-    """The variable that an expression reads, be it another host's."""
+    """Return the name of the variable that an expression reads, including a variable of another host."""
     if isinstance(node, nodes.Name):
         return node.name
     return node.attr if isinstance(node, nodes.Getattr) else ""
 
 
 def unconverted(key: str, template: str) -> list[str]:
-    """The variables that a template uses as they are."""
+    """Return the variables that a template uses without converting them to their type."""
     found: list[str] = []
 
     def visit(node: nodes.Node, use: str) -> None:
-        """``use`` is the filter that the node goes through, ``printed``, or ``given`` where it is the whole value."""
+        """Collect the unconverted variables in a node.
+
+        ``use`` is the filter applied to the node, ``printed``, or ``given`` if the node is the whole value.
+        """
         kind = TYPES.get(variable_of(node), "")
         if kind in ("bool", "int"):
             converted = use in (kind, "given", "printed" if kind == "int" else kind)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Random histories of simulated clusters, and what must hold in each. See ``simulation``."""
+"""Test the invariants of simulated clusters over random histories. See ``simulation``."""
 
 from __future__ import annotations
 
@@ -54,8 +54,8 @@ LINES = ("3.5.35", "3.6.16", "3.7.3")
 class Scenario:
     """A simulated world, the desired state, and the failures of its hosts.
 
-    ``old`` members are too old to promote learners. With ``lines`` the desired version changes by minor versions,
-    too. ``mends``: members that lose their data are replaced without being named.
+    With ``old``, the etcd version is too old to promote learners. With ``lines``, the desired minor version changes
+    too. With ``mends``, members that lose their data are replaced without being named.
     """
 
     def __init__(
@@ -120,7 +120,7 @@ class Scenario:
             self.world.wipe(host)
 
     def _reborn(self, host: Host, _much: int) -> None:
-        """A member that has not finished joining loses its disk and starts with a new one while all others are down."""
+        """Wipe a member that has not finished joining, and start it briefly while all other members are down."""
         if host.bootstrap is not None and not any(other.process for other in self.world.hosts):
             self._wipe(host, 0)
             if host.data is None:
@@ -146,7 +146,7 @@ class Scenario:
     # --- other members ---
 
     def _formed(self) -> bool:
-        """Whether there is a cluster. Until then a different inventory means a different cluster."""
+        """Return whether the cluster has formed. Until then, a different inventory means a different cluster."""
         leader = next((host for host in self.world.hosts if self.world.healthy(host)), None)
         return leader is not None and any(host.environment and host.bootstrap is None for host in self.world.hosts)
 
@@ -188,7 +188,7 @@ class Scenario:
             self.elsewhere ^= {host.number}
 
     def _migrate(self, host: Host, much: int) -> None:
-        """After a power cut, all machines have other addresses."""
+        """Cut the power, and give all machines different addresses."""
         if self._formed():
             self._outage(host, much)
             self.elsewhere ^= set(self.wanted)
@@ -219,7 +219,10 @@ class Scenario:
         return results
 
     def _as_they_were(self) -> list[str]:
-        """If versions differ, start each member with its own, then all with the cluster's."""
+        """Run with each member's installed version as its desired version, and return the results.
+
+        The desired version of the scenario becomes the cluster version, which later runs use for all members.
+        """
         results = []
         for _run in range(RUNS):
             releases = {host.number: host.release for host in self.world.hosts if host.release and host.data}
@@ -311,7 +314,7 @@ class Scenario:
                 assert (host.data, host.environment, host.bootstrap, host.process) == (None, None, None, None)
 
     def _may_end(self) -> bool:
-        """Some members must stay, and a majority must have its data."""
+        """Return whether the scenario can converge: some members must stay, and a majority must have its data."""
         stay = [number for number in self.wanted if self.world.hosts[number - 1].name not in self.options.remove]
         config = self.world.config()
         leader = self.world.leader(config.cluster) if config else None
@@ -330,7 +333,7 @@ def play(
     lines: bool = False,
     mends: bool = False,
 ) -> list[str]:
-    """The result of each run."""
+    """Play a history, verify the final state, and return the result of each run."""
     scenario = Scenario(size, seed, token=token, old=old, lines=lines, mends=mends)
     for what, which, much in history:
         scenario.cause(what, which, much)
@@ -426,7 +429,7 @@ def test_very_many_histories_over_minor_versions() -> None:
     assert observed["converge"] > SEEDS // 4, observed
 
 
-# --- a first try with a slip ---
+# --- a first attempt with a mistake ---
 
 
 @pytest.mark.long
@@ -471,12 +474,13 @@ def test_a_new_host_gets_the_name_that_a_member_gives_up() -> None:
     assert run(scenario.world, renamed, scenario.options) == "nothing"
 
 
-# --- histories that must not come back ----------------------------------------------------------------------------
+# --- regression tests ---------------------------------------------------------------------------------------------
 
 
 def unfenced(seed: int, size: int, logs: t.Mapping[int, int]) -> Scenario:
-    """All members are down and have ``bootstrap.env``. ``logs`` has the hosts with data, and the number of writes in
-    each log; -1 is a log with initial entries only.
+    """Return a scenario in which all members are down and still have ``bootstrap.env``.
+
+    ``logs`` maps each host that has data to the number of writes in its WAL. -1 means only the initial entries.
     """
     scenario = Scenario(size, seed)
     world, desired_hosts = scenario.world, scenario.desired_hosts()

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Text stays text: whatever people type, the program at the other end reads the same.
+"""Test that any text that a user enters reaches the program that reads it unchanged.
 
-Each property sends text through one writer, and reads the result by the rules of its reader, or with the reader itself.
+Each property passes text through a writer, and parses the result with the real reader or by the reader's rules.
 """
 
 from __future__ import annotations
@@ -65,24 +65,24 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 
-# What has a meaning for one of the readers, some letters that have none, and everything else.
+# Characters that are special to one of the readers, and some letters that are not.
 TRICKY = st.text("\\\"'`$%#;=,:{}()[]<>&|*?!~^@-_ /äßЖ中é\u0301\u200b\u00a0\u2028👍nuxe0", max_size=12)
 TEXT = st.one_of(TRICKY, st.text(st.characters(blacklist_categories=("Cc", "Cs")), max_size=20))
 ANY_TEXT = st.one_of(TEXT, st.text(max_size=20).filter(lambda text: not re.search("[\ud800-\udfff]", text)))
 NOW = dt.datetime(2026, 12, 21, tzinfo=dt.timezone.utc)
-# For those that start a program: few examples, each with many values.
+# Tests that start a program use few examples, each with many values.
 FEW = settings(max_examples=15)
 VARIABLES = st.lists(TEXT, min_size=5, max_size=30).map(lambda texts: {f"ETCD_{i}": one for i, one in enumerate(texts)})
 
 
 def shell(script: str) -> dict[str, str]:
-    """The environment that a program gets from a script. It ends with ``env -0``, which prints it."""
+    """Run a shell script that ends with ``env -0``, and return the environment that it prints."""
     done = subprocess.run(["/bin/sh", "-c", script], env={}, capture_output=True, check=True)
     return dict(line.split("=", 1) for line in done.stdout.decode().split("\0")[:-1])
 
 
 def directives(unit: str) -> list[tuple[str, str]]:
-    """The directives of a unit as systemd reads them: without comments, and with continued lines."""
+    """Parse the directives of a unit as systemd does, dropping comments and joining continued lines."""
     lines = [line for line in unit.split("\n") if not line.startswith(("#", ";"))]
     pairs = (line.partition("=") for line in "\n".join(lines).replace("\\\n", " ").split("\n") if line)
     return [(name, value.strip()) for name, _equals, value in pairs]
@@ -199,14 +199,14 @@ def test_openssl_reads_the_same_names() -> None:
     assert "CN=Кластер конфигурации СПб" in shown
 
 
-# Also what YAML takes for numbers, booleans and the end of a line.
+# Include text that YAML would read as a number, a boolean or a line break.
 VALUE = st.one_of(
     ANY_TEXT, st.sampled_from(["007", "1e3", "1_0", "0x1f", "12:30", "yes", "null", "~", "=", "\x7f", "a\x85b"])
 )
 
 
 class _YamlLoader(yaml.SafeLoader):
-    """Reads text that Ansible does not evaluate, too."""
+    """A YAML loader that also reads text that is marked so that Ansible does not template it."""
 
 
 _YamlLoader.add_constructor("!unsafe", lambda _loader, node: str(node.value))
@@ -234,12 +234,12 @@ def test_options_that_people_copy(texts: list[str]) -> None:
 
 
 def _variable(option: str) -> t.Any:
-    """What a playbook gets from an option that was typed in a shell."""
+    """Return the value of ``x`` that a playbook receives if ``option`` is typed in a shell."""
     words = shlex.split(option)
     assert words[0] == "-e"
     loader = DataLoader()
     with mock.patch.object(context, "CLIARGS", CLIArgs({"extra_vars": tuple(words[1:])})):
-        load_extra_vars.__dict__.pop("extra_vars", None)  # Ansible keeps those of the first call
+        load_extra_vars.__dict__.pop("extra_vars", None)  # Ansible caches the result of the first call
         return Templar(loader).template(load_extra_vars(loader)["x"])
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation of modules shows since which version there is an option or a result."""
+"""Test that the module documentation states which version added each option and return value."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ RELEASED = {
 
 
 def undated(parent: str, entries: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """What the first version does not have, without the version that has it. What a new entry contains is as new."""
+    """Yield the entries that are newer than the first release and lack ``version_added``.
+
+    The entries nested in a new entry inherit its version.
+    """
     for name, properties in entries.items():
         if f"{parent} {name}" in RELEASED:
             yield from undated(f"{parent} {name}", properties.get("contains", {}))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Messages, task names, descriptions and pages use the terms of the glossary in docs/glossary.md."""
+"""Test that messages, task names, descriptions and pages use the terms in docs/glossary.md."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ RULES = {re.compile(rf"\b{former}\b", re.IGNORECASE): instead for former, instea
 
 
 def messages(source: str) -> t.Iterator[str]:
-    """The sentences in a program's strings, without its docstrings. Single words are names, also those of releases."""
+    """Yield the text in a program's strings, without docstrings and single words, which are names."""
     tree = ast.parse(source)
     skipped = {id(node.value) for node in ast.walk(tree) if isinstance(node, ast.Expr)}
     for node in ast.walk(tree):
@@ -44,7 +44,7 @@ def messages(source: str) -> t.Iterator[str]:
 
 
 def descriptions(loaded: t.Any) -> t.Iterator[str]:
-    """Names of tasks, and descriptions of options and results, at any depth, without code."""
+    """Yield the task names, messages and descriptions at any depth, without code markup."""
     if isinstance(loaded, list):
         for item in loaded:
             yield from descriptions(item)
@@ -58,7 +58,7 @@ def descriptions(loaded: t.Any) -> t.Iterator[str]:
 
 
 def prose(page: str) -> t.Iterator[str]:
-    """The paragraphs of a page, without code."""
+    """Yield the paragraphs of a page, without code."""
     for paragraph in re.sub(r"(?ms)^```.*?^```|`[^`\n]*`", "", page).split("\n\n"):
         yield " ".join(paragraph.split())
 
@@ -94,7 +94,7 @@ def test_the_glossary_has_the_terms_that_replace_others() -> None:
 
 
 def former_words(text: str) -> t.Iterator[str]:
-    """Each former word that a text has, where it stands, and what to write instead."""
+    """Yield a message for each outdated word in a text, with its context and its replacement."""
     for rule, instead in RULES.items():
         for found in rule.finditer(text):
             excerpt = text[max(found.start() - 60, 0) : found.end() + 60]

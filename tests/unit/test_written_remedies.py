@@ -44,7 +44,7 @@ def test_a_remedy_counts_as_followed_only_by_a_test_of_its_file_or_package() -> 
 
 def test_remedies_that_are_passed_on_are_found() -> None:
     def check_table(text: str) -> None:
-        """Its text is that of ``check_table`` below."""
+        """Stand in for the function of the same name in the source text ``table``."""
 
     table = 'def check_table(text):\n    return "is odd.", "Even it."\n'
     found = texts_in(PASSED_ON + table, {"ValidationError": ValidationError, "CHECKS": {"a": check_table}})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test what is specific to the gRPC transport: TLS, certificate authentication, and servers with an unusable gateway."""
+"""Test the specifics of the gRPC transport: TLS, certificate authentication, and servers with an unusable gateway."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ FIREWALLS = {
 
 @pytest.fixture(scope="module", autouse=True)
 def collections() -> None:
-    """Extract ``ansible.posix`` and ``community.general``, which have the firewall modules, from the package ansible."""
+    """Extract the collections with the firewall modules from the package ``ansible``."""
     place = ROOT / ".cache"
     if not (place / "ansible_collections" / "community").exists():
         download = (sys.executable, "-m", "pip", "download", "--quiet", "--no-deps", f"--dest={place}/packages")

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     SnapshotError,
     list_local_snapshots,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import PRECISION_SECONDS
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.integration import test_cluster_modules as modules
@@ -154,14 +155,6 @@ def test_each_key_has_the_value_that_was_acknowledged_last(
     assert present == {**values, **{entry.key: entry.value for entry in later}}
 
 
-def was_seen(archiver: Archiver, moment: float) -> bool:
-    """Return whether a point in time can be restored, which requires that the archiver was running then."""
-    try:
-        return bool(archiver.reached(moment))
-    except SnapshotError:
-        return False
-
-
 def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
     clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
 ) -> None:
@@ -170,23 +163,27 @@ def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
     moments, chance = Moments(cluster, 11), random.Random(11)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
+    unarchived = []
     for _kill in range(KILLS):
         moments.write(chance.randrange(200))
         moments.note()
         time.sleep(chance.uniform(0, 1))
         archiver.stop(signal.SIGKILL)
-        moments.write(chance.randrange(200))
+        moments.write(chance.randrange(1, 200))
         moments.note()
+        unarchived.append(moments.noted.pop()[0])
+        time.sleep(PRECISION_SECONDS)  # the end of an outage can be restored, within this precision
         archiver.start()
     archiver.wait()
     moments.write(20)
     moments.note()
     archiver.wait()
     assert restored(archiver, "3.6.16", tmp_path) == moments.values
-    seen = [(moment, values) for moment, values in moments.noted if was_seen(archiver, moment)]
-    for moment, values in seen:
+    for moment, values in moments.noted:
         assert restored(archiver, "3.6.16", tmp_path, moment) == values
-    assert 0 < len(seen) < len(moments.noted)
+    for moment in unarchived:
+        with pytest.raises(SnapshotError):
+            archiver.reached(moment)
 
 
 def duration(module: str, **options: t.Any) -> float:

@@ -23,8 +23,9 @@ class Remedy(t.NamedTuple):
     file: str
     text: str
 
-    def matches(self, text: str) -> bool:
-        return bool(re.fullmatch(".*".join(map(re.escape, self.text.split(_ANY))), text, re.DOTALL))
+    def is_in(self, text: str) -> bool:
+        """Return whether a printed remedy contains this remedy. A refusal may add further alternatives."""
+        return bool(re.search(".*".join(map(re.escape, self.text.split(_ANY))), text, re.DOTALL))
 
     def __str__(self) -> str:
         return f"{self.file}: {self.text.replace(_ANY, '…')}"
@@ -157,7 +158,7 @@ def find_unfollowed(followed: t.Collection[tuple[str, str, str]], files: t.Itera
     unfollowed = []
     for remedy, count in collections.Counter(remedy for file in files for remedy in written_in(file)).items():
         paths = remedy.file, *map(str, Path(remedy.file).parents)
-        cases = {case for path, text, case in followed if path in paths and remedy.matches(text)}
+        cases = {case for path, text, case in followed if path in paths and remedy.is_in(text)}
         if len(cases) < count:
             unfollowed.append(f"{remedy} ({count} places, {len(cases)} followed)")
     return unfollowed

@@ -7,6 +7,7 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import dataclasses
+import functools
 import itertools
 import os
 import re
@@ -203,7 +204,7 @@ def test_leftovers_of_a_killed_restore_are_removed(tmp_path: Path) -> None:
 
 
 def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """It is as old as the log when the work begins."""
+    """The age of the archive counts from the start of the restore."""
     clock = [5000.0]
 
     def make(_programs: object, _backups: str, _cluster: str, file: str, *_more: object) -> Snapshot:
@@ -223,37 +224,42 @@ def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch:
     assert os.stat(result["kept"]).st_mode & 0o777 == 0o600
 
 
-def test_the_latest_moment_is_not_an_hour_old() -> None:
-    """The plan takes a log for complete that was written to within the last hour."""
-    sources.verify_archive_age(3590.0, 3600.0, "etcd")
+@pytest.fixture
+def restore_from_archive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., t.Any]:
+    """Return a function that restores from a simulated WAL archive, one hour after the epoch."""
+    monkeypatch.setattr("time.time", lambda: 3600.0)
+    monkeypatch.setattr(sources, "Schedule", mock.Mock())
 
-    def all_the_same() -> None:
-        """Name the point in time explicitly, which skips the check of the archive's age."""
-        assert parse_time_or_none("1970-01-01T00:10:01Z") == 601.0
+    def build(furthest: float, archived_until: float, point_in_time: str = "") -> t.Any:
+        snapshot = Snapshot("", "events", "c1", "n1", "3.6.16", 900, furthest, 0)
+        monkeypatch.setattr(sources, "write_snapshot_from_archive", lambda *_arguments: snapshot)
+        monkeypatch.setattr(sources, "_archived_until", lambda _request: archived_until)
+        request = make_request(source="moment", cluster="events", service="events", complete=not point_in_time)
+        request = dataclasses.replace(request, moment=parse_time_or_none(point_in_time))
+        return sources.build_snapshot(request, Binaries("/nowhere"), str(tmp_path / "restore.db"), run_command)
 
+    return build
+
+
+def test_an_outdated_archive_is_not_restored_as_the_latest_state(restore_from_archive: t.Callable[..., t.Any]) -> None:
+    """The plan considers an archive complete if it was written to within the last hour, so the host checks again."""
     tried(
         "module_utils/_backup/restore/sources.py",
-        lambda: sources.verify_archive_age(600.5, 3600.0, "events"),
-        lambda: sources.verify_archive_age(3599.0, 3600.0, "events"),
-        all_the_same,
+        lambda: restore_from_archive(furthest=600.5, archived_until=600.5),
+        lambda: restore_from_archive(furthest=3590.0, archived_until=3590.0),
+        lambda: restore_from_archive(furthest=600.5, archived_until=600.5, point_in_time="1970-01-01T00:10:01Z"),
         mentions=["journalctl --unit=events-backup-log", "-e etcd_restore=1970-01-01T00:10:01Z"],
     )
 
 
-def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
+def test_the_user_chooses_between_two_timelines_on_a_host(restore_from_archive: t.Callable[..., t.Any]) -> None:
     """The member's data was reset to an older copy, and its backups were not."""
-    furthest = Snapshot("", "etcd", "", "n1", "3.6.16", 900, 600.5, 0)
-    sources.verify_timeline(furthest, 601.0, 3600.0)
-
-    def named(text: str, since: float, until: float) -> None:
-        """Check that an explicit point in time is in the archive. Such a time skips the timeline check."""
-        assert since <= t.cast("float", parse_time_or_none(text)) <= until
-
+    restore_to = functools.partial(restore_from_archive, 600.5, 3599.0)
     tried(
         "module_utils/_backup/restore/sources.py",
-        lambda: sources.verify_timeline(furthest, 3599.0, 3600.0),
-        lambda: named("1970-01-01T00:10:00Z", 600, 600.5),
-        lambda: named("1970-01-01T00:59:59Z", 3599, 3599),
+        restore_to,
+        lambda: restore_to("1970-01-01T00:10:00Z"),
+        lambda: restore_to("1970-01-01T00:59:59Z"),
         mentions=["-e etcd_restore=1970-01-01T00:10:00Z", "-e etcd_restore=1970-01-01T00:59:59Z"],
     )
 

@@ -96,12 +96,8 @@ def test_remedy_for_a_package_with_the_names_of_the_server(tmp_path: Path) -> No
             Path(path).write_text(text)
         observe()
 
-    def read_the_guide() -> None:
-        """Follow the guide, which says to set ``etcd_install`` to ``release``."""
-        run_site()
-
     tried("module_utils/_core/finding.py", observe, run_site, mentions=["quorum.etcd.site"])
-    tried("module_utils/_core/finding.py", lambda: run_site("/usr/bin"), read_the_guide, mentions=["quorum.etcd.site"])
+    tried("module_utils/_core/finding.py", lambda: run_site("/usr/bin"), run_site, mentions=["quorum.etcd.site"])
 
 
 def test_remedy_for_a_slow_disk() -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import dataclasses
 import re
 import typing as t
+from unittest import mock
 
 import pytest
 
@@ -393,6 +394,16 @@ def test_each_member_is_checked_once_per_round(formed: Host, monkeypatch: pytest
     formed.learner = is_learner
     update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     assert checked == [ME, B, C]
+
+
+def test_learners_are_not_checked_at_the_gate(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    """An unreachable standby data center would cost a timeout in each round, although its members do not vote."""
+    members = (*formed.members(), Member("d4", "standby1", (), ("http://standby:2379",), is_learner=True))
+    monkeypatch.setattr(Host, "members", lambda _self: members)
+    monkeypatch.setitem(URLS, "d4", "http://standby:2379")
+    with mock.patch.object(Client, "observe", autospec=True, side_effect=Client.observe) as observe:
+        update(formed, request_for(formed, settings={"ETCD_X": "1"}))
+    assert {call.args[0].id for call in observe.call_args_list} == {ME, B, C}
 
 
 def test_leader_does_not_count_or_choose_itself_if_it_is_among_the_peers(

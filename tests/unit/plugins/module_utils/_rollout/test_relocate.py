@@ -227,7 +227,8 @@ def test_the_data_comes_back_if_the_server_does_not_become_healthy(member: Membe
     assert not update(member, moved(member, "data")).changed
 
 
-def test_an_obstacle_is_found_before_the_server_stops(member: Member) -> None:
+def test_an_obstacle_is_found_before_leadership_is_transferred_or_the_server_stops(member: Member) -> None:
+    member.leader = ME
     (member.root / "ssd" / "wal").mkdir(parents=True)
     (member.root / "ssd" / "wal" / "mine").touch()
     with pytest.raises(Refused, match="mine"):

@@ -241,7 +241,7 @@ def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) ->
         "module_utils/_rollout/unadopt.py",
         lambda: unadopt(adopted),
         turn_off,
-        mentions=["etcd_tls", "quorum.etcd.site"],
+        mentions=["etcd_tls", "false", "quorum.etcd.site"],
     )
 
 
@@ -262,7 +262,7 @@ def test_previous_unit_with_tls_is_refused_if_peers_do_not_use_tls(
         "module_utils/_rollout/unadopt.py",
         lambda: turn("http"),
         lambda: turn("https"),
-        mentions=["etcd_tls", "quorum.etcd.site"],
+        mentions=["etcd_tls", "true", "quorum.etcd.site"],
     )
 
 

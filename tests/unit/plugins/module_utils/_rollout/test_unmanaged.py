@@ -130,8 +130,10 @@ def test_start_is_no_adoption_unless_another_tool_has_run_the_data(
     elif case == "bootstrap.env":
         (host.root / "etc").mkdir()
         host.files.write_bootstrap(BOOTSTRAP)
-    update(host, request_for(host, action="start", bootstrap=BOOTSTRAP if case == "no data" else None))
-    assert host.files.read_pre_adoption_files() is None
+    request = request_for(host, action="start", bootstrap=BOOTSTRAP if case == "no data" else None)
+    for phase in ("start", "wait"):
+        update(host, request, phase)
+        assert host.files.read_pre_adoption_files() is None
 
 
 def test_adoption_of_a_newer_minor_version_is_not_rolled_back_after_the_cluster_has_upgraded(unmanaged: Host) -> None:

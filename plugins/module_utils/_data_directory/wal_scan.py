@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import array
 import dataclasses
+import itertools
 import os
 import re
 import typing as t
@@ -28,10 +29,13 @@ from .wal_record import (
     bytes_field,
     decode_fields,
     decode_frame_length,
+    encode_message,
     fast_crc32c,
+    iter_fields,
 )
 
 _LENGTH_BYTES = 8
+_RECORD_FIELDS = 3  # type, checksum and data
 _SECTOR_BYTES = 512
 _FULL_FILE_BYTES = 64_000_000  # etcd starts the next file once the records of a file have this size
 _FILE_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal\Z")
@@ -129,7 +133,7 @@ class _Scanner:
         start = self._begin_file(path, content)
         while start < written_bytes:
             record, end = _decode_frame(content, start)
-            if end <= len(content) and self._accept(record, file_number << _FILE_SHIFT | start):
+            if self._accept(record, file_number << _FILE_SHIFT | start):
                 start = end
                 continue
             following = _find_frame(content, start + _LENGTH_BYTES, written_bytes)
@@ -208,11 +212,19 @@ class _Scanner:
 
 
 def _decode_frame(content: bytes, start: int) -> tuple[Fields, int]:
-    """Return the record of the frame at ``start``, which is empty if it is incomplete, and the frame's end offset."""
+    """Return the record of the frame at ``start``, and the frame's end offset.
+
+    The record is empty if the frame is incomplete, or if its length field claims more bytes than the record has. No
+    checksum covers that field, so a damaged length would skip the frames that follow.
+    """
     record_start = start + _LENGTH_BYTES
     size, padding = decode_frame_length(int.from_bytes(content[start:record_start], "little"))
     end = record_start + size + padding
-    return decode_fields(content[record_start : record_start + size]) if end <= len(content) else {}, end
+    if end > len(content):
+        return {}, end
+    record = dict(itertools.islice(iter_fields(content[record_start : record_start + size]), _RECORD_FIELDS))
+    record_size = len(encode_message(record))
+    return (record, end) if record_size == size else ({}, record_start + record_size)
 
 
 def _find_frame(content: bytes, start: int, end: int) -> int | None:

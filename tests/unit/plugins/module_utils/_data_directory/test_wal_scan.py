@@ -15,6 +15,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
+    STATE,
+    decode_frame_length,
+    encode_message,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_scan import Scan, read_entries, scan_wal
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal import (
     Record,
@@ -39,6 +44,13 @@ def write_wal(directory: Path, *files: t.Sequence[Record], starts: t.Sequence[in
     return [path.rename(directory / f"{path.name[:16]}-{start:016x}.wal") for path, start in zip(paths, starts)]
 
 
+def find_frame_offsets(content: bytes) -> list[int]:
+    offsets = [0]
+    while length := int.from_bytes(content[offsets[-1] : offsets[-1] + 8], "little"):
+        offsets.append(offsets[-1] + 8 + sum(decode_frame_length(length)))
+    return offsets[:-1]
+
+
 def payloads_after(scan: Scan, index: int) -> list[t.Any] | None:
     stretch = scan.stretch_after(index)
     return None if stretch is None else [each[4] for each in read_entries(scan, stretch, index)]
@@ -59,10 +71,16 @@ def test_a_snapshot_from_the_leader_leaves_a_gap(tmp_path: Path) -> None:
     assert not scan.damage
 
 
-def test_a_torn_last_write_is_no_damage(tmp_path: Path) -> None:
+@pytest.mark.parametrize("written_bytes", [8, 16, 24, 512])
+def test_a_torn_last_write_is_no_damage(tmp_path: Path, written_bytes: int) -> None:
     """etcd has not acknowledged the write, and discards it at its next start."""
-    (path,) = write_wal(tmp_path, [*entries(1, 2), entry(2, 3, b"x" * 3000)])
-    path.write_bytes(path.read_bytes()[:1024] + bytes(4096))
+    for filler_bytes in range(0, 512, 4):  # move the last frame until a sector ends after its written bytes
+        filler = (STATE, encode_message({1: 2, 4: b"x" * filler_bytes}))
+        path = Path(write(str(tmp_path), [[*entries(1, 2), filler, entry(2, 3, b"x" * 3000)]]))
+        torn_at = find_frame_offsets(path.read_bytes())[-1] + written_bytes
+        if torn_at % 512 == 0:
+            break
+    path.write_bytes(path.read_bytes()[:torn_at] + bytes(4096))
     scan = scan_wal(str(tmp_path), 0)
     assert payloads_after(scan, 0) == [payload(1), payload(2)]
     assert (scan.damage, scan.has_intact_end) == ("", True)
@@ -79,6 +97,40 @@ def test_the_entries_behind_overwritten_records_are_found(tmp_path: Path, filler
     assert scan.has_intact_end
     assert payloads_after(scan, 38) == [payload(39), payload(40)]
     assert scan.stretch_after(0) is not scan.stretches[-1]
+
+
+def write_preallocated_wal(directory: Path, last: int) -> tuple[Path, bytes, list[int]]:
+    """Write a WAL that ends with zeros, as etcd's files do. Return its path, its content and the entries' offsets."""
+    (path,) = write_wal(directory, entries(1, last))
+    content = path.read_bytes() + bytes(1 << 16)
+    return path, content, find_frame_offsets(content)[2:]  # the first two frames have the checksum and the metadata
+
+
+@pytest.mark.parametrize("overwritten_bytes", range(1, 17))
+def test_the_entries_behind_a_partly_overwritten_frame_are_found(tmp_path: Path, overwritten_bytes: int) -> None:
+    path, content, offsets = write_preallocated_wal(tmp_path, 9)
+    start, end = offsets[1], offsets[3] + overwritten_bytes
+    path.write_bytes(content[:start] + b"\xa5" * (end - start) + content[end:])
+    scan = scan_wal(str(tmp_path), 0)
+    assert scan.has_intact_end
+    assert payloads_after(scan, 7) == [payload(8), payload(9)]
+
+
+@pytest.mark.parametrize("damaged_index", [1, 3, 4], ids=["first entry", "last entry but one", "last entry"])
+@pytest.mark.parametrize("applied_index", [0, 2])
+def test_a_flipped_bit_in_a_length_field_never_hides_a_loss(
+    tmp_path: Path, damaged_index: int, applied_index: int
+) -> None:
+    """No checksum covers the length field, and a length that is too large would skip the entries that follow."""
+    path, content, offsets = write_preallocated_wal(tmp_path, 4)
+    expected = [payload(index) for index in range(applied_index + 1, 5)]
+    for bit in range(64):
+        damaged = bytearray(content)
+        damaged[offsets[damaged_index - 1] + bit // 8] ^= 1 << bit % 8
+        path.write_bytes(damaged)
+        scan = scan_wal(str(tmp_path), applied_index)
+        if scan.has_intact_end and scan.stretch_after(applied_index) is scan.stretches[-1]:
+            assert payloads_after(scan, applied_index) == expected, f"bit {bit}"
 
 
 def test_a_missing_file_ends_a_stretch(tmp_path: Path) -> None:

@@ -45,8 +45,8 @@ def power(cluster: Cluster, host: str, *, on: bool) -> None:
     subprocess.run(close, capture_output=True, check=False)
     subprocess.run([LAB / "podman", "start" if on else "kill", container], capture_output=True, check=True)
     if on:
-        subprocess.run([LAB / "podman", "exec", container, "systemctl", "is-system-running", "--wait"], check=False)
         eventually(lambda: "yes" in machine.run("echo yes", check=False), f"{host} answers over ssh")
+        machine.run("systemctl is-system-running --wait", check=False)
 
 
 @soak
@@ -75,12 +75,11 @@ def test_a_cluster_switches_over_fails_over_and_drops_a_data_center(make_cluster
     cluster.play(FAILOVER, etcd_failover_to="ams", fails=None)
     assert voters(cluster, "etcd2") == {"etcd2", "etcd3"}
     power(cluster, "etcd1", on=True)
-    shown = cluster.hosts["etcd1"].run(
-        "systemctl is-active etcd; podman ps --quiet; journalctl --unit=etcd", check=False
-    )
-    assert shown.startswith("inactive\n")
+    returned = cluster.hosts["etcd1"]
     new_id = cluster.etcdctl("member list", host="etcd2")[0]["header"]["cluster_id"]
-    assert f"{new_id:x}" in shown, "fencing names the cluster that serves now"
+    eventually(lambda: f"{new_id:x}" in returned.run("journalctl --unit=etcd"), "fencing names the new cluster")
+    eventually(lambda: returned.run("systemctl is-active etcd", check=False) == "inactive\n", "the start is skipped")
+    assert returned.run("podman ps --quiet") == ""
     cluster.site()
     assert voters(cluster, "etcd2") == {"etcd2", "etcd3"}
 

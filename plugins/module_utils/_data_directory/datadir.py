@@ -179,12 +179,15 @@ _DAMAGE_PATTERNS = (
     r"walp?b?: (?:crc mismatch|file not found|snapshot not found|snapshot mismatch|conflicting metadata found)",
     r"wal: (?:slice bounds out of range|file sequence numbers)",
     r"max entry size limit exceeded",
+    r"unexpected block type \d+",
+    # a WAL record that cannot be decoded; etcd calls each error during its start a failed discovery
+    r'(?:discovery failed\W+error\W+|C \| etcdmain: )(?P<cause>proto:[^"]+)',
     r"cannot use none as id",
     r"failed to find database snapshot file",
     r"snap: snapshot file doesn't exist",
     # the database
     r"invalid database|invalid freelist page|page \d+ already freed|failed to get all reachable pages",
-    r"[Pp]age expected to be: \d+, but self identifies as",
+    r"[Pp]age expected to be: \d+, but self identifies as|page \d+: has unexpected type/flags",
     r"unexpected \w+ address 0x",
     r"failed to unmarshal mvccpb\.KeyValue",
     r"put'? with (?:an )?unexpected smaller revision",
@@ -200,7 +203,7 @@ def find_damage_message(lines: t.Iterable[str]) -> str:
     Without a match, return an empty string.
     """
     matches = [match for line in lines for match in [_DAMAGE.search(line)] if match]
-    return matches[-1].group() if matches else ""
+    return (matches[-1]["cause"] or matches[-1].group()) if matches else ""
 
 
 # --- Inspect, move and delete the data directory ---

@@ -18,10 +18,16 @@ START = '{"level":"info","msg":"starting etcd"}'
         "panic: 8211f1d0f64f3269 state.commit 900 is out of range [1, 45]",
         '{"level":"fatal","msg":"failed to read WAL, cannot be repaired","error":"walpb: crc mismatch"}',
         "etcdmain: wal: crc mismatch",
+        '{"level":"fatal","msg":"failed to read WAL, cannot be repaired","error":"unexpected block type 37"}',
+        '{"level":"fatal","msg":"discovery failed","error":"proto: integer overflow"}',
+        '{"level":"fatal","msg":"discovery failed","error":"proto:\u00a0cannot parse invalid wire-format data"}',
+        'fatal\tetcdmain/etcd.go:204\tdiscovery failed\t{"error": "proto: Record: illegal tag 0 (wire type 0)"}',
+        "2026-01-05 10:00:00.000000 C | etcdmain: proto: illegal wireType 7",
         '{"level":"fatal","error":"wal: file not found which matches the snapshot index \'9\'"}',
         '{"level":"panic","error":"failed to find database snapshot file (snap: snapshot file does not exist)"}',
         '{"level":"panic","msg":"failed to open database","error":"invalid database"}',
         "panic: assertion failed: Page expected to be: 7, but self identifies as 0",
+        "panic: assertion failed: page 7: has unexpected type/flags: c5",
     ],
 )
 def test_damage_is_found(line: str) -> None:
@@ -36,7 +42,9 @@ def test_damage_is_found(line: str) -> None:
         '{"level":"fatal","msg":"listen tcp 192.0.2.1:2380: bind: cannot assign requested address"}',
         '{"level":"panic","msg":"failed to open database","error":"permission denied"}',
         '{"level":"fatal","msg":"failed to save Raft hard state and entries","error":"no space left on device"}',
-        # of another version, which reads the data
+        '{"level":"warn","msg":"failed to unmarshal Raft message","error":"proto: illegal wireType 7"}',
+        '{"level":"fatal","msg":"discovery failed","error":"cannot fetch cluster info from peer urls"}',
+        # The data is intact, but another version of etcd has written it.
         "panic: unmarshal should never fail (proto: cannot parse invalid wire-format data)",
         '{"level":"warn","msg":"failed to find [SNAPSHOT-INDEX].snap.db","error":"snap: no available snapshot"}',
     ],

@@ -230,8 +230,12 @@ class Host:
             ["ssh", *ssh_options(self.lab), "-Oexit", f"root@{self.address}"], capture_output=True, check=False
         )
         subprocess.run([podman, "restart", "--time=5", container], capture_output=True, check=True)
-        subprocess.run([podman, "exec", container, "systemctl", "is-system-running", "--wait"], check=False)
+        self.wait_until_booted()
+
+    def wait_until_booted(self) -> None:
+        """Wait until the machine answers over SSH, and systemd has finished the jobs of the boot."""
         eventually(lambda: "yes" in self.run("echo yes", check=False), f"{self.name} answers over ssh")
+        self.run("systemctl is-system-running --wait", check=False)
 
 
 def ssh_directory(lab: str) -> Path:

@@ -45,8 +45,7 @@ def power(cluster: Cluster, host: str, *, on: bool) -> None:
     subprocess.run(close, capture_output=True, check=False)
     subprocess.run([LAB / "podman", "start" if on else "kill", container], capture_output=True, check=True)
     if on:
-        eventually(lambda: "yes" in machine.run("echo yes", check=False), f"{host} answers over ssh")
-        machine.run("systemctl is-system-running --wait", check=False)
+        machine.wait_until_booted()
 
 
 @soak

@@ -80,7 +80,7 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
 
     for host in SIDES["fra"]:
         podman(cluster.hosts[host], "start")
-        podman(cluster.hosts[host], "exec", "sh", "-c", "systemctl is-system-running --wait || :")
+        cluster.hosts[host].wait_until_booted()
     assert not serves(cluster, "fra"), "the other one does"
 
     # Fail back without first running on both data centers, so that neither cluster knows about the other.

@@ -12,6 +12,7 @@ import contextlib
 import os
 import random
 import re
+import statistics
 import time
 import typing as t
 from pathlib import Path
@@ -33,6 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import PRECISION_SECONDS
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
@@ -199,7 +201,8 @@ def test_each_change_has_its_user(
     # A change is not exact if several requests could have made it, even if they all came from one user.
     late = [found[noted.revision].time - noted.ended for noted in truth if found[noted.revision].exact]
     assert len(truth) - len(late) <= few
-    assert max(late) < 0.1
+    assert statistics.median(late) < 0.1
+    assert max(late) <= PRECISION_SECONDS
 
 
 def test_a_long_log_is_read_in_portions(

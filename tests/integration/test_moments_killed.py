@@ -42,7 +42,6 @@ VERSIONS = ("3.5.35", "3.6.16", "3.7.3") if SOAK else ("3.6.16",)
 MEMBERS = 3 if SOAK else 1
 EVERY = 7 if SOAK else 1  # seconds between archive files
 KILLS = 30 if SOAK else 1
-LAG = 0.5  # seconds that a restored state may be late, because a busy machine reads the WAL less often
 
 Archivers = t.Callable[..., Archiver]
 
@@ -81,12 +80,12 @@ class Writer(threading.Thread):
         self.join()
 
     def possible(self, moment: float) -> t.Iterator[dict[bytes, bytes]]:
-        """Yield each acceptable state of the keys: the state at ``moment``, and the states up to ``LAG`` later."""
+        """Yield each acceptable state of the keys: the state at ``moment``, and the states within the precision."""
         certain = sum(write.at <= moment for write in self.writes)
         values = {write.key: write.value for write in self.writes[:certain]}
         yield dict(values)
         for write in self.writes[certain:]:
-            if write.began <= moment + LAG:
+            if write.began <= moment + PRECISION_SECONDS:
                 values[write.key] = write.value
                 yield dict(values)
 
@@ -131,7 +130,9 @@ def test_each_key_has_the_value_that_was_acknowledged_last(
     cluster.client().compact(cluster.client().status().revision - 100)
     writer.wait_for_writes(chance.randrange(100, 200))
     moment = time.time()
-    eventually(lambda: writer.writes[-1].began > moment + 2 * LAG, why="writes that are clearly after that time")
+    eventually(
+        lambda: writer.writes[-1].began > moment + 2 * PRECISION_SECONDS, why="writes that are clearly after that time"
+    )
     cluster.client().delete(b"/app/", prefix=True)
     writer.wait_for_writes(10)
     writer.stop()

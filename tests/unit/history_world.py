@@ -142,6 +142,8 @@ class World:
         """Choose production's backups, as an operator who knows its ID if the model asks."""
         history, current_id = History(self.repository, self.now), self.production.ids[0]
         chosen = history.choose(wanted)
+        if self._has_undeclared_restore and self._is_address_of_unlinked_copy(history, wanted):
+            return current_id  # a documented limit: the operator has to name the ID without being asked
         assert current_id in chosen, "production is chosen or offered"
         if len(chosen) > 1:
             assert self._has_undeclared_restore or self._has_unclear_copy(history, wanted), (
@@ -149,6 +151,11 @@ class World:
             )
             assert history.choose(WantedCluster((current_id,))) == [current_id], "the answer ends the question"
         return current_id
+
+    def _is_address_of_unlinked_copy(self, history: History, wanted: WantedCluster) -> bool:
+        """Return whether the wanted address is only in backups that no record links to production any more."""
+        users = {trace.cluster_id for trace in self.repository if trace.identity.addresses == wanted.addresses}
+        return bool(users) and users.isdisjoint(history.family(self.production.ids[:1]))
 
     def _has_unclear_copy(self, history: History, wanted: WantedCluster) -> bool:
         """Return whether a copy has used the wanted address, or all records that link it to production have expired."""

@@ -114,6 +114,11 @@ def other_url(number: int) -> str:
     return f"http://10.0.1.{number}:2380"
 
 
+def _addresses_of(number: int) -> list[tuple[str, ...]]:
+    """Return the peer URLs that a host has before and after a move."""
+    return [(peer_url(number),), (other_url(number),)]
+
+
 def mistyped_url(number: int) -> str:
     """Return a peer URL that no machine has."""
     return f"http://192.0.2.{number}:2380"
@@ -894,7 +899,9 @@ class Run:
         if self.world.datacenters:  # an interrupted run has not reached them
             named |= {host.name for host in world.hosts if host.data and host.data.cluster != cluster}
         if member is not None and not member.is_learner:
-            home = host_name(world.homes.get(identifier, 0))
+            # A member that has never started belongs to the host for whose address it was added.
+            added_for = [host.number for host in world.hosts if member.peer_urls in _addresses_of(host.number)]
+            home = host_name(world.homes.get(identifier, next(iter(added_for), 0)))
             kept = {
                 desired.name
                 for desired in self.desired_hosts.values()

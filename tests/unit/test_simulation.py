@@ -45,6 +45,8 @@ MOST = 7
 EVENTS = st.tuples(st.sampled_from(KINDS), st.integers(0, MOST), st.integers(0, MUCH))
 HISTORIES = st.lists(EVENTS, min_size=3, max_size=16)
 SEEDS = 100_000 if "SOAK" in os.environ else 500
+# Long searches are divided into tests that run in parallel, and that an interrupted soak test does not repeat.
+SEEDS_PER_TEST = min(SEEDS, 5000)
 # In the worst case, each run only fixes one kind of failure.
 RUNS = 8
 VERSIONS = {False: ("3.6.14", "3.6.16"), True: ("3.5.18", "3.5.19")}
@@ -390,10 +392,11 @@ def test_any_history(
 
 
 @pytest.mark.long
-def test_very_many_histories() -> None:
+@pytest.mark.parametrize("first_seed", range(0, SEEDS, SEEDS_PER_TEST))
+def test_very_many_histories(first_seed: int) -> None:
     """Always the same histories, and more than the search above covers, but without reducing a failing one."""
     observed: t.Counter[str] = collections.Counter()
-    for seed in range(SEEDS):
+    for seed in range(first_seed, first_seed + SEEDS_PER_TEST):
         size, history = generate(seed)
         try:
             observed.update(play(size, seed, history, old=seed % 4 == 0, mends=seed % 3 == 0))
@@ -402,9 +405,9 @@ def test_very_many_histories() -> None:
             raise AssertionError(f"play({size}, {seed}, {history}, {choices})") from error
     # Verify that the histories cover every kind of plan, with failures and killed runs.
     for result in ("bootstrap", "resume", "cold-start", "converge", "nothing", "refused", "killed"):
-        assert observed[result] > SEEDS // 50, observed
+        assert observed[result] > SEEDS_PER_TEST // 50, observed
     for result in ("bootstrap!", "cold-start!", "converge!"):
-        assert observed[result] > SEEDS // 100, observed
+        assert observed[result] > SEEDS_PER_TEST // 100, observed
 
 
 # Events on the way to other minor versions.
@@ -412,9 +415,10 @@ CHANGES = [*["run"] * 8, *["desired"] * 6, "write", "kill", "reboot", "outage", 
 
 
 @pytest.mark.long
-def test_very_many_histories_over_minor_versions() -> None:
+@pytest.mark.parametrize("first_seed", range(0, SEEDS // 2, SEEDS_PER_TEST // 2))
+def test_very_many_histories_over_minor_versions(first_seed: int) -> None:
     observed: t.Counter[str] = collections.Counter()
-    for seed in range(SEEDS // 2):
+    for seed in range(first_seed, first_seed + SEEDS_PER_TEST // 2):
         chance = random.Random(seed)
         history = [("run", 0, MUCH)] + [
             # Changes of the version are more frequent than changes of settings, and some runs are killed.
@@ -426,7 +430,7 @@ def test_very_many_histories_over_minor_versions() -> None:
             observed.update(play(size, seed, history, lines=True))
         except AssertionError as error:
             raise AssertionError(f"play({size}, {seed}, {history}, lines=True)") from error
-    assert observed["converge"] > SEEDS // 4, observed
+    assert observed["converge"] > SEEDS_PER_TEST // 4, observed
 
 
 # --- a first attempt with a mistake ---

@@ -1196,12 +1196,14 @@ class Run:
         if world.leader(cluster) is None or version is None:
             return
         if step.downgrade and version > line:
-            if cluster not in world.targets:
+            enables = cluster not in world.targets
+            if enables:
                 self._effect()
                 world.targets[cluster] = line
             world.monitor(cluster)
             if world.versions[cluster] > line:
-                world.targets.pop(cluster)
+                if enables:  # a downgrade that an earlier run has enabled is not cancelled
+                    world.targets.pop(cluster)
                 raise Failed("the cluster is not ready to go down")
         elif line > (version[0], version[1] + 1):
             raise Failed("the cluster has not followed yet")

@@ -103,8 +103,9 @@ class Scenario:
 
     def _reboot(self, host: Host, _much: int) -> None:
         self.world.stop(host)
-        # A member without data must not restart unnoticed: the planner must find it.
-        if host.enabled and (host.data is not None or host.bootstrap is None):
+        # A member that has lost its data must not restart unnoticed: no plan could prevent its vote.
+        has_lost_data = host.data is None or host.data.member in self.world.lost
+        if host.enabled and not (has_lost_data and host.bootstrap is not None):
             self.world.start(host)
 
     def _write(self, _host: Host, _much: int) -> None:
@@ -322,6 +323,9 @@ class Scenario:
         leader = self.world.leader(config.cluster) if config else None
         at_hand = [host for host in self.world.hosts if host.number in self.wanted or (host.process and leader)]
         there = {host.data.member for host in at_hand if host.data}
+        if config is not None and not config.voters <= there:
+            # A nearly empty WAL does not complete a quorum in place of a missing member.
+            there = {host.data.member for host in at_hand if host.data and host.data.log[-1].term > 1}
         return bool(stay) and (config is None or len(there & config.voters) >= quorum(len(config.voters)))
 
 
@@ -468,6 +472,11 @@ def test_a_mistyped_address_is_corrected_and_run_again(size: int, *, binds: bool
         assert "refused" not in results, history
         assert results[-1] == "nothing", history
         scenario.verify_end(results)
+
+
+def test_a_member_that_lost_its_disk_during_the_bootstrap_does_not_outvote_an_unobserved_member() -> None:
+    history = [("run", 0, 25), ("shrink", 3, 55), ("write", 2, 27), ("migrate", 2, 55), ("reborn", 1, 0)]
+    assert play(3, 4403, history)[-1] == "refused"
 
 
 def test_a_new_host_gets_the_name_that_a_member_gives_up() -> None:

@@ -279,6 +279,13 @@ Hosts:
     quorum:
       reason: "{subject} {why}"
       remedy: Make the missing hosts available, and run without --limit or serial.
+    nearly-empty:
+      reason: >-
+        {subject} ({name}) has not finished its first start, or has lost its data. Its vote could complete a quorum that
+        lacks the writes of a member that cannot be observed
+      remedy: >-
+        Make the hosts of all members available, keep them in the inventory, and run without --limit or serial. If a
+        host is permanently lost, run quorum.etcd.restore -e etcd_restore=survivors.
     restore:
       reason: "{hosts} cannot be observed, and may still serve clients"
       remedy: Make sure that their servers are stopped. To restore anyway, add -e etcd_allow_data_loss=true.

@@ -50,9 +50,10 @@ def draft_cold_start(view: ClusterView) -> Draft:
     with_data = [desired for desired in with_data if desired.host not in copies]
 
     moved = find_moved_members(view, with_data)
-    if len(with_data) - len(moved) >= needed:
+    staying = [desired for desired in with_data if desired.host not in moved]
+    if sum(not has_only_initial_entries(view, desired) for desired in staying) >= needed:
         # The members that have moved wait, because the change of the member list needs a quorum.
-        with_data = [desired for desired in with_data if desired.host not in moved]
+        with_data = staying
         messages += [
             PlanWarning(f"{host} was last known at {', '.join(urls)}, and is started once the cluster has quorum")
             for host, urls in moved.items()
@@ -69,6 +70,8 @@ def draft_cold_start(view: ClusterView) -> Draft:
 
     version_paths, found = check_version_changes(view, with_data, has_quorum=False)
     messages += found
+    if len(with_data) < size and (view.absent or len(view.desired) < size):
+        messages += _refuse_doubtful_votes(view, _choose_first_voters(view, with_data, needed))
     raise_if_refused(view, messages)
     messages += _warn_of_missing_data(view, first_starts)
     messages += warn_of_absent_hosts(view)
@@ -220,6 +223,16 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
     for missing in view.absent:
         yield Refusal.of("hosts-missing/quorum", missing.host, why=missing.why)
     yield refuse_too_few_members(view, len(with_data), size)
+
+
+def _refuse_doubtful_votes(view: ClusterView, voters: t.Sequence[Desired]) -> t.Iterator[Refusal]:
+    """Refuse to count on voters with a nearly empty WAL while another member cannot be observed.
+
+    A write may have been only on that member and on a lost disk. The remaining members would then continue without it.
+    """
+    for desired in voters:
+        if has_only_initial_entries(view, desired):
+            yield Refusal.of("hosts-missing/nearly-empty", desired.host, name=desired.name)
 
 
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:

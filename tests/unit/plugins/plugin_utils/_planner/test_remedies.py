@@ -680,6 +680,13 @@ CASES: dict[str, Case] = {
         lambda: Scene().down(1, 3).leave_out(1).leave_out(3),
         {"make the missing hosts available": sets(absent=[])},
     ),
+    "hosts-missing/nearly-empty": Case(
+        lambda: Scene().down(1, 2, 3).leave_out(1).change(3, "files", bootstrap={}).change(3, "data", last_index=2),
+        {
+            "make the hosts of all members available": sets(absent=[]),
+            "run `quorum.etcd.restore` `-e etcd_restore=survivors`": again,
+        },
+    ),
     "hosts-missing/restore": Case(
         lambda: Scene().down(1, 2, 3).leave_out(2).leave_out(3),
         {"`-e etcd_allow_data_loss=true`": again},

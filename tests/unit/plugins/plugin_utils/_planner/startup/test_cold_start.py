@@ -421,6 +421,23 @@ def test_a_member_with_a_nearly_empty_wal_does_not_start_in_a_minority() -> None
     assert actions(scene.plan()) == [{"etcd1": "start"}]
 
 
+@pytest.mark.parametrize("is_in_inventory", [True, False])
+def test_a_nearly_empty_wal_does_not_complete_a_quorum_while_a_member_is_unobserved(is_in_inventory: bool) -> None:
+    """A write may have been only on etcd1 and on the lost disk of etcd3."""
+    scene = Scene().down(1, 2, 3).leave_out(1)
+    first = initial_cluster((f"etcd{number}", (peer_url(number),)) for number in (1, 2, 3))
+    scene.change(3, "files", bootstrap={"ETCD_INITIAL_CLUSTER": first}).change(3, "data", last_index=3)
+    if not is_in_inventory:
+        del scene.absent[0], scene.desired[0], scene.observed["etcd1"]
+    assert scene.refusal() == {"hosts-missing": ["etcd3"]}
+
+
+def test_a_nearly_empty_wal_does_not_complete_a_quorum_in_place_of_a_member_that_has_moved() -> None:
+    scene = Scene().down(1, 2, 3).set_desired(1, peer_urls=(ELSEWHERE,))
+    scene.change(3, "files", bootstrap={}).change(3, "data", last_index=3)
+    assert {host for turn in actions(scene.plan()) for host in turn} == {"etcd1", "etcd2"}
+
+
 @pytest.mark.parametrize("variable", ["remove", "replace"])
 def test_a_cold_start_warns_that_it_does_not_change_the_members(variable: str) -> None:
     assert len(Scene().down(1, 2, 3).plan(**{variable: ("etcd2",)}).warnings) == 1

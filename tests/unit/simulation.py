@@ -114,11 +114,6 @@ def other_url(number: int) -> str:
     return f"http://10.0.1.{number}:2380"
 
 
-def _addresses_of(number: int) -> list[tuple[str, ...]]:
-    """Return the peer URLs that a host has before and after a move."""
-    return [(peer_url(number),), (other_url(number),)]
-
-
 def mistyped_url(number: int) -> str:
     """Return a peer URL that no machine has."""
     return f"http://192.0.2.{number}:2380"
@@ -695,6 +690,14 @@ class World:
         found = [host.data for host in self.hosts if host.data is not None]
         return max(found, key=lambda data: data.reach) if found else None
 
+    def find_owner(self, identifier: str, peer_urls: tuple[str, ...]) -> Host | None:
+        """Return the host on which a member has started, or else the host for whose address the member was added."""
+        number = self.homes.get(identifier)
+        by_url: dict[tuple[str, ...], Host] = {
+            (url(host.number),): host for host in self.hosts for url in (peer_url, other_url)
+        }
+        return self.hosts[number - 1] if number is not None else by_url.get(peer_urls)
+
     def survives(self, host: Host) -> bool:
         """Return whether the cluster would survive the loss of this host's disk, in addition to earlier losses."""
         config = self.config()
@@ -899,9 +902,8 @@ class Run:
         if self.world.datacenters:  # an interrupted run has not reached them
             named |= {host.name for host in world.hosts if host.data and host.data.cluster != cluster}
         if member is not None and not member.is_learner:
-            # A member that has never started belongs to the host for whose address it was added.
-            added_for = [host.number for host in world.hosts if member.peer_urls in _addresses_of(host.number)]
-            home = host_name(world.homes.get(identifier, next(iter(added_for), 0)))
+            owner = world.find_owner(identifier, member.peer_urls)
+            home = owner.name if owner else ""
             kept = {
                 desired.name
                 for desired in self.desired_hosts.values()

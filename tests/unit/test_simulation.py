@@ -253,7 +253,9 @@ class Scenario:
         strangers = [
             one
             for one, known in listed.items()
-            if one not in mine and known not in urls and (one not in started or self._owner(one, known) not in stay)
+            if one not in mine
+            and known not in urls
+            and (one not in started or self.world.find_owner(one, known) not in stay)
         ]
         for host in stay:
             if host.data and host.data.member in listed:
@@ -273,13 +275,6 @@ class Scenario:
         well = {name for host in gone for name in (host.name, host.data.member if host.data else "")}
         remove = tuple(name for name in self.options.remove if name not in well)
         return run(self.world, self.desired_hosts(), dataclasses.replace(self.options, remove=remove))
-
-    def _owner(self, identifier: str, known: tuple[str, ...]) -> Host | None:
-        number = self.world.homes.get(identifier)
-        by_url: dict[tuple[str, ...], Host] = {
-            (url(host.number),): host for host in self.world.hosts for url in (peer_url, other_url)
-        }
-        return self.world.hosts[number - 1] if number is not None else by_url.get(known)
 
     def verify_end(self, results: t.Sequence[str]) -> None:
         if not self.world.ruined and self._may_end():

@@ -15,11 +15,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
-    STATE,
-    decode_frame_length,
-    encode_message,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal import _frame_offsets
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, STATE, encode_message
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_scan import Scan, read_entries, scan_wal
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal import (
     Record,
@@ -42,13 +39,6 @@ def write_wal(directory: Path, *files: t.Sequence[Record], starts: t.Sequence[in
     write(str(directory), files)
     paths = sorted(directory.iterdir())
     return [path.rename(directory / f"{path.name[:16]}-{start:016x}.wal") for path, start in zip(paths, starts)]
-
-
-def find_frame_offsets(content: bytes) -> list[int]:
-    offsets = [0]
-    while length := int.from_bytes(content[offsets[-1] : offsets[-1] + 8], "little"):
-        offsets.append(offsets[-1] + 8 + sum(decode_frame_length(length)))
-    return offsets[:-1]
 
 
 def payloads_after(scan: Scan, index: int) -> list[t.Any] | None:
@@ -77,7 +67,7 @@ def test_a_torn_last_write_is_no_damage(tmp_path: Path, written_bytes: int) -> N
     for filler_bytes in range(0, 512, 4):  # move the last frame until a sector ends after its written bytes
         filler = (STATE, encode_message({1: 2, 4: b"x" * filler_bytes}))
         path = Path(write(str(tmp_path), [[*entries(1, 2), filler, entry(2, 3, b"x" * 3000)]]))
-        torn_at = find_frame_offsets(path.read_bytes())[-1] + written_bytes
+        torn_at = _frame_offsets(str(path))[-1] + written_bytes
         if torn_at % 512 == 0:
             break
     path.write_bytes(path.read_bytes()[:torn_at] + bytes(4096))
@@ -99,11 +89,11 @@ def test_the_entries_behind_overwritten_records_are_found(tmp_path: Path, filler
     assert scan.stretch_after(0) is not scan.stretches[-1]
 
 
-def write_preallocated_wal(directory: Path, last: int) -> tuple[Path, bytes, list[int]]:
+def write_preallocated_wal(directory: Path, last: int) -> tuple[Path, bytes, t.Sequence[int]]:
     """Write a WAL that ends with zeros, as etcd's files do. Return its path, its content and the entries' offsets."""
     (path,) = write_wal(directory, entries(1, last))
     content = path.read_bytes() + bytes(1 << 16)
-    return path, content, find_frame_offsets(content)[2:]  # the first two frames have the checksum and the metadata
+    return path, content, _frame_offsets(str(path), ENTRY)
 
 
 @pytest.mark.parametrize("overwritten_bytes", range(1, 17))

@@ -3,5 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 bugfixes:
-  - etcd role - do not complete a quorum with a member that has not finished its first start while another member
-    cannot be observed or waits for its new address. If that member had lost its disk, the cluster could lose writes.
+  - etcd role - after an outage, do not form a quorum with a member that has received no data since its first start,
+    if another member cannot be observed or has a new address. The cluster could lose writes that only the other member
+    had.

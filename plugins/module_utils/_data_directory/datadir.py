@@ -180,11 +180,11 @@ _DAMAGE_PATTERNS = (
     r"wal: (?:slice bounds out of range|file sequence numbers)",
     r"max entry size limit exceeded",
     r"unexpected block type \d+",
-    # a WAL record that cannot be decoded; etcd calls each error during its start a failed discovery
-    r'(?:discovery failed\W+error\W+|C \| etcdmain: )(?P<cause>proto:[^"]+)',
     r"cannot use none as id",
     r"failed to find database snapshot file",
     r"snap: snapshot file doesn't exist",
+    # a WAL record that cannot be decoded; etcd logs "discovery failed" for this error, even without discovery
+    r'(?:discovery failed\W+error\W+|C \| etcdmain: )(?P<cause>proto:[^"]+)',
     # the database
     r"invalid database|invalid freelist page|page \d+ already freed|failed to get all reachable pages",
     r"[Pp]age expected to be: \d+, but self identifies as|page \d+: has unexpected type/flags",

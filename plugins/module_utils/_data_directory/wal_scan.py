@@ -214,8 +214,8 @@ class _Scanner:
 def _decode_frame(content: bytes, start: int) -> tuple[Fields, int]:
     """Return the record of the frame at ``start``, and the frame's end offset.
 
-    The record is empty if the frame is incomplete, or if its length field claims more bytes than the record has. No
-    checksum covers that field, so a damaged length would skip the frames that follow.
+    The record is empty if the frame is incomplete, or if its length field differs from the size of the record. No
+    checksum covers that field, so the end offset is then derived from the record, and skips no later frame.
     """
     record_start = start + _LENGTH_BYTES
     size, padding = decode_frame_length(int.from_bytes(content[start:record_start], "little"))

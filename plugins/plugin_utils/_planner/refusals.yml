@@ -281,11 +281,11 @@ Hosts:
       remedy: Make the missing hosts available, and run without --limit or serial.
     nearly-empty:
       reason: >-
-        {subject} ({name}) has not finished its first start, or has lost its data. Its vote could complete a quorum that
-        lacks the writes of a member that cannot be observed
+        {subject} ({name}) has no writes in its WAL, and another member cannot be observed: starting the cluster now
+        could lose writes that only the other member has
       remedy: >-
-        Make the hosts of all members available, keep them in the inventory, and run without --limit or serial. If a
-        host is permanently lost, run quorum.etcd.restore -e etcd_restore=survivors.
+        Make sure that the hosts of all members are available and in the inventory, and run without --limit or serial.
+        If a host is permanently lost, run quorum.etcd.restore -e etcd_restore=survivors.
     restore:
       reason: "{hosts} cannot be observed, and may still serve clients"
       remedy: Make sure that their servers are stopped. To restore anyway, add -e etcd_allow_data_loss=true.

@@ -226,9 +226,9 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
 
 
 def _refuse_doubtful_votes(view: ClusterView, voters: t.Sequence[Desired]) -> t.Iterator[Refusal]:
-    """Refuse to count on voters with a nearly empty WAL while another member cannot be observed.
+    """Yield a refusal for each voter with a nearly empty WAL, in a cluster with a member that cannot be observed.
 
-    A write may have been only on that member and on a lost disk. The remaining members would then continue without it.
+    The voter may have lost a disk with writes that now exist only on the unobserved member.
     """
     for desired in voters:
         if has_only_initial_entries(view, desired):

@@ -10,7 +10,6 @@ A release that has not been built is an error. A test is only skipped if this ma
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import os
 import random
 import shutil
@@ -65,31 +64,22 @@ def skip_if_unavailable(version: str) -> None:
         pytest.skip(reason_file.read_text())
 
 
-def unpack_or_skip(packages: t.Sequence[str], directory: Path) -> None:
-    """Unpack Debian packages into a directory, or skip the test if this machine cannot get them."""
-    try:
-        debian_packages.unpack(packages, directory)
-    except Unavailable as error:
-        pytest.skip(str(error))
-
-
 def debian_program(package: str, name: str = "", library: str = "") -> str:
     """Return the path of the binary ``name``, which defaults to the name of its Debian ``package``.
 
-    If the binary is not in ``PATH``, the package and its ``library`` package are unpacked into the cache.
+    If the binary is not in ``PATH``, the package and its ``library`` package are unpacked into the cache. The test is
+    skipped if this machine cannot get the packages.
     """
     name = name or package
     installed = shutil.which(name)
     if installed:
         return installed
-    place = _ROOT / ".cache" / "packages" / package
-    if not (place / "usr" / "bin" / name).exists():
-        place.mkdir(parents=True, exist_ok=True)
-        with (place / "lock").open("w") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
-            if not (place / "usr" / "bin" / name).exists():
-                unpack_or_skip([*library.split(), package], place)
-    return str(place / "usr" / "bin" / name)
+    directory = _ROOT / ".cache" / "packages" / package
+    try:
+        debian_packages.unpack_once([*library.split(), package], directory)
+    except Unavailable as error:
+        pytest.skip(str(error))
+    return str(directory / "usr" / "bin" / name)
 
 
 def free_port() -> int:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import os
-import shutil
 import socket
 import subprocess
 import typing as t
@@ -22,17 +21,15 @@ from ansible_collections.quorum.etcd.tests.integration.authority import Authorit
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
     Server,
+    debian_program,
     eventually,
     free_port,
     release,
-    unpack_or_skip,
 )
 from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
 
 Clusters = t.Callable[..., Cluster]
 Answer = t.Dict[str, t.Any]
-
-_PACKAGES = Path(__file__).resolve().parents[2] / ".cache" / "packages"
 
 
 class Case(t.NamedTuple):
@@ -54,19 +51,6 @@ CASES = [  # every third case is a sample that covers the different protocols
 ]
 
 
-def discovery_service() -> Path:
-    """Unpack Debian's package ``etcd-discovery`` if necessary, and return the path of its binary."""
-    program = _PACKAGES / "etcd-discovery" / "usr/bin/discovery.etcd.io"
-    if not program.exists():
-        scratch = _PACKAGES / f"scratch-{os.getpid()}"
-        scratch.mkdir(parents=True, exist_ok=True)
-        unpack_or_skip(["etcd-discovery"], scratch / "tree")
-        with contextlib.suppress(OSError):
-            (scratch / "tree").rename(_PACKAGES / "etcd-discovery")
-        shutil.rmtree(scratch)
-    return program
-
-
 @contextlib.contextmanager
 def serving(registry: str, directory: Path) -> t.Iterator[str]:
     """Run the discovery service in front of the etcd at ``registry``, and yield the service's URL.
@@ -80,7 +64,8 @@ def serving(registry: str, directory: Path) -> t.Iterator[str]:
     settings.write_text(
         f"[server]\nprefix_url={url}\nweb_service_address={address}\n[etcd]\nendpoint_location={registry}\n"
     )
-    inside = ["sh", "-c", 'mount --bind "$0" /etc && exec "$1"', str(directory / "etc"), str(discovery_service())]
+    program = debian_program("etcd-discovery", "discovery.etcd.io")
+    inside = ["sh", "-c", 'mount --bind "$0" /etc && exec "$1"', str(directory / "etc"), program]
     with subprocess.Popen(
         ["unshare", "--mount", "--propagation=private", *inside],
         stdin=subprocess.DEVNULL,

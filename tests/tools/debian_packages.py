@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 import shutil
 import subprocess
@@ -35,6 +36,22 @@ def unpack(packages: t.Sequence[str], directory: Path) -> None:
             raise Unavailable(f"needs {' and '.join(packages)} from Debian 12, which apt-get cannot download") from None
         for archive in Path(downloads).glob("*.deb"):
             subprocess.run(["dpkg-deb", "--extract", archive, directory], check=True)
+
+
+def unpack_once(packages: t.Sequence[str], directory: Path) -> None:
+    """Unpack packages like ``unpack``, unless the directory exists.
+
+    The directory appears only when it is complete, so that a parallel test never starts a half-written program.
+    """
+    directory.parent.mkdir(parents=True, exist_ok=True)
+    with directory.with_name(f".{directory.name}.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if directory.exists():
+            return
+        with tempfile.TemporaryDirectory(prefix=".unpack-", dir=directory.parent) as scratch:
+            tree = Path(scratch, directory.name)
+            unpack(packages, tree)
+            tree.rename(directory)
 
 
 def _download(packages: t.Sequence[str], directory: str) -> None:

@@ -117,3 +117,25 @@ def test_a_failed_download_is_an_error_only_for_root_on_debian_12(
     monkeypatch.setattr("os.geteuid", lambda: user_id)
     with pytest.raises(error):
         debian_packages.unpack(["restic"], tmp_path)
+
+
+def test_a_package_appears_only_when_it_is_completely_unpacked(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    directory = tmp_path / "packages" / "restic"
+    attempts = []
+
+    def unpack(_packages: list[str], target: Path) -> None:
+        target.mkdir(exist_ok=True)
+        (target / "program").touch()
+        assert not directory.exists()
+        attempts.append(target)
+        if len(attempts) == 1:
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr(debian_packages, "unpack", unpack)
+    with pytest.raises(KeyboardInterrupt):
+        debian_packages.unpack_once(["restic"], directory)
+    assert not directory.exists()
+    for _call in range(2):
+        debian_packages.unpack_once(["restic"], directory)
+    assert (directory / "program").exists()
+    assert len(attempts) == 2

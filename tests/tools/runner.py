@@ -39,6 +39,7 @@ CORES_PER_STAGE = max(1, (os.cpu_count() or 1) // _PARALLEL_STAGES_WITH_CLUSTERS
 _AUTOMATIC_WORKERS = str(CORES_PER_STAGE if CORES_PER_STAGE > 1 else 0)
 _SHOWN_LOG_LINES = 60
 _NAME_WIDTH = 19
+_FAILED_IN_PYTEST = ("FAILED ", "ERROR ")
 _SKIPPED_BY_PYTEST = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)$", re.MULTILINE)
 
 Command = t.Tuple[str, ...]
@@ -190,10 +191,16 @@ class Runner:
         line = f"{outcome.status:8}{stage.name:{_NAME_WIDTH}}{outcome.seconds:7.1f} s  {outcome.reason}"
         print(line.rstrip(), flush=True)
         if outcome.status == FAILED and not outcome.reason:
-            lines = _read_log(stage).splitlines()
-            lines = [line for line in lines if line.startswith(stage.error_prefixes)] or lines
-            shown = [*lines[-_SHOWN_LOG_LINES:], f"whole log: {stage.log}"]
-            print(*(f"    {line}" for line in shown), sep="\n", flush=True)
+            print(*(f"    {line}" for line in _explain_failure(stage)), sep="\n", flush=True)
+
+
+def _explain_failure(stage: Stage) -> list[str]:
+    """Return the relevant lines of a stage's log. Failed tests come first, because CI services cut long output."""
+    lines = _read_log(stage).splitlines()
+    failed_tests = [line for line in lines if line.startswith(_FAILED_IN_PYTEST)]
+    details = [line for line in lines if line.startswith(stage.error_prefixes)] or lines
+    details = [line for line in details if line not in failed_tests]
+    return [*failed_tests[:_SHOWN_LOG_LINES], *details[-_SHOWN_LOG_LINES:], f"whole log: {stage.log}"]
 
 
 def _has_capacity(running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:

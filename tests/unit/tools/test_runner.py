@@ -74,6 +74,13 @@ def test_the_summary_gives_the_reasons_for_skipped_stages_and_tests() -> None:
     assert summary.endswith("stages: 1 passed, 0 failed, 2 skipped")
 
 
+def test_failed_tests_are_named_before_the_end_of_the_log(capfd: pytest.CaptureFixture[str]) -> None:
+    failed_test = "FAILED tests/a.py::test_b - OSError"
+    run_stages(Stage("unit", (("sh", "-c", f"echo {failed_test}; seq 100; exit 1"),)))
+    _outcome, first, *_details, last, _log_path = capfd.readouterr().out.splitlines()
+    assert (first.strip(), last.strip()) == (failed_test, "100")
+
+
 def test_a_stage_in_the_foreground_is_skipped(capfd: pytest.CaptureFixture[str]) -> None:
     assert runner.run_in_foreground(Stage("machines", (SKIP, FAIL))) == 0
     assert "no ptrace\nskipped machines" in capfd.readouterr().out

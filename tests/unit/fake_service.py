@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import tempfile
 import typing as t
+import weakref
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedService
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
@@ -25,9 +27,8 @@ def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
 class Host:
     """A fake of systemd, its processes, the clock and the files, as far as a stateless service needs them.
 
-    It implements every part of ``ServiceContext``. A unit that contains a word in ``breaks`` crashes at once,
-    and a unit that
-    contains a word in ``deaf`` never accepts connections.
+    It implements every part of ``ServiceContext``. A unit that contains a word in ``breaks`` crashes at once, and a
+    unit that contains a word in ``deaf`` never accepts connections.
     """
 
     name = "etcd-proxy"
@@ -45,7 +46,9 @@ class Host:
         self.looping = False
         self.files: dict[str, bytes] = {}
         self.listen = LISTEN
-        self.path = os.path.join(tempfile.mkdtemp(), f"{self.name}.service")
+        directory = tempfile.mkdtemp()
+        weakref.finalize(self, shutil.rmtree, directory)
+        self.path = os.path.join(directory, f"{self.name}.service")
 
     def world(self, *, dry: bool = False) -> ServiceContext:
         return ServiceContext(self, self.observe, self.accepts, self, dry=dry)

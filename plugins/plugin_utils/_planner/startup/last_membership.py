@@ -65,7 +65,7 @@ def estimate_voter_count(view: ClusterView) -> tuple[int, list[Message]]:
         return sum(not member.is_learner for member in members), []
     possible = [desired for desired in view.desired if _may_be_member(view, desired)]
     initial_sizes = [
-        len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
+        _count_initial_members(view, desired)
         for desired in possible
         if classify_host(view.observed[desired.host]) == "waiting"
     ]
@@ -86,6 +86,16 @@ def estimate_voter_count(view: ClusterView) -> tuple[int, list[Message]]:
         "earlier membership; any data from such a membership would be lost"
     )
     return count, [warning]
+
+
+def _count_initial_members(view: ClusterView, desired: Desired) -> int:
+    """Return the number of members in a host's bootstrap settings, or fewer if members have been removed since.
+
+    A member list that includes the host's member is at least as new as the bootstrap settings.
+    """
+    count = len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
+    listed = _read_peer_urls_from_wal(view)
+    return min(count, len(listed)) if view.observed[desired.host].data.member_id in listed else count
 
 
 def _may_be_member(view: ClusterView, desired: Desired) -> bool:

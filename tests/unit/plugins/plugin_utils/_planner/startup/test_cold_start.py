@@ -403,6 +403,21 @@ def test_added_hosts_do_not_make_a_wal_count_as_nearly_empty() -> None:
     assert len(scene.plan().turns) == 1
 
 
+def last_of_three_members(listed_id: str) -> Scene:
+    """Return a stopped member whose bootstrap settings name three members, and whose WAL lists only one member."""
+    first = initial_cluster((f"etcd{number}", (peer_url(number),)) for number in (1, 2, 3))
+    scene = Scene(1).down(1).change(1, "files", bootstrap={"ETCD_INITIAL_CLUSTER": first})
+    return scene.change(1, "data", member_id="11", last_index=9, peer_urls={listed_id: (peer_url(1),)})
+
+
+def test_members_that_were_removed_since_a_first_start_are_not_needed_for_the_quorum() -> None:
+    assert actions(last_of_three_members(listed_id="11").plan()) == [{"etcd1": "start"}]
+
+
+def test_a_member_list_from_before_a_join_does_not_lower_the_quorum() -> None:
+    assert "quorum-lost" in last_of_three_members(listed_id="22").refusal()
+
+
 def test_a_formed_member_with_a_short_wal_starts_with_the_others() -> None:
     assert len(Scene().down(1, 2, 3).change(1, "data", last_index=3).plan().turns) == 1
 

@@ -121,8 +121,9 @@ def _check_kept_members(
             continue
         name = names[desired.host]
         heirs = [host for host, new_name in names.items() if new_name == member.name and host != desired.host]
+        is_renamed = bool(member.name) and name != member.name
         yield Refusal.of(
-            "member-kept-and-removed/renamed" if name != member.name else "member-kept-and-removed/same-name",
+            "member-kept-and-removed/renamed" if is_renamed else "member-kept-and-removed/same-name",
             member.label,
             member_id=member.id,
             host=desired.host,

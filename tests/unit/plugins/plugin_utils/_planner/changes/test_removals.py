@@ -313,3 +313,9 @@ def test_the_refusal_names_no_other_host_if_no_host_takes_over_the_name() -> Non
     (refusal,) = Scene(4).refused(remove=(scene.ids[2],)).refusals
     assert refusal.reason.endswith("etcd2")
     assert "named" not in refusal.reason
+
+
+def test_a_member_that_has_never_started_does_not_count_as_renamed() -> None:
+    scene = Scene().more(4)
+    scene.members(*scene.listed, Member("44", "", (peer_url(4),), is_learner=True))
+    assert scene.refusal_cases(remove=("44",)) == {"member-kept-and-removed/same-name"}

@@ -116,11 +116,18 @@ class Scenario:
             self.world.stop(host)
 
     def _wipe(self, host: Host, much: int) -> None:
+        if self._is_last_trace_of_cluster(host):
+            return
         # A cluster survives the loss of less than half of its disks. Beyond that, which is rare, the user has to
         # decide.
         if much > NEVER or self.world.survives(host):
             self.lossless = self.lossless and host.data is None
             self.world.wipe(host)
+
+    def _is_last_trace_of_cluster(self, host: Host) -> bool:
+        """Return whether all other data is on hosts that have left the inventory, where no run can see the data."""
+        others = [other for other in self.world.hosts if other.data and other is not host]
+        return bool(others) and all(other.number not in self.wanted for other in others)
 
     def _reborn(self, host: Host, _much: int) -> None:
         """Wipe a member that has not finished joining, and start it briefly while all other members are down."""
@@ -246,6 +253,7 @@ class Scenario:
         stay = [self.world.hosts[number - 1] for number in self.wanted]
         stay = [host for host in stay if host.name not in self.options.remove]
         urls = {desired.peer_urls for desired in self.desired_hosts()}
+        urls |= {(host.environment["ETCD_LISTEN_PEER_URLS"],) for host in stay if host.bootstrap and host.environment}
         config = self.world.config()
         listed = config.urls if config else {}
         mine = {host.data.member for host in stay if host.data}
@@ -262,10 +270,12 @@ class Scenario:
                 self.elsewhere -= {host.number}
                 self.elsewhere |= {host.number} if listed[host.data.member] == (other_url(host.number),) else set()
         lost = [host.name for host in stay if host.data is None or host.data.member not in listed]
+        in_inventory = [self.world.hosts[number - 1] for number in self.wanted]
+        foreign = [host.name for host in in_inventory if config and host.data and host.data.cluster != config.cluster]
         self.options = dataclasses.replace(
             self.options,
-            remove=tuple(sorted({*self.options.remove, *strangers})),
-            replace=tuple(lost),
+            remove=tuple(sorted({*self.options.remove, *strangers}.difference(foreign))),
+            replace=tuple(sorted({*lost, *foreign})),
             allow_downtime=True,
         )
 
@@ -316,11 +326,14 @@ class Scenario:
         stay = [number for number in self.wanted if self.world.hosts[number - 1].name not in self.options.remove]
         config = self.world.config()
         leader = self.world.leader(config.cluster) if config else None
-        at_hand = [host for host in self.world.hosts if host.number in self.wanted or (host.process and leader)]
+        at_hand = [self.world.hosts[number - 1] for number in self.wanted]
+        # Bootstrap settings make a cold start look for all founding members in the inventory.
+        if leader and all(host.bootstrap is None for host in at_hand):
+            at_hand += [host for host in self.world.hosts if host.process]
         there = {host.data.member for host in at_hand if host.data}
         if config is not None and not config.voters <= there:
             # A nearly empty WAL does not complete a quorum in place of a missing member.
-            there = {host.data.member for host in at_hand if host.data and host.data.log[-1].term > 1}
+            there = {host.data.member for host in at_hand if host.data and host.data.reach[0] > 1}
         return bool(stay) and (config is None or len(there & config.voters) >= quorum(len(config.voters)))
 
 

@@ -257,13 +257,13 @@ class Scenario:
         config = self.world.config()
         listed = config.urls if config else {}
         mine = {host.data.member for host in stay if host.data}
-        started = {entry.member for entry in config.log if entry.kind == "publish"} if config else set()
+        named = {entry.member for entry in config.log if entry.kind in ("member", "publish")} if config else set()
         strangers = [
             one
             for one, known in listed.items()
             if one not in mine
             and known not in urls
-            and (one not in started or self.world.find_owner(one, known) not in stay)
+            and (one not in named or self.world.find_owner(one, known) not in stay)
         ]
         for host in stay:
             if host.data and host.data.member in listed:

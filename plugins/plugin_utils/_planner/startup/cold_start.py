@@ -17,7 +17,7 @@ from ..hosts.damaged_data import describe_damage, is_damaged, refuse_too_few_mem
 from ..hosts.data_directory import check_data_move, describe_loss
 from ..hosts.matching import check_copies, match_members
 from ..messages import Message, PlanWarning, make_refusal_error, raise_if_refused, warn_of_absent_hosts
-from ..plan import Step, Turn
+from ..plan import Step, Turn, classify_host
 from ..refusals import Refusal
 from ..step_options import StartAfterReconnecting, StartWithoutWaiting
 from ..upgrades.version_checks import check_version_changes
@@ -252,14 +252,20 @@ def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -
     """Return the first starts of voters that were added but have never started.
 
     Usually this is the second member of a cluster: once it is added, the first member has no majority alone. Founding
-    members (cluster state ``new``) are always excluded, because they may have lost acknowledged writes that the other
-    members do not have.
+    members and hosts that have finished joining are excluded, because they may have lost acknowledged writes that the
+    other members do not have. A member list without a quorum may be too old to show that such a member has started.
     """
     states = {
         desired.host: view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE")
         for desired in view.desired
     }
-    candidates = [desired for desired in view.desired if desired not in with_data and states[desired.host] != "new"]
+    candidates = [
+        desired
+        for desired in view.desired
+        if desired not in with_data
+        and states[desired.host] != "new"
+        and classify_host(view.observed[desired.host]) != "lost"
+    ]
     members = find_last_member_list(view)
     if members is None:
         return [
@@ -267,7 +273,9 @@ def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -
             for desired in candidates
             if states[desired.host] == "existing"
         ]
-    unstarted = match_members(view, [member for member in members if not member.started and not member.is_learner])
+    # Only a founding member has a name before its first start.
+    added = [member for member in members if not (member.started or member.is_learner or member.name)]
+    unstarted = match_members(view, added)
     return [
         make_first_start_step(view, desired, unstarted[desired.host], members)
         for desired in candidates

@@ -242,6 +242,20 @@ def test_an_interrupted_second_voter_starts_with_the_first() -> None:
     assert step_of(made, "etcd2").bootstrap is None
 
 
+def test_a_founding_member_on_a_blank_host_does_not_count_as_added() -> None:
+    """The machine may have been installed anew, after writes that the lagging etcd1 has not received."""
+    scene = Scene(1).more(2, 3)
+    founders = [Member(f"{number}{number}", f"etcd{number}", (peer_url(number),)) for number in (2, 3)]
+    assert "quorum-lost" in without_leader(scene, 1, *scene.listed, *founders).refusal()
+
+
+def test_a_host_that_has_finished_joining_does_not_count_as_added() -> None:
+    """The member list of the lagging etcd1 is older than the first start of etcd3."""
+    scene = Scene().wipe(2, 3)
+    listed = [member for member in Scene().listed if member.name != "etcd3"]
+    assert "quorum-lost" in without_leader(scene, 1, *listed, Member("33", "", (peer_url(3),))).refusal()
+
+
 def test_a_lost_founding_member_does_not_count_as_added() -> None:
     """It may have acknowledged writes with the other lost member, before the remaining one received them."""
     scene = Scene(1).more(2, 3)

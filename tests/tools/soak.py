@@ -29,6 +29,7 @@ PROGRESS_DIRECTORY = CACHE / "soak"
 # The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
 _RESULTS_FILE = "{results_file}"
 _DAMAGED_DATA = "tests/integration/test_damaged_data.py"
+_RANDOM_FAILURES = "tests/integration/test_random_failures.py"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,7 +101,15 @@ PARTS = (
     _part(
         "integration",
         "modules against real servers",
-        _pytest("-n2", "--dist=worksteal", "tests/integration", f"--ignore={_DAMAGED_DATA}"),
+        _pytest(
+            "-n2", "--dist=worksteal", "tests/integration", f"--ignore={_DAMAGED_DATA}", f"--ignore={_RANDOM_FAILURES}"
+        ),
+        needs=("releases",),
+    ),
+    _part(
+        "random-failures",
+        "killed runs and lost disks in clusters of real servers",
+        _pytest("-n2", "--dist=worksteal", _RANDOM_FAILURES),
         needs=("releases",),
     ),
     *_sliced_parts("damage", "damaged data directories", 3, _DAMAGED_DATA, ("releases",)),

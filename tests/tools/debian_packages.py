@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import fcntl
 import os
 import shutil
 import subprocess
@@ -14,7 +13,7 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-from .environment import Unavailable
+from .environment import Unavailable, lock
 
 _OS_RELEASE = Path("/etc/os-release")
 
@@ -44,8 +43,7 @@ def unpack_once(packages: t.Sequence[str], directory: Path) -> None:
     The directory appears only when it is complete, so that a parallel test never starts a half-written program.
     """
     directory.parent.mkdir(parents=True, exist_ok=True)
-    with directory.with_name(f".{directory.name}.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with lock(f"package-{directory.name}"):
         if directory.exists():
             return
         with tempfile.TemporaryDirectory(prefix=".unpack-", dir=directory.parent) as scratch:

@@ -250,8 +250,8 @@ class Scenario:
         return results
 
     def _obey(self) -> None:
-        stay = [self.world.hosts[number - 1] for number in self.wanted]
-        stay = [host for host in stay if host.name not in self.options.remove]
+        in_inventory = [self.world.hosts[number - 1] for number in self.wanted]
+        stay = [host for host in in_inventory if host.name not in self.options.remove]
         urls = {desired.peer_urls for desired in self.desired_hosts()}
         urls |= {(host.environment["ETCD_LISTEN_PEER_URLS"],) for host in stay if host.bootstrap and host.environment}
         config = self.world.config()
@@ -270,7 +270,6 @@ class Scenario:
                 self.elsewhere -= {host.number}
                 self.elsewhere |= {host.number} if listed[host.data.member] == (other_url(host.number),) else set()
         lost = [host.name for host in stay if host.data is None or host.data.member not in listed]
-        in_inventory = [self.world.hosts[number - 1] for number in self.wanted]
         foreign = [host.name for host in in_inventory if config and host.data and host.data.cluster != config.cluster]
         self.options = dataclasses.replace(
             self.options,

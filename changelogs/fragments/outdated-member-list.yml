@@ -3,5 +3,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 bugfixes:
-  - etcd role - after the loss of a majority of the disks, do not start a member without its data because a lagging
-    member still lists that member as not started. The cluster could lose writes without a restore being requested.
+  - etcd role - refuse a cold start if a majority of the disks is lost, even if the outdated member list of a remaining
+    member shows a lost member as never started. That member was started without data, which could lose writes.

@@ -253,7 +253,7 @@ def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -
 
     Usually this is the second member of a cluster: once it is added, the first member has no majority alone. Founding
     members and hosts that have finished joining are excluded, because they may have lost acknowledged writes that the
-    other members do not have. A member list without a quorum may be too old to show that such a member has started.
+    other members do not have. Without a quorum, the last known member list may be too old to show their start.
     """
     states = {
         desired.host: view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE")

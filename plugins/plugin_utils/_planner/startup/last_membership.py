@@ -91,7 +91,7 @@ def estimate_voter_count(view: ClusterView) -> tuple[int, list[Message]]:
 def _count_initial_members(view: ClusterView, desired: Desired) -> int:
     """Return the number of members in a host's bootstrap settings, or fewer if members have been removed since.
 
-    A member list that includes the host's member is at least as new as the bootstrap settings.
+    The member list in the WAL only counts if it includes the host's member. Otherwise, it may be older than the join.
     """
     count = len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
     listed = _read_peer_urls_from_wal(view)

@@ -54,10 +54,12 @@ def test_the_first_run_enables_authentication_with_users(cluster: Cluster) -> No
 
 @soak
 def test_without_a_user_nothing_is_changed(cluster: Cluster) -> None:
+    """With a client certificate, etcd lists the members, so the run gets as far as the cluster lock."""
+    servers = cluster.servers()
     run = cluster.site(fails=True, etcd_auth=False, etcd_auth_user="", etcd_settings=CHANGED)
-    assert "[members-not-observable]" in run.messages
     assert "etcd_auth_user" in run.messages
     assert not run.changes
+    assert cluster.servers() == servers
 
 
 def test_a_password_masks_no_names(cluster: Cluster) -> None:

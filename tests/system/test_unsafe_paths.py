@@ -53,6 +53,7 @@ def test_a_move_of_the_wal_follows_no_link_and_waits_for_no_other_user(cluster: 
     host.run("mkdir -m 700 /srv/private && touch /srv/private/marker")
     link = "cd /var/lib/etcd/member && mv wal wal.old && ln -s /srv/private wal"
     host.write(drop_in, f"[Service]\nExecStartPre=-/bin/sh -c '{link}'\n")
+    host.run("chmod 755 /etc/etcd")  # the first test has closed the directory to other users
     host.run("systemctl daemon-reload && systemd-run --unit=holder --uid=nobody flock /etc/etcd sleep infinity")
     eventually(lambda: host.run("flock --nonblock /etc/etcd true || echo held"), "the user nobody has no lock")
     cluster.site(etcd_settings={"wal-dir": "/srv/etcd/wal"})

@@ -36,7 +36,7 @@ def test_free_space_is_given_back_while_clients_write(cluster: Cluster, writer: 
     fill(cluster, 130)
     assert not cluster.play(DEFRAGMENT).changes, "nothing is free"
     revision = cluster.etcdctl("get big --keys-only")[0]["header"]["revision"]
-    cluster.etcdctl(f"compact --physical {revision}")
+    cluster.etcdctl(f"--command-timeout=2m compact --physical {revision}")
     assert min(sizes(cluster)) > 100
     leader = cluster.leader
     planned = cluster.play(DEFRAGMENT, "--check")

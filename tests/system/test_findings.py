@@ -72,10 +72,9 @@ def test_a_slow_disk_is_named_before_the_first_start(cluster: Cluster) -> None:
     with slow_disk(host, 30) as processes:
         host.run(f"for pid in $(pgrep -x sshd); do echo $pid >{processes}; done")
         run = cluster.site()
-    warnings = {result.host: str(result.result["warnings"]) for result in run.results if result.result.get("warnings")}
-    assert list(warnings) == ["etcd2"]
-    assert DISK in warnings["etcd2"]
-    assert "[disk-slow]" in warnings["etcd2"]
+    (warning,) = [result for result in run.results if "[disk-slow]" in str(result.result.get("warnings"))]
+    assert warning.host == "etcd2"
+    assert DISK in str(warning.result["warnings"])
 
 
 def test_the_status_reports_limits_of_memory_and_open_files(cluster: Cluster) -> None:

@@ -53,6 +53,6 @@ def _wal_neighbours(data_dir: str, log_dir: str) -> tuple[str, ...]:
         return ()
     if above in _SHARED_DIRECTORIES:
         return (above,)
-    data = os.path.relpath(data_dir, above).split("/")[0]
+    data = os.path.relpath(data_dir, above).partition("/")[0]
     own = re.compile(rf"lost\+found|\.aside-.*|({re.escape(data)}|{re.escape(log)})(\..*)?")
     return tuple(name for name in list_directory(above) if not own.fullmatch(name))[:_MAX_NEIGHBOURS]

@@ -207,8 +207,8 @@ def rename_hosts_after_members(
 
 def _names_of_clusters(
     clusters: t.Sequence[t.Sequence[ObservedServer]], groups: t.Mapping[str, t.Sequence[str]]
-) -> t.Iterator[str]:
-    """Yield a group name for each cluster: the first existing group that matches the cluster, or else ``etcd_NUMBER``.
+) -> list[str]:
+    """Return a group name for each cluster: the first existing group that matches the cluster, or else ``etcd_NUMBER``.
 
     A group matches if it has all hosts of this cluster and no host of another cluster.
     """
@@ -220,9 +220,11 @@ def _names_of_clusters(
         same = [name for name in groups if name not in unusable and {*groups[name]} & hosts == members]
         matched.append(same[0] if same else "")
     spare_names = (f"etcd_{number}" for number in itertools.count(len(clusters) + 1))
+    names = []
     for number, group in enumerate(matched, start=1):
         candidates = itertools.chain([f"etcd_{number}"], spare_names)
-        yield group or next(name for name in candidates if name not in matched)
+        names.append(group or next(name for name in candidates if name not in matched))
+    return names
 
 
 def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:

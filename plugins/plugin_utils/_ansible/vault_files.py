@@ -62,7 +62,7 @@ def _list_variable_files(variables: t.Mapping[str, t.Any]) -> t.Iterator[tuple[s
     for base in (*bases, str(variables.get("playbook_dir", ""))):
         for directory in (os.path.join(base, name) for name in _VARIABLE_DIRECTORIES):
             for path in _list_files(directory):
-                yield _EXTENSION.sub("", os.path.relpath(path, directory).split(os.sep)[0]), path
+                yield _EXTENSION.sub("", os.path.relpath(path, directory).partition(os.sep)[0]), path
 
 
 def _list_files(path: str) -> t.Iterator[str]:

@@ -240,7 +240,7 @@ def list_releases_to_install(
     present = {(item.path, item.version) for item in cluster.observed[desired.host].releases if item.trusted}
     starts = any(step.starts for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host)
     for number, specs in enumerate((cluster.specs, *cluster.later)):
-        spec = next(spec for spec in specs if spec.host == desired.host)
+        spec = {spec.host: spec for spec in specs}[desired.host]
         path = desired_release(spec) if number else desired.release
         if (number or starts) and ((path, spec.version) not in present or (replaces and not number)):
             # Sources may contain the version.

@@ -140,7 +140,8 @@ def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> Sal
 
 def _directory_size_bytes(directory: str) -> int:
     """Return the size of all files below a directory in bytes."""
-    return sum(os.path.getsize(os.path.join(folder, name)) for folder, _, names in os.walk(directory) for name in names)
+    paths = (os.path.join(folder, name) for folder, _subfolders, names in os.walk(directory) for name in names)
+    return sum(map(os.path.getsize, paths))
 
 
 def _describe_v2_keys(backup: Unpacked) -> str:

@@ -119,7 +119,7 @@ class _StrictTarInfo(tarfile.TarInfo):
     """A tar header that reports an invalid or missing header, which ``tarfile`` takes for the end of the archive."""
 
     @classmethod
-    def fromtarfile(cls, archive: tarfile.TarFile) -> t.Any:
+    def fromtarfile(cls, archive: tarfile.TarFile) -> t.Any:  # pylint: disable=arguments-renamed
         """Read the next header."""
         try:
             return super().fromtarfile(archive)

@@ -93,8 +93,8 @@ def match_writes(
     :param read: a function that reads bytes from the database file by offset and size.
     :param accepted: whether it is certain that etcd rejected none of the requests.
     """
-    source = itertools.chain(all_writes, itertools.repeat(_NONE))
-    ahead = {0: next(source)}  # by number: the writes from the first unassigned write to the next unmatched write
+    source = iter(all_writes)
+    ahead = {0: next(source, _NONE)}  # by number: from the first unassigned write to the next unmatched write
     steps: list[_Step] = []
     ends = {0}  # how many writes the requests so far can have made
 
@@ -130,7 +130,7 @@ def match_writes(
         ends = {end for end in possible if end >= last - _MAX_AMBIGUOUS_WRITES}
         steps.append(_Step(request, outcomes))
         if last not in ahead:
-            ahead[last] = next(source)
+            ahead[last] = next(source, _NONE)
         if len(ends) == 1 or len(ahead) > 2 * _MAX_AMBIGUOUS_WRITES:
             yield from made_before(min(ends), ends)
             steps = [step for step in steps if max(step.outcomes) >= min(ends)]

@@ -233,6 +233,7 @@ def _key_pair_problem(certificate: str, key: str) -> str:
 
     Both arguments are paths. The reason continues a sentence that begins with the certificate's path.
     """
+    key_text = ""
     try:
         with _open_text(certificate) as certificate_file, _open_text(key) as key_file:
             key_text = key_file.read(_MAX_OWN_CA_FILE_CHARACTERS)

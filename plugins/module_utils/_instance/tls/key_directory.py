@@ -239,7 +239,8 @@ class KeyDirectory:
         An error of the operating system in the block becomes ``Refused``, with the message "... cannot be ``done``".
         """
         directory, file_name = os.path.split(self._file(name))
-        with reporting_os_errors(self._file(name), done), self._pinned(directory, create=create) as reached:
+        with reporting_os_errors(self._file(name), done), contextlib.ExitStack() as stack:
+            reached = stack.enter_context(self._pinned(directory, create=create))
             yield os.path.join(reached, file_name)
 
     def _refuse_disclosure(self, name: str, status: os.stat_result) -> None:

@@ -48,11 +48,12 @@ def check_peer_trust(
     for desired in staying:
         untrusted = {name: why for name, why in view.observed[desired.host].untrusted.items() if name not in unhealthy}
         if untrusted:
+            first_problem, *_other_problems = untrusted.values()
             yield Refusal.of(
                 "authority-replaced/restart",
                 desired.host,
                 others=", ".join(untrusted),
-                problem=next(iter(untrusted.values())).rstrip("."),
+                problem=first_problem.rstrip("."),
             )
 
 

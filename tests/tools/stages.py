@@ -91,7 +91,8 @@ _UNIT_TESTS_OF_HOSTS = ("tests/unit/plugins/module_utils", "tests/unit/plugins/m
 _WORKERS = f"--num-workers={runner.CORES_PER_STAGE}"
 _WITH_FEW_EXAMPLES = ("env", "HYPOTHESIS_PROFILE=quick")
 
-# Other stages check the same things, and ruff has pylint's rules. The other versions of ansible-core run these tests.
+# Other stages check the same things, and the other versions of ansible-core run these tests. pylint takes as long as
+# all other sanity tests, and its requirements in ansible-core 2.22 are not all in the package index.
 _SKIP_REPEATED_SANITY_TESTS = tuple(f"--skip-test={test}" for test in ("changelog", "pep8", "pylint", "yamllint"))
 
 
@@ -192,7 +193,9 @@ STAGES = (
     # Most system tests also use a static cluster, and the integration tests also use a discovery service.
     Stage("more-scenarios", (("tests/lab/molecule", "default", "public"),), needs=TEST_HOSTS),
     # Importing each file with every Python that hosts may have takes longer than all other sanity tests.
-    *(_sanity_stage(core, ansible_test.ALL_PYTHONS) for core in ("2.16", "2.19", *CORES_ONLY_IN_SOAK)),
+    # Together, these two versions of ansible-core support each of those Pythons.
+    *(_sanity_stage(core, ansible_test.ALL_PYTHONS) for core in ("2.16", "2.21")),
+    *(_sanity_stage(core) for core in ("2.17", "2.18", "2.19", "2.20")),
     *(_unit_stage(core) for core in (*CORES_ONLY_IN_SOAK, "newest")),
     Stage("bench", tuple(_tool("python", f"tests/bench/{name}.py") for name in _BENCHMARKS), needs=TEST_HOSTS),
 )

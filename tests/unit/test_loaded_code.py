@@ -72,6 +72,15 @@ observed = observe.observe(
 assert observed.local.healthy and observed.data.initialised
 """
 
+# Mitogen fetches imported code with a thread, and a forked process has no such thread.
+FORBID_IMPORTS_IN_CHILDREN = f"""
+def check_import(event, arguments, parent=os.getpid()):
+    if event == "import" and arguments[0].startswith("{PREFIX}"):
+        assert os.getpid() == parent, arguments[0]
+
+sys.addaudithook(check_import)
+"""
+
 
 def find_loaded(script: str, packages: tuple[str, ...], directory: Path) -> list[str]:
     """Run a script in a new interpreter, and return the files that it has imported from ``packages``."""
@@ -96,6 +105,11 @@ def path_of(name: str, suffix: str = "") -> Path:
 
 def test_observing_a_healthy_member_loads_no_rarely_used_code(tmp_path: Path) -> None:
     assert find_loaded(OBSERVE, NOT_FOR_OBSERVATION, tmp_path) == ["_backup.installed_schedule"]
+
+
+def test_the_process_that_reads_backups_imports_nothing(tmp_path: Path) -> None:
+    (tmp_path / "backups" / "etcd").mkdir(parents=True)
+    assert "_instance.backups" in find_loaded(FORBID_IMPORTS_IN_CHILDREN + OBSERVE, NOT_FOR_OBSERVATION, tmp_path)
 
 
 def test_the_module_server_loads_no_code_for_its_rare_states(tmp_path: Path) -> None:

@@ -327,27 +327,36 @@ def _list_foreign_entries_beside_wal(instance: Instance, wal_dir: str, owner: Re
 
 
 def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -> _Backups:
-    """Read the backup directory in a child process, because it may be on a network share that hangs."""
+    """Read the backup directory in child processes, because it may be on a network share that hangs."""
 
-    def read() -> _Backups:
+    def inspect_directory() -> tuple[bool, str]:
         mount_point = unmounted_parent(wanted.directory)
         problem = f"{mount_point} is not mounted, so no backup is written to {wanted.directory}." if mount_point else ""
-        with contextlib.suppress(OSError):  # the note may be readable in a directory that cannot be listed
-            if not list_directory_strict(wanted.directory):
-                return _Backups(problem=problem)
-        from .._backup.snapshot.stored_note import note_path, read_store_outcome
-        from .._core.lineage import Trace
-        from .backups import summarize_backups
+        try:
+            return not list_directory_strict(wanted.directory), problem
+        except OSError:  # the note may be readable in a directory that cannot be listed
+            return False, problem
 
+    try:
+        is_empty, problem = read_in_child(wanted.directory, inspect_directory)
+        return _Backups(problem=problem) if is_empty else _read_backup_files(instance, wanted, data, problem)
+    except Unresponsive as error:
+        return _Backups(problem=str(error))
+
+
+def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedData, problem: str) -> _Backups:
+    """Summarize the files in the backup directory in a child process, and add the directory's ``problem``."""
+    from .._backup.snapshot.stored_note import note_path, read_store_outcome
+    from .._core.lineage import Trace
+    from .backups import summarize_backups
+
+    def read() -> _Backups:
         own = Trace(Identity(data.ids), data.branches, data.restored)
         kept = summarize_backups(wanted.directory, wanted.cluster, own, verifies=wanted.verifies, moment=wanted.moment)
         note = read_store_outcome(note_path(wanted.directory, wanted.cluster, instance.config_dir))
         return _Backups(kept.own, kept.parts, kept.others, note.time, note.problem, problem)
 
-    try:
-        return read_in_child(wanted.directory, read)
-    except Unresponsive as error:
-        return _Backups(problem=str(error))
+    return read_in_child(wanted.directory, read)
 
 
 def _observe_backup(

@@ -37,7 +37,7 @@ def read_in_child(path: str, read: t.Callable[[], Result]) -> Result:
     """Call ``read``, which reads below ``path``, in a child process, and return its result or raise its exception.
 
     Wait for as long as the child process uses CPU time or does I/O. The result must be picklable, and the child's
-    output is discarded.
+    output is discarded. ``read`` must not import the collection's code, because Mitogen cannot serve a forked process.
 
     :raises Unresponsive: the child process has made no progress for ``SILENCE_SECONDS``.
     :raises DataError: the child process was killed.

@@ -59,10 +59,8 @@ def test_the_time_before_a_power_cut_can_be_restored(
     cluster = clusters(VERSION).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 2)
     archiver = archivers(server, tmp_path / "n1", every=PERIOD_SECONDS)
-    eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
-    archiver.stop()
-    archiver.start()
-    archiver.wait()
+    (snapshot,) = eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
+    archiver.wait(snapshot.time)  # after this piece, the archiver writes only the time journal until the power cut
     for _moment in range(2):
         moments.write(20)
         moments.note()

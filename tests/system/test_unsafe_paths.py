@@ -67,11 +67,11 @@ def test_destroy_follows_no_link_of_the_service_user(cluster: Cluster) -> None:
     host = cluster.host("etcd1")
     cluster.site(etcd_data_dir="/srv/member/data")
     assert host.run("stat -c %U /srv/member").strip() == "root"
-    host.run("mkdir -m 700 /srv/other && touch /srv/other/marker && mv /srv/member/data /srv/member/renamed")
+    host.run("mkdir -m 700 /srv/other /srv/other/member && mv /srv/member/data /srv/member/renamed")
     host.run("ln -s /srv/other /srv/member/data && chown -h etcd /srv/member/data && systemctl stop etcd")
     variables = {"etcd_data_dir": "/srv/member/data", "etcd_destroy": "etcd", "etcd_destroy_data": True}
     assert "/srv/member/data" in cluster.play("quorum.etcd.destroy", fails=True, **variables).messages
-    host.run("test -e /srv/other/marker && rm /srv/member/data && mv /srv/member/renamed /srv/member/data")
+    host.run("test -d /srv/other/member && rm /srv/member/data && mv /srv/member/renamed /srv/member/data")
     cluster.site()
 
 

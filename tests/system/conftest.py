@@ -18,11 +18,16 @@ import typing as t
 from pathlib import Path
 
 import pytest
+from ansible.plugins.loader import init_plugin_loader
+from ansible.utils.collection_loader._collection_config import AnsibleCollectionConfig
 
 _ROOT = Path(__file__).resolve().parents[2]
 
 if str(_ROOT / ".cache") not in sys.path:
     sys.path.insert(0, str(_ROOT / ".cache"))
+
+if AnsibleCollectionConfig.collection_finder is None:
+    init_plugin_loader([str(_ROOT / ".cache")])  # the collection reads its own data files
 
 from ansible_collections.quorum.etcd.tests.integration.support import skip_if_unavailable
 from ansible_collections.quorum.etcd.tests.system.harness import LAB, VERSION, Cluster, MakeCluster, Writer, lab

@@ -71,6 +71,11 @@ def voters(cluster: Cluster) -> set[str]:
     return {member["name"] for member in eventually(listed, "a member list") if not member.get("isLearner")}
 
 
+def is_healthy(cluster: Cluster, host: str) -> bool:
+    """Return whether a member passes etcd's own health check, which needs a connection to the leader."""
+    return '"health":"true"' in cluster.hosts[host].run("curl -sS -m 1 http://127.0.0.1:2381/health", check=False)
+
+
 def other_side(cluster: Cluster) -> str:
     """Return the name of the standby data center."""
     return "fra" if voters(cluster) == set(SIDES["ams"]) else "ams"
@@ -113,6 +118,7 @@ def test_standby_members_serve_metrics_and_the_status_shows_a_cut_link(sides: Cl
         )
     finally:
         link(sides, "mend")
+    eventually(lambda: all(is_healthy(sides, name) for name in SIDES["ams"]), "the standby members reconnect")
 
 
 @soak

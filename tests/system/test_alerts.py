@@ -261,9 +261,10 @@ def test_a_lost_quorum_is_left_to_a_person(cluster: Cluster, watch: Watch) -> No
     for process in [victim.start("systemctl stop etcd") for victim in victims]:
         assert process.wait() == 0
     begun = time.monotonic()
-    notice = eventually(lambda: watch.firing().get("etcdNeedsPerson"), "a person gets a notice", within=HEALED) or ""
+    # The first notice may be about a late run for the alert of the previous test.
+    eventually(lambda: AT_STAKE in watch.firing().get("etcdNeedsPerson", ""), "a person gets a notice", within=HEALED)
+    notice = watch.firing()["etcdNeedsPerson"]
     print(f"a lost quorum: a notice after {time.monotonic() - begun:.0f} s: {notice}", flush=True)
-    assert AT_STAKE in notice
     assert notice.endswith(f"\n  ansible-playbook --inventory={watch.directory}/inventory.json quorum.etcd.site")
     for victim in victims:
         with pytest.raises(HostCommandError):

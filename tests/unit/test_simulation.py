@@ -226,6 +226,8 @@ class Scenario:
             elif ended or len(results) >= RUNS:
                 asked = True
                 self._obey()
+                if self.lines:  # the other refusal may have kept a member from starting with its own version
+                    results += self._as_they_were()
         return results
 
     def _as_they_were(self) -> list[str]:

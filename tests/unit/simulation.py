@@ -1192,12 +1192,13 @@ class Run:
             if world.targets.get(cluster):
                 self._effect()
                 world.targets.pop(cluster)
-            return
+            if not acts:
+                return
         world.monitor(cluster)
         version = world.versions.get(cluster)
         if world.leader(cluster) is None or version is None:
             return
-        if step.downgrade and version > line:
+        if step.downgrade not in ("", CANCEL_DOWNGRADE) and version > line:
             enables = cluster not in world.targets
             if enables:
                 self._effect()

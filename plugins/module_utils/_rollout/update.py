@@ -349,13 +349,14 @@ class ServerUpdate:
         return host.unit is not None and not self._context.files.are_read_by(host.unit) and not host.data.restored
 
     def _prepare_version_change(self, host: _HostState) -> None:
-        """Enable or cancel a downgrade as requested, or wait until the cluster version allows a new release.
+        """Enable or cancel a downgrade as requested, and wait until the cluster version allows a new release.
 
         :raises Refused: the cluster is not ready within ``gate_timeout``.
         """
         request = self._request
         starts = host.process is None or self._needs_restart(host)
-        if not request.downgrade and not (starts and self._changes_release(host) and host.data.initialised):
+        starts_new_release = starts and self._changes_release(host) and host.data.initialised
+        if not request.downgrade and not starts_new_release:
             return
         own_urls = [local_url(host.process.environment)] if host.process is not None else []
         clients = self._servers.usable_clients(dict.fromkeys([*own_urls, *request.peers]))
@@ -369,10 +370,11 @@ class ServerUpdate:
             else:
                 for action in change.prepare_downgrade(request.downgrade):
                     self._record(action)
-        elif not self._check_mode:
-            desired = Version.parse_or_none(request.version)
-            if desired is not None:
-                change.wait_for_upgrade(desired)
+            return
+        # After a cancelled downgrade, etcd needs some seconds to raise the cluster version again.
+        desired = Version.parse_or_none(request.version)
+        if starts_new_release and desired is not None and not self._check_mode:
+            change.wait_for_upgrade(desired)
 
     def _take_raft_snapshot(self, host: _HostState) -> _HostState:
         """Restart the previous release so that it takes a raft snapshot, and return the host's new state."""

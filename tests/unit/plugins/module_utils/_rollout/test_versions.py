@@ -56,6 +56,14 @@ def test_cancel_downgrade(formed: Host) -> None:
     assert formed.downgrade == ""
 
 
+def test_upgrade_after_a_cancelled_downgrade_waits_for_the_cluster_version(formed: Host) -> None:
+    formed.cluster_version = formed.downgrade = "3.5.0"
+    pid = running(formed).pid
+    with pytest.raises(Refused, match=r"3\.7\.3.*3\.6.*3\.5"):
+        update(formed, request_for(formed, "3.7.3", downgrade="cancel", gate_timeout=5))
+    assert (running(formed).pid, formed.downgrade) == (pid, "")
+
+
 def test_linked_but_not_started_release_is_still_an_upgrade(formed: Host) -> None:
     """A run was killed between the link and the restart, so that the previous release still runs."""
     formed.cluster_version = "3.5.0"

@@ -242,6 +242,11 @@ class PreviousFiles:
     unit: str | None
 
 
+def _lasting_settings(environment: Environment) -> Environment:
+    """Return the settings without the settings that only matter for a first start."""
+    return {name: value for name, value in environment.items() if not name.startswith("ETCD_INITIAL_CLUSTER")}
+
+
 @dataclasses.dataclass
 class Host:
     """A machine with one instance.
@@ -268,6 +273,14 @@ class Host:
     @property
     def name(self) -> str:
         return host_name(self.number)
+
+    @property
+    def runs_with_its_files(self) -> bool:
+        """Whether a server runs with the release and the settings that are on the disk now."""
+        if self.process is None or self.environment is None:
+            return False
+        has_settings = _lasting_settings(self.process.environment) == _lasting_settings(self.environment)
+        return has_settings and self.process.release == self.release
 
 
 class Acknowledged(t.NamedTuple):
@@ -1161,7 +1174,7 @@ class Run:
             raise Failed("lost")
         if acts and step.action == "sync_files":
             raise Failed("not as planned")
-        if host.previous and host.process and not restarts and world.healthy(host):
+        if host.previous and host.runs_with_its_files and world.healthy(host):
             self._effect()
             host.previous = None
         self._agree(host, step, acts=acts)

@@ -204,6 +204,8 @@ class Data:
         return any(entry.kind == "publish" for entry in self.log)
 
     def follow(self, other: Data) -> None:
+        if len(self.log) < other.snapshot:  # the leader sends its Raft snapshot instead of the entries that it covers
+            self.snapshot = other.snapshot
         self.log, self.urls, self.term, self.learners = other.log, dict(other.urls), other.term, other.learners
 
     @property

@@ -23,10 +23,12 @@ def plan_downgrade_cancellation(
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns with a step that cancels a downgrade in progress, and a note about the cancellation.
 
+    A joining member that needs the lower cluster version keeps the downgrade in progress, too.
+
     :param listed: the listed members, by host.
     """
     target = find_agreed_versions(view).target
-    if target is None or any(Version.parse(desired.version)[:2] <= target[:2] for desired in staying):
+    if target is None or any(Version.parse(desired.version)[:2] <= target[:2] for desired in view.desired):
         return list(turns), []
     note = PlanNote(f"the downgrade to {target.line} is cancelled")
     for step in (step for turn in turns for step in turn.steps):

@@ -165,6 +165,12 @@ def test_a_downgrade_continues_while_one_host_needs_it() -> None:
     assert scene.plan().kind == "nothing"
 
 
+def test_a_downgrade_continues_while_a_new_member_needs_it() -> None:
+    scene = mixed("3.7.3", "3.7.3", "3.7.3", desired="3.7.3", cluster="3.6.0", target="3.6.0")
+    made = scene.more(4).set_desired(4, version="3.6.16").plan()
+    assert [(step.host, step.action, step.downgrade) for step in steps_of(made)] == [("etcd4", "join", "")]
+
+
 def test_a_stopped_member_is_not_downgraded() -> None:
     scene = mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0")
     scene.change(2, process=None, local=None)

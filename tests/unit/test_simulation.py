@@ -335,7 +335,11 @@ class Scenario:
         if config is not None and not config.voters <= there:
             # A nearly empty WAL does not complete a quorum in place of a missing member.
             there = {host.data.member for host in at_hand if host.data and host.data.reach[0] > 1}
-        return bool(stay) and (config is None or len(there & config.voters) >= quorum(len(config.voters)))
+        if config is None:
+            return bool(stay)
+        # Without a quorum, a run cannot tell whether a learner was promoted before it lost its data.
+        possible_voters = config.voters if leader else config.voters | (config.learners & self.world.lost)
+        return bool(stay) and len(there & config.voters) >= quorum(len(possible_voters))
 
 
 def play(

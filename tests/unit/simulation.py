@@ -310,6 +310,7 @@ class World:
         self.datacenters: dict[str, str] = {}  # by host; if set, the units have the fencing check
         self.versions: dict[str, tuple[int, int]] = {}
         self.targets: dict[str, tuple[int, int]] = {}
+        self.cold_started: set[tuple[str, tuple[int, int]]] = set()
 
     def host(self, name: str) -> Host:
         return next(host for host in self.hosts if host.name == name)
@@ -430,7 +431,10 @@ class World:
             raise Broken("3.7 was started on a log that it cannot read")
         if version is None:
             return True
-        if line > (version[0], version[1] + 1):
+        if self.leader(data.cluster) is None:
+            # Without a quorum, no run can see the cluster version. etcd 3.7.3 works in a cluster of version 3.5.
+            self.cold_started.add((data.cluster, line))
+        if line > (version[0], version[1] + 1) and (data.cluster, line) not in self.cold_started:
             raise Broken(f"{release} was started in a cluster of version {version}")
         return line >= version
 

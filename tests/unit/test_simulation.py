@@ -245,6 +245,8 @@ class Scenario:
             version = self.world.versions.get(config.cluster) if config else None
             if version is not None:
                 self.version = next(one for one in LINES if one.startswith("{}.{}.".format(*version)))
+                if self.version == LINES[0] and LINES[2] in self.own.values():
+                    self.version = LINES[1]  # a cold start has left members two versions above the cluster version
             results.append(run(self.world, self.desired_hosts(), self.options))
             if results[-1] in ("nothing", "refused"):
                 break

@@ -10,7 +10,7 @@ import time
 import typing as t
 
 from ..._client.client import Client
-from ..._core.errors import ClientError, DataError, PermissionDenied, Refused, Unauthenticated, Unavailable
+from ..._core.errors import ClientError, DataError, NotFound, PermissionDenied, Refused, Unauthenticated, Unavailable
 from ..._core.model import Clock
 from ..._machine.waiting import Waiting
 from ..snapshot.verification import MAX_STALL_SECONDS
@@ -85,6 +85,8 @@ def _collect_hashes(
                 return hashes
             try:
                 hashes[client.endpoint] = client.hash_kv(revision, timeout=waiting.seconds_left(began) + 1)
+            except NotFound:  # the gateway has no HashKV before etcd 3.5.10
+                return hashes
             except ClientError:
                 clock.sleep(_RETRY_SECONDS)
         if clock.monotonic() - began > MAX_STALL_SECONDS:

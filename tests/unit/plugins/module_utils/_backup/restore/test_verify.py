@@ -14,7 +14,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_cluster
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NotFound, Unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 
@@ -95,6 +95,15 @@ def test_members_are_compared_unless_that_takes_too_long(
     second = FakeClient("u2", clock)
     actions = verify(clock, FakeClient("u1", clock, **first_member), second)
     assert (second.is_hashed, "members" in actions[-1]) == (are_all_compared, are_all_compared)
+
+
+def test_a_restore_does_not_wait_for_a_server_that_cannot_hash(monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = FakeClock()
+    began = clock.monotonic()
+    monkeypatch.setattr(FakeClient, "hash_kv", mock.Mock(side_effect=NotFound("Not Found")))
+    actions = verify(clock, FakeClient("u1", clock), FakeClient("u2", clock))
+    assert clock.monotonic() == began
+    assert "members" not in actions[-1]
 
 
 @pytest.mark.parametrize(("size", "is_hashed"), [(256 << 20, True), ((256 << 20) + 1, False)])

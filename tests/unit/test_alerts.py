@@ -37,7 +37,7 @@ UNMEASURED = {
 }
 
 
-def test_alerts() -> None:
+def test_each_measured_finding_has_an_alert_with_its_limit_and_remedy() -> None:
     (group,) = yaml.safe_load((FILES / "etcd.rules.yml").read_text())["groups"]
     alerts = {rule["labels"]["finding"]: rule for rule in group["rules"] if "finding" in rule["labels"]}
     assert set(alerts) == set(KINDS) - UNMEASURED
@@ -47,7 +47,7 @@ def test_alerts() -> None:
         assert alert["annotations"]["description"].startswith(KINDS[code].remedy)
 
 
-def test_dashboard() -> None:
+def test_the_dashboard_shows_the_limits_of_the_findings() -> None:
     limits: dict[str, set[float]] = {}
     panels: list[dict[str, t.Any]] = json.loads((FILES / "etcd-dashboard.json").read_text())["panels"]
     for panel in panels:

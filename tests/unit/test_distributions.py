@@ -75,7 +75,7 @@ def test_on_red_hats_family_podman_can_be_installed(tmp_path: Path, release: str
 
 
 @pytest.mark.parametrize("release", OTHERS.values(), ids=list(OTHERS))
-def test_elsewhere_nothing_is_installed_from_packages(tmp_path: Path, release: str) -> None:
+def test_other_distributions_install_no_packages(tmp_path: Path, release: str) -> None:
     found = packages(tmp_path, release)
     assert refused(found, {}) == refused(found, {**DOCKER, "engine_install": False}) == []
     assert refused(found, PODMAN) == ["etcd1: etcd_container_engine_install"]
@@ -112,8 +112,8 @@ KNOWN = """
 """
 
 
-def test_units_have_nothing_new_that_an_older_systemd_would_need() -> None:
-    """A directive that is not in these lists: look up its version, and what systemd 239 does without it."""
+def test_units_use_only_directives_that_were_checked_for_systemd_239() -> None:
+    """Before you add a directive to the lists, check how the unit behaves if systemd 239 ignores the directive."""
     needing = {"etcd_shutdown_wait": 60, "etcd_client_port": 379, "etcd_settings": {"memory-mlock": True}}
     deployments = ("systemd", "docker", "podman")
     units = [render_unit(roles.member_spec(etcd_deployment=deployment, **needing)) for deployment in deployments]
@@ -140,8 +140,8 @@ PLAY = """
 
 @pytest.mark.long
 @in_checkout
-def test_restic_needs_no_package_if_it_is_there(tmp_path: Path) -> None:
-    """Red Hat's distributions have none, and with it a run ended although the program was in /usr/local/bin."""
+def test_an_installed_restic_needs_no_package(tmp_path: Path) -> None:
+    """Red Hat's distributions have no restic package, so their users install the binary in /usr/local/bin."""
     tasks = (roles.ROOT / "roles/etcd/tasks/install/restic.yml").read_text()
     assert "/usr/local/bin, /usr/bin" in tasks
     programs = tmp_path / "programs"

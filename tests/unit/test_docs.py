@@ -106,7 +106,7 @@ def test_connection_options_are_all_documented() -> None:
 
 @pytest.mark.parametrize("name", SPEC)
 @pytest.mark.parametrize("key", ["type", "elements", "default", "choices", "required", "aliases"])
-def test_connection_option(name: str, key: str) -> None:
+def test_a_connection_option_is_documented_as_it_is_specified(name: str, key: str) -> None:
     assert FRAGMENT[name].get(key) == SPEC[name].get(key)
 
 
@@ -147,8 +147,8 @@ def test_action_group_is_documented(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", MARKED_UP, ids=lambda path: str(path.relative_to(ROOT)))
-def test_markup_is_ansibles(path: Path) -> None:
-    """Ansible shows any other as it is written, and so do its linters' pages."""
+def test_documentation_uses_only_markup_that_ansible_knows(path: Path) -> None:
+    """Ansible would print unknown markup literally."""
     assert set(re.findall(r"\b([A-Z]{1,2})\(", path.read_text())) <= set("BCEILMOPRUV") | {"RV"}
 
 
@@ -176,7 +176,7 @@ def test_role_variables_are_all_described(role: Path) -> None:
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
-def test_the_page_of_variables_is_what_the_roles_take() -> None:
+def test_the_page_of_variables_matches_the_roles() -> None:
     from ansible_collections.quorum.etcd.tests.tools.variables_page import page
 
     assert (ROOT / "docs" / "variables.md").read_text() == page(), f"Run {TOOL.relative_to(ROOT)}"
@@ -190,7 +190,7 @@ def test_the_page_of_refusals_has_their_texts() -> None:
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
-def test_the_page_of_tests_names_what_they_run_on() -> None:
+def test_the_manual_names_the_tested_versions() -> None:
     from ansible_collections.quorum.etcd.tests.tools.stages import RELEASES
 
     files = [ROOT / "requirements.txt", *ROOT.glob("tests/requirements/*.txt")]
@@ -277,7 +277,7 @@ def test_the_readme_names_the_archive_of_this_version() -> None:
     reason="needs ansible-galaxy and a checkout",
 )
 def test_the_readme_installs_the_collection_where_plays_find_it(tmp_path: Path) -> None:
-    """Also after a demo, for which the checkout holds the collection already."""
+    """The command must also work after the demo, which links the collection into the checkout."""
     found = re.search(r"^\$ (ansible-galaxy .* \.) ", (ROOT / "README.md").read_text(), re.MULTILINE)
     assert found is not None
     inherited = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}

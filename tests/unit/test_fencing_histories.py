@@ -82,7 +82,9 @@ def verify_exception(world: World, unchecked: list[Machine]) -> None:
 
 
 @pytest.mark.long
-def test_never_a_silent_split_brain(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_history_causes_an_unreported_split_brain(
+    tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(lineage, "STEP", COARSE_STEP)
     pki, fenced = Pki(tmp_path_factory.mktemp("pki")), 0
     for seed in range(SEEDS):

@@ -79,12 +79,12 @@ def outcome() -> Outcome:
 
 @pytest.mark.long
 @pytest.mark.parametrize("rule", RULES)
-def test_whatever_is_hidden(outcome: Outcome, rule: str) -> None:
+def test_a_safety_rule_holds_whichever_hosts_are_hidden(outcome: Outcome, rule: str) -> None:
     failing = outcome.broken.get(rule)
     assert failing is None, f"{RULES[rule]}. {without_the_rest(*failing, rule)}"
 
 
 @pytest.mark.long
-def test_the_histories_come_to_every_decision(outcome: Outcome) -> None:
+def test_the_histories_cover_every_decision(outcome: Outcome) -> None:
     rare = [decision for decision in DECISIONS if outcome.decisions[decision] < SEEDS // 40]
     assert not rare, outcome.decisions

@@ -283,7 +283,7 @@ def test_the_result_of_each_module_passes_the_filter() -> None:
         ("peer_ports", "_client/client"),
     ],
 )
-def test_frequent_modules_do_not_carry_what_they_never_use(module: str, unneeded: str) -> None:
+def test_frequent_modules_import_no_unused_code(module: str, unneeded: str) -> None:
     """In each run, Ansible parses and compresses everything that a module imports."""
     carried = [PLUGINS / "modules" / f"{module}.py"]
     for path in carried:
@@ -353,11 +353,11 @@ CLIENT = "module_utils/_client/client.py"
         ("doc_fragments/_x.py", "from ..module_utils._core.model import x", "may not import module_utils/_core"),
     ],
 )
-def test_problems_are_found(name: str, source: str, expected: str) -> None:
+def test_the_check_reports_a_forbidden_import(name: str, source: str, expected: str) -> None:
     (problem,) = problems(PLUGINS / name, source)
     assert expected in problem
 
 
-def test_imports_for_the_type_checker_are_free() -> None:
+def test_imports_for_the_type_checker_are_allowed() -> None:
     source = "import typing as t\nif t.TYPE_CHECKING:\n    import os\n"
     assert problems(PLUGINS / PLANNER, source) == []

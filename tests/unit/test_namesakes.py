@@ -196,8 +196,8 @@ def test_nothing_of_one_cluster_reaches_another(tmp_path: Path, place: str) -> N
     PLACES[place](tmp_path)
 
 
-def test_every_place_has_a_test() -> None:
-    """But the files that users choose, and those that have the name of their service."""
+def test_every_shared_location_has_a_test() -> None:
+    """Files whose path the user chooses, and files that are named after their service, are not shared."""
     rows = re.findall(r"^\| ((?:`|the ).*?) \|.*\| (.*?) \|$", PAGE.read_text(), re.MULTILINE)
     shared = [place for place, owner in rows if not re.match("the service|the data$|all instances", owner)]
     assert [place for place in shared if not place.startswith(("`etcd_status_file`", *PLACES))] == []

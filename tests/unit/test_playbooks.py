@@ -47,7 +47,7 @@ def test_an_inventory_without_members_is_an_error(playbook: Path) -> None:
 
 @pytest.mark.parametrize("name", ["status", "stop", "destroy"])
 def test_a_registry_can_be_operated(name: str) -> None:
-    """Its cluster is not in the group ``etcd``, and may have the same name."""
+    """The registry is not in the group ``etcd``, and may have the same name as a cluster in that group."""
     (play,) = load_templates(ROOT / "playbooks" / f"{name}.yml")
     (task,) = play["tasks"]
     groups = {"all": ["etcd1", "registry1"], "etcd": ["etcd1"], "etcd_discovery": ["registry1"]}

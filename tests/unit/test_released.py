@@ -35,14 +35,13 @@ def released(release: str) -> set[str]:
 
 
 @pytest.mark.parametrize("release", RELEASES)
-def test_nothing_is_gone(release: str, today: set[str]) -> None:
-    """Rename with an alias. See CONTRIBUTING, "Keep what is released"."""
+def test_every_released_name_still_exists(release: str, today: set[str]) -> None:
+    """See "Keep backward compatibility" in CONTRIBUTING.md for how to rename something."""
     gone = sorted(released(release) - today - COMPATIBLE.keys())
     assert not gone, "\n".join(gone)
 
 
-def test_nothing_more_is_required(today: set[str]) -> None:
-    """By a plugin, role, or option that was there."""
+def test_released_plugins_and_roles_require_no_new_options(today: set[str]) -> None:
     before = set().union(*map(released, RELEASES))
     parents = {line.partition(":")[0].rpartition(" ")[0] for line in before}
     required = [line for line in sorted(today - before) if line.endswith(", required")]

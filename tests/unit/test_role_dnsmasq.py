@@ -21,7 +21,7 @@ def test_a_single_address_may_be_text(addresses: t.Any) -> None:
 
 
 def test_the_service_never_gives_up() -> None:
-    """At a boot, another program may have its port for a while."""
+    """During a boot, another program may use the DNS port for a while."""
     lines = roles.rendered("dnsmasq", "dnsmasq.service.j2", ansible_managed="Ansible managed")
     assert lines.index("[Unit]") < lines.index("StartLimitIntervalSec=0") < lines.index("[Service]")
     assert {"Restart=on-failure", "RestartSec=1"} <= set(lines)

@@ -142,7 +142,7 @@ OWN_FILES = {"cert_file": "/etc/pki/a.crt", "key_file": "/etc/pki/a.key", "log_o
         ("systemd", {"etcd_settings": {"log-outputs": ["/var/log/etcd/a.log"], "data-dir": "/data"}}),
     ],
 )
-def test_a_unit_is_the_same_for_text(deployment: str, given: dict[str, t.Any]) -> None:
+def test_variables_given_as_strings_render_the_same_unit(deployment: str, given: dict[str, t.Any]) -> None:
     text = {name: value if isinstance(value, str) else json.dumps(value) for name, value in given.items()}
     expected = unit_of(deployment, given)
     assert expected != unit_of(deployment)
@@ -160,7 +160,7 @@ def test_a_unit_is_the_same_for_text(deployment: str, given: dict[str, t.Any]) -
     ],
 )
 def test_released_units_stay_the_same(deployment: str, settings: dict[str, t.Any], expected: str) -> None:
-    """Any other unit restarts all members of existing clusters, but for lines that make no difference to those."""
+    """A changed unit restarts the members of existing clusters, unless the digest ignores the changed lines."""
     lines = unit_of(deployment, **settings)
     later = [line for line in lines if line.startswith("RestartForceExitStatus=")]
     assert digest("\n".join(lines)) == digest("\n".join(line for line in lines if line not in later))
@@ -428,7 +428,7 @@ def test_no_docker_is_installed_beside_another(engine: str, pulled: dict[str, st
     [("new", [], True), ("new", ["b"], True), ("new", ["a"], False), ("", ["a"], True)],
 )
 def test_timers_get_no_password_that_was_not_set(password: str, failed: list[str], schedules: bool) -> None:
-    """The users are managed through one host, and a failure there ends nothing on the others."""
+    """One host changes the password, and a failure on that host does not stop the other hosts."""
     (task,) = load_templates(ROLE / "tasks" / "carry_out" / "schedule_backups.yml")
     hosts = ["a", "b", "c"]
     given: dict[str, t.Any] = {"ansible_play_hosts_all": hosts}
@@ -442,7 +442,7 @@ def test_timers_get_no_password_that_was_not_set(password: str, failed: list[str
     ("action", "rehearses", "expected"),
     [("switchover", True, False), ("switchover", False, True), ("restart", True, True)],
 )
-def test_a_rehearsal_asks_no_members_whose_ports_are_closed(action: str, rehearses: bool, expected: bool) -> None:
+def test_check_mode_contacts_no_members_whose_ports_are_closed(action: str, rehearses: bool, expected: bool) -> None:
     (task,) = load_templates(ROLE / "tasks" / "carry_out" / "turn.yml")
     assert is_done(task, {"__etcd_step": {"action": action}, "ansible_check_mode": rehearses}) == expected
 
@@ -476,8 +476,7 @@ def test_each_file_that_a_plan_names_exists() -> None:
     assert {path.stem for path in (ROLE / "tasks" / "carry_out").iterdir()} == planned
 
 
-def test_a_plan_has_what_the_role_reads() -> None:
-    """Everything else in it is for the module ``turn``."""
+def test_a_plan_has_exactly_the_fields_that_the_role_and_its_turns_read() -> None:
     files = [path for folder in ("roles", "playbooks") for path in (ROLE.parents[1] / folder).rglob("*.yml")]
     read_by_role = set(re.findall(r"\b__etcd_plan\.(\w+)", "\n".join(path.read_text() for path in files)))
     turn = (ROLE.parents[1] / "plugins/plugin_utils/_pipeline/turn").glob("*.py")

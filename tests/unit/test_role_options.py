@@ -38,8 +38,8 @@ def test_a_server_has_the_user_and_directory_of_its_variables(deployment: str) -
     assert (observation["owner"], observation["config_dir"]) == ("db", "/srv/db/config")
 
 
-def test_a_release_is_observed_wherever_it_is_to_be() -> None:
-    """SELinux may not let systemd run it there."""
+def test_the_desired_release_directory_is_observed() -> None:
+    """SELinux may forbid systemd to run binaries in that directory."""
     for given, path in (({}, "/opt/etcd/3.6.16"), ({"etcd_release_path": "/srv/etcd"}, "/srv/etcd")):
         assert roles.observation_of(etcd_version="3.6.16", **given)["release_path"] == path
     assert "release_path" not in roles.observation_of(etcd_deployment="podman")
@@ -69,7 +69,7 @@ def test_each_source_of_an_image_has_the_timeout_of_the_variable() -> None:
 
 @pytest.mark.parametrize("convert", [list, json.dumps])
 def test_the_virtual_environment_has_the_libraries_of_the_variable(convert: t.Callable[[list[str]], t.Any]) -> None:
-    """What is written there is what a later run compares with the variable."""
+    """A later run compares the recorded requirements with the variable."""
     libraries = ["etcd3==0.12.0", "grpcio==1.60"]
     given = {"etcd_python_requirements": convert(libraries), "etcd_python_client": "venv"}
     file = "python_client.yml"
@@ -113,12 +113,12 @@ def test_members_and_the_run_use_the_client_certificate_of_the_registry() -> Non
 
 @pytest.mark.parametrize(("every", "is_scheduled"), [("1h", True), ("off", False), (False, False), ("no", False)])
 def test_backups_can_be_turned_off_with_a_word(every: object, is_scheduled: bool) -> None:
-    """YAML 1.1 makes a boolean of it, and an INI inventory text."""
+    """The word ``off`` is a boolean in YAML 1.1, and a string in an INI inventory."""
     assert roles.member_spec(etcd_backup_every=every).backup_every == ("1h" if is_scheduled else "")
 
 
-def test_what_an_earlier_play_has_observed_only_counts_before_the_first_plan() -> None:
-    """The next plans are for what the run has changed since then."""
+def test_only_the_first_plan_uses_the_observation_of_an_earlier_play() -> None:
+    """Later plans must see the changes that the run has made."""
     for again, expected in ((False, True), (True, False)):
         given = {"__etcd_earlier": {"server": {}}, "__etcd_again": again}
         options = roles.options_of("etcd", "observe.yml", "Observe the host", **given)

@@ -71,7 +71,7 @@ def carry_out(place: Path, tasks: list[t.Any], **failures: dict[str, t.Any]) -> 
 
 @pytest.mark.long
 def test_a_member_that_is_not_back_is_waited_for_once(tmp_path: Path) -> None:
-    """For minutes, if its peers are blocked."""
+    """Each wait takes minutes if the member cannot reach its peers."""
     failure = {"failed": True, "msg": "not healthy within 120 s.", "log": []}
     calls, output = carry_out(tmp_path, [], back=failure)
     assert calls == ["away - -", "away - -", "back - a1"]

@@ -97,12 +97,12 @@ def unconverted(key: str, template: str) -> list[str]:
 
 @pytest.mark.filterwarnings("ignore:invalid escape sequence")
 @pytest.mark.parametrize("path", FILES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_what_is_used_is_converted_first(path: Path) -> None:
+def test_templates_convert_variables_before_using_them(path: Path) -> None:
     assert [(name, template) for key, template in read(path) for name in unconverted(key, template)] == []
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_a_text_that_was_left_empty_has_no_length(path: Path) -> None:
+def test_no_template_takes_the_length_of_a_string_that_may_be_null(path: Path) -> None:
     measured = re.findall(r"\b((?:etcd|proxy|dnsmasq)_\w+) \| length", path.read_text())
     assert [name for name in measured if name not in TYPES] == []
 
@@ -124,7 +124,7 @@ def test_a_text_that_was_left_empty_has_no_length(path: Path) -> None:
         ("", "{% if x %}{{ etcd_settings['a'] }}{% endif %}", 1),
     ],
 )
-def test_the_test_finds_what_is_not(key: str, template: str, expected: int) -> None:
+def test_the_check_finds_unconverted_variables(key: str, template: str, expected: int) -> None:
     (found,) = templates(template, key) if key else [("", template)]
     assert len(unconverted(*found)) == expected
 
@@ -153,7 +153,7 @@ def as_text(value: t.Any) -> t.Any:
 
 
 @pytest.mark.parametrize(("role", "template"), RENDERED)
-def test_a_template_is_the_same_for_text(role: str, template: str) -> None:
+def test_variables_given_as_strings_render_the_same_file(role: str, template: str) -> None:
     given = RENDERED[role, template]
     text = {name: as_text(value) for name, value in given.items()}
     expected = rendered(role, template, **KNOWN, **given)
@@ -161,7 +161,7 @@ def test_a_template_is_the_same_for_text(role: str, template: str) -> None:
     assert rendered(role, template, **KNOWN, **text) == expected
 
 
-def test_a_domain_may_have_text_in_it() -> None:
+def test_the_booleans_of_a_domain_may_be_strings() -> None:
     text = {**DOMAIN, "tls": "yes", "client_tls": "no"}
     lines = rendered("dnsmasq", "dnsmasq.conf.j2", **KNOWN, dnsmasq_etcd_domains=[text])
     assert "srv-host=_etcd-server-ssl._tcp.example.com,etcd1.example.com,2380" in lines
@@ -169,7 +169,7 @@ def test_a_domain_may_have_text_in_it() -> None:
 
 
 @pytest.mark.parametrize(("role", "template"), RENDERED)
-def test_a_template_is_the_same_for_what_was_left_empty(role: str, template: str) -> None:
+def test_null_renders_the_same_file_as_an_empty_list_or_dictionary(role: str, template: str) -> None:
     kinds = {name: TYPES.get(name) for name in RENDERED[role, template]}
     empty = {name: None for name, kind in kinds.items() if kind in ("list", "dict")}
     nothing: dict[str, t.Any] = {name: [] if kinds[name] == "list" else {} for name in empty}

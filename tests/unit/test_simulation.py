@@ -365,8 +365,8 @@ def play(
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(20 if SEEDS < 1000 else 1000))
-def test_two_runs_at_once(seed: int) -> None:
-    """Both have planned before either begins, and their turns alternate at random."""
+def test_two_concurrent_runs_do_no_harm(seed: int) -> None:
+    """Both runs plan before either run changes anything, and their turns alternate at random."""
     chance = random.Random(seed)
     scenario = Scenario(chance.choice(SIZES), seed, mends=chance.choice([False, True]))
     for what in ("run", "run", *chance.sample(["grow", "shrink", "replace", "move", "wipe", "desired", "kill"], 3)):
@@ -403,7 +403,7 @@ def generate(seed: int) -> tuple[int, list[tuple[str, int, int]]]:
     old=st.booleans(),
     mends=st.booleans(),
 )
-def test_any_history(
+def test_a_generated_history_does_no_harm(
     size: int, seed: int, history: list[tuple[str, int, int]], fixed: bool, old: bool, mends: bool
 ) -> None:
     for result in play(size, seed, history, token="mine" if fixed else "", old=old, mends=mends):
@@ -412,8 +412,8 @@ def test_any_history(
 
 @pytest.mark.long
 @pytest.mark.parametrize("first_seed", range(0, SEEDS, SEEDS_PER_TEST))
-def test_very_many_histories(first_seed: int) -> None:
-    """Always the same histories, and more than the search above covers, but without reducing a failing one."""
+def test_seeded_histories_do_no_harm(first_seed: int) -> None:
+    """These histories are faster than those from Hypothesis, but a failing history is not reduced."""
     observed: t.Counter[str] = collections.Counter()
     for seed in range(first_seed, first_seed + SEEDS_PER_TEST):
         size, history = generate(seed)
@@ -435,7 +435,7 @@ CHANGES = [*["run"] * 8, *["desired"] * 6, "write", "kill", "reboot", "outage", 
 
 @pytest.mark.long
 @pytest.mark.parametrize("first_seed", range(0, SEEDS // 2, SEEDS_PER_TEST // 2))
-def test_very_many_histories_over_minor_versions(first_seed: int) -> None:
+def test_seeded_histories_over_minor_versions_do_no_harm(first_seed: int) -> None:
     observed: t.Counter[str] = collections.Counter()
     for seed in range(first_seed, first_seed + SEEDS_PER_TEST // 2):
         chance = random.Random(seed)
@@ -534,7 +534,7 @@ def unfenced(seed: int, size: int, logs: t.Mapping[int, int]) -> Scenario:
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_a_lagging_a_current_and_a_wiped_member(seed: int) -> None:
+def test_a_lagging_and_a_wiped_member_do_not_outvote_the_current_member(seed: int) -> None:
     """By ``bootstrap.env`` alone, the lagging member and the empty one would start a new cluster."""
     scenario = unfenced(seed, 3, {1: -1, 2: 200})
     assert run(scenario.world, scenario.desired_hosts(), scenario.options) == "cold-start"
@@ -542,7 +542,7 @@ def test_a_lagging_a_current_and_a_wiped_member(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_a_lagging_a_current_and_a_recreated_member(seed: int) -> None:
+def test_a_lagging_and_a_recreated_member_do_not_outvote_the_current_member(seed: int) -> None:
     """The third member's disk was lost, and its server created a new log before all went down."""
     scenario = unfenced(seed, 3, {1: -1, 2: 200, 3: -1})
     scenario.world.lost.add(scenario.world.hosts[2].data.member if scenario.world.hosts[2].data else "")
@@ -552,14 +552,14 @@ def test_a_lagging_a_current_and_a_recreated_member(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_two_recreated_members_of_five(seed: int) -> None:
+def test_five_members_are_cold_started_although_two_were_recreated(seed: int) -> None:
     scenario = unfenced(seed, 5, {1: 10, 2: 200, 3: 10, 4: -1, 5: -1})
     scenario.world.lost |= {host.data.member for host in scenario.world.hosts if host.data and host.number in (4, 5)}
     assert run(scenario.world, scenario.desired_hosts(), scenario.options) == "cold-start"
     assert run(scenario.world, scenario.desired_hosts(), scenario.options) == "nothing"
 
 
-def test_no_member_with_written_data_is_left() -> None:
+def test_the_bootstrap_resumes_if_no_member_has_written_data() -> None:
     """There is no sign that anything was ever written. The token of the log is kept."""
     scenario = unfenced(1, 3, {1: -1})
     assert run(scenario.world, scenario.desired_hosts(), scenario.options) == "resume"

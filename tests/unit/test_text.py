@@ -89,7 +89,7 @@ def directives(unit: str) -> list[tuple[str, str]]:
 
 
 @given(TEXT, TEXT)
-def test_envfiles_for_systemd_and_engines(first: str, second: str) -> None:
+def test_environment_files_preserve_any_value(first: str, second: str) -> None:
     variables = {"ETCD_A": first, "ETCD_B": second}
     assert parse(render_quoted(variables)) == variables
     assert parse_raw(render_raw(variables)) == variables
@@ -109,7 +109,7 @@ def test_shells_and_scheduled_backups_read_the_connection(variables: dict[str, s
 
 @FEW
 @given(TEXT.map(lambda name: name.replace("/", "")).filter(lambda name: name not in {"", ".", ".."}))
-def test_the_command_for_an_operator(name: str) -> None:
+def test_the_operators_command_finds_its_certificate_in_any_directory(name: str) -> None:
     with tempfile.TemporaryDirectory() as place:
         directory = Directory(os.path.join(place, name))
         directory.apply(Update("etcd"), NOW)
@@ -120,7 +120,7 @@ def test_the_command_for_an_operator(name: str) -> None:
 
 @FEW
 @given(VARIABLES)
-def test_the_command_etcdctl(variables: dict[str, str]) -> None:
+def test_the_etcdctl_wrapper_preserves_any_variable_and_argument(variables: dict[str, str]) -> None:
     options = [f"OPTION_{name}={value}" for name, value in variables.items()]
     found = shell(render_command(Command("", ("/usr/bin/env", "-0", *options)), variables))
     assert found.items() >= {**variables, **{f"OPTION_{name}": value for name, value in variables.items()}}.items()
@@ -128,7 +128,7 @@ def test_the_command_etcdctl(variables: dict[str, str]) -> None:
 
 @FEW
 @given(VARIABLES)
-def test_a_procfile(variables: dict[str, str]) -> None:
+def test_a_procfile_entry_preserves_any_variable(variables: dict[str, str]) -> None:
     with tempfile.TemporaryDirectory() as place:
         Path(place, "etcd.env").write_text(render_quoted(variables))
         Path(place, "release").mkdir()
@@ -152,7 +152,7 @@ def test_the_name_of_a_cluster_changes_nothing_else_in_its_unit(deployment: str)
 
 
 @given(TEXT)
-def test_the_timer_for_backups(name: str) -> None:
+def test_the_files_of_scheduled_backups_preserve_any_name_and_password(name: str) -> None:
     options = {"service": "etcd", "config_dir": "/etc/etcd", "every": "1h", "log_every": "1m", "keep": "7d"}
     options["directory"] = "/b"
     files = render_schedule_files({**options, "cluster": name, "metrics": "", "environment": {"RESTIC_PASSWORD": name}})
@@ -169,7 +169,7 @@ def test_the_timer_for_backups(name: str) -> None:
 
 
 @given(ANY_TEXT, TEXT)
-def test_metrics(cluster: str, member: str) -> None:
+def test_metrics_preserve_any_cluster_name(cluster: str, member: str) -> None:
     with tempfile.TemporaryDirectory() as place:
         config = {"cluster": cluster, "service": "etcd", "metrics": place, "every": 3600}
         write_metrics(config, Snapshot("", cluster, "c1", member, "", 7, 5.0, 3))
@@ -181,7 +181,7 @@ def test_metrics(cluster: str, member: str) -> None:
 
 @FEW
 @given(TEXT.filter(bool), TEXT.filter(lambda name: 0 < len(name.encode()) <= 64))
-def test_certificates(cluster: str, user: str) -> None:
+def test_certificates_accept_any_cluster_and_user_name(cluster: str, user: str) -> None:
     authority = certificates.generate_ca(cluster, NOW)
     name = certificates.common_name(authority.certificate)
     assert cluster.startswith(name.rpartition(" ")[0])
@@ -214,7 +214,7 @@ _YamlLoader.add_constructor("!unsafe", lambda _loader, node: str(node.value))
 
 @FEW
 @given(st.lists(VALUE.filter(bool), min_size=5), VALUE, VALUE)
-def test_inventories_of_running_clusters(names: list[str], value: str, remark: str) -> None:
+def test_an_adopted_inventory_preserves_any_value(names: list[str], value: str, remark: str) -> None:
     groups = [
         ClusterGroup(name, {f"h{name}": {"ansible_a": value}}, {"etcd_b": {"c": value}, "d": [value]}, (remark,))
         for name in dict.fromkeys(["other", *names])
@@ -226,7 +226,7 @@ def test_inventories_of_running_clusters(names: list[str], value: str, remark: s
 
 @FEW
 @given(st.lists(VALUE.filter(bool), min_size=5))
-def test_options_that_people_copy(texts: list[str]) -> None:
+def test_a_printed_extra_variable_reaches_the_playbook_unchanged(texts: list[str]) -> None:
     assert _variable(format_extra_vars_option("x", texts)) in (texts, ",".join(texts))
     for text in texts:
         assert _variable(format_extra_vars_option("x", text)) == text
@@ -245,7 +245,7 @@ def _variable(option: str) -> t.Any:
 
 @FEW
 @given(ANY_TEXT)
-def test_the_record_of_past_changes(text: str) -> None:
+def test_no_text_breaks_the_log_of_changes(text: str) -> None:
     with tempfile.TemporaryDirectory() as place:
         for moment in (1.0, 2.0):
             note_change(place, text, moment)
@@ -254,7 +254,7 @@ def test_the_record_of_past_changes(text: str) -> None:
 
 
 @given(st.lists(st.tuples(ANY_TEXT, ANY_TEXT, st.just("end")), min_size=1, max_size=4))
-def test_text_on_a_terminal(rows: list[tuple[str, str, str]]) -> None:
+def test_escaped_text_is_printable(rows: list[tuple[str, str, str]]) -> None:
     assert all(line.isprintable() for row in rows for cell in row for line in escape_unprintable(cell).split("\n"))
 
 
@@ -275,7 +275,7 @@ def test_unprintable_text_is_shown_as_in_code() -> None:
 
 @FEW
 @given(st.lists(TEXT.filter(lambda text: text and text == text.strip()), min_size=5))
-def test_options_of_containers(texts: list[str]) -> None:
+def test_container_options_reach_the_engine_unchanged(texts: list[str]) -> None:
     """systemd reads the line, then a shell, then the engine."""
     options = tuple(f"--label={text}" for text in texts)
     unit = render_unit(spec(deployment="podman", release="quay.io/etcd:v3.6.16", container_options=options))

@@ -30,7 +30,7 @@ def undated(parent: str, entries: t.Mapping[str, t.Any]) -> t.Iterator[str]:
             yield f"{parent} {name}"
 
 
-def test_what_is_new_in_a_module_has_its_version() -> None:
+def test_new_options_and_results_have_version_added() -> None:
     missing: list[str] = []
     for path in sorted(MODULES.glob("*.py")):
         module = f"modules {path.stem}"

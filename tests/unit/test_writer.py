@@ -45,13 +45,13 @@ writer = load()
         (["end 12.0"], 0.0, 9.0),
     ],
 )
-def test_longest_gap(lines: list[str], gap: float, at: float) -> None:
+def test_the_longest_gap_between_acknowledged_writes_is_found(lines: list[str], gap: float, at: float) -> None:
     record = writer.read_record("\n".join(["run /writer/ab/ 9.0 1000.0", *lines]))
     found, where = writer.longest_gap(record)
     assert (round(found, 3), where) == (gap, at)
 
 
-def test_record_of_a_killed_writer() -> None:
+def test_the_record_of_a_killed_writer_is_readable() -> None:
     record = writer.read_record("run /writer/ab/ 9.0 1000.0\nack 1 9.5\nerr 2 9.75 http://x too late\n")
     assert record.ended is None
     assert record.acknowledged == {1: 9.5}
@@ -149,7 +149,7 @@ def write_some(path: Path, *urls: str) -> None:
 
 
 @pytest.mark.long
-def test_all_is_there(url: str, tmp_path: Path) -> None:
+def test_verification_passes_if_no_write_is_lost(url: str, tmp_path: Path) -> None:
     write_some(tmp_path / "w", url)
     verdict = call("verify", "--json", tmp_path / "w", url)
     assert verdict.returncode == 0, verdict.stderr
@@ -177,7 +177,7 @@ def test_a_dead_member_is_passed_over_and_a_long_gap_fails(url: str, tmp_path: P
 
 
 @pytest.mark.long
-def test_no_reachable_member(tmp_path: Path) -> None:
+def test_no_write_is_acknowledged_without_a_reachable_member(tmp_path: Path) -> None:
     path = tmp_path / "w"
     done = call("run", "--life=0.1", path, "http://127.0.0.1:1")
     assert done.returncode == 0

@@ -79,9 +79,7 @@ NEWEST = dataclasses.replace(_core_environment("newest", "3.15", "3.14", "3.13")
 def version_of(python: str | Path) -> str:
     """Return the minor version of an interpreter, or an empty string if the interpreter does not run."""
     try:
-        done = subprocess.run(
-            [str(python), "-c", _PRINT_VERSION], capture_output=True, text=True, timeout=30, check=False
-        )
+        done = subprocess.run([str(python), "-c", _PRINT_VERSION], capture_output=True, text=True, check=False)
     except OSError:
         return ""
     return done.stdout.strip() if done.returncode == 0 else ""

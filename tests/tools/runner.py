@@ -37,6 +37,8 @@ _PARALLEL_STAGES_WITH_CLUSTERS = 2
 CORES_PER_STAGE = max(1, (os.cpu_count() or 1) // _PARALLEL_STAGES_WITH_CLUSTERS)
 # Each worker of "pytest -n auto" collects all tests again. With 0 workers, pytest runs the tests itself.
 _AUTOMATIC_WORKERS = str(CORES_PER_STAGE if CORES_PER_STAGE > 1 else 0)
+# With the maximum of 19, a stage would almost stand still on a busy machine.
+_LOW_PRIORITY_NICENESS = 10
 _SHOWN_LOG_LINES = 60
 _NAME_WIDTH = 19
 _FAILED_IN_PYTEST = ("FAILED ", "ERROR ")
@@ -56,6 +58,8 @@ class Stage:
     environment: Environment = MAIN
     error_prefixes: tuple[str, ...] = ()
     """How the log lines begin that explain a failure. Without such lines, the end of the log is shown."""
+    has_low_priority: bool = False
+    """Whether the stage yields the CPU to other stages. Such a stage must have no timeouts."""
 
     @property
     def log(self) -> Path:
@@ -103,7 +107,7 @@ class Runner:
                     if blocked:
                         waiting.remove(stage)
                         self._record(stage, blocked)
-                    elif _has_capacity(running.values(), waiting):
+                    elif _can_start(stage, running.values(), waiting):
                         waiting.remove(stage)
                         running[pool.submit(self._run_stage, stage)] = stage
                 if running:
@@ -144,7 +148,7 @@ class Runner:
             for command in stage.commands:
                 log.write(f"$ {' '.join(command)}\n".encode())
                 log.flush()
-                exit_status, command_cpu_seconds = self._run_command(command, log)
+                exit_status, command_cpu_seconds = self._run_command(command, log, stage.has_low_priority)
                 if exit_status == SKIPPED_EXIT_STATUS and not has_failed:
                     return Outcome(SKIPPED, time.monotonic() - start, _read_log(stage).splitlines()[-1])
                 has_failed |= exit_status != 0
@@ -156,7 +160,7 @@ class Runner:
             skipped_tests=_count_skipped_tests(_read_log(stage)),
         )
 
-    def _run_command(self, command: Command, log: t.BinaryIO) -> tuple[int, float]:
+    def _run_command(self, command: Command, log: t.BinaryIO, has_low_priority: bool) -> tuple[int, float]:
         """Run a command in its own process group, and return its exit status and its CPU time in seconds."""
         with self._lock:
             if self._is_stopped:
@@ -179,6 +183,8 @@ class Runner:
                 log.write(f"{error}\n".encode())
                 return 1, 0.0
             self._processes.add(process)
+            if has_low_priority:
+                _lower_priority(process.pid)
         _pid, wait_status, usage = os.wait4(process.pid, 0)
         with self._lock:
             process.returncode = os.waitstatus_to_exitcode(wait_status)
@@ -203,9 +209,22 @@ def _explain_failure(stage: Stage) -> list[str]:
     return [*failed_tests[:_SHOWN_LOG_LINES], *details[-_SHOWN_LOG_LINES:], f"whole log: {stage.log}"]
 
 
-def _has_capacity(running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:
-    has_clusters = any(stage.needs for stage in (*running, *waiting))
-    return len(running) < (_PARALLEL_STAGES_WITH_CLUSTERS if has_clusters else _PARALLEL_STAGES)
+def _can_start(stage: Stage, running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:
+    """Return whether a place is free. While clusters are tested, stages with low priority have their own place."""
+    if not any(other.needs for other in (*running, *waiting)):
+        return len(running) < _PARALLEL_STAGES
+    places = _PARALLEL_STAGES_WITH_CLUSTERS
+    if stage.has_low_priority:
+        places = _PARALLEL_STAGES - _PARALLEL_STAGES_WITH_CLUSTERS
+    return sum(other.has_low_priority == stage.has_low_priority for other in running) < places
+
+
+def _lower_priority(session_id: int) -> None:
+    """Lower the CPU priority of a new session's processes, as far as the kernel allows."""
+    with contextlib.suppress(OSError):
+        os.setpriority(os.PRIO_PGRP, session_id, _LOW_PRIORITY_NICENESS)
+        # With autogroups, a process's priority counts only within its session. See sched(7).
+        Path(f"/proc/{session_id}/autogroup").write_text(str(_LOW_PRIORITY_NICENESS))
 
 
 def _read_log(stage: Stage) -> str:

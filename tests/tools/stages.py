@@ -11,6 +11,7 @@ Each NAME is a stage in ``STAGES`` or a group in ``GROUPS``. The exit status is 
 
 from __future__ import annotations
 
+import dataclasses
 import sys
 import time
 import typing as t
@@ -149,21 +150,9 @@ def _system_stage() -> Stage:
     return Stage("system", ((*PYTEST, "-n2", "--dist=loadfile", "--no-loadscope-reorder", *files),), needs=TEST_HOSTS)
 
 
-# The order of starting: first the stages that others need, then the longest, so that no stage runs alone at the end.
-_TEST_STAGES = (
-    Stage("releases", (("tests/lab/build-release", *RELEASES, RENUMBERED_RELEASE),)),
-    Stage("lab", (("tests/lab/up", "trixie"),)),
-    Stage("ruff", (_tool("ruff", "check", ".", *_SCRIPTS), _tool("ruff", "format", "--check", ".", *_SCRIPTS))),
-    _system_stage(),
-    Stage("integration", ((*PYTEST, "-n3", "--dist=worksteal", "tests/integration"),), needs=("releases",)),
-    Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=TEST_HOSTS),
-    Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
-    Stage("targets", (_ansible_test("2.19", "integration", "--local", "--color=no"),), needs=("releases",)),
-    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "-p", "tests.tools.remedies", "tests/unit"),)),
+# These stages use the CPU time that is left while other tests wait for clusters.
+_STATIC_CHECKS = (
     _sanity_stage("2.22", *_SKIP_REPEATED_SANITY_TESTS),
-    _unit_stage("2.22"),
-    _unit_stage("2.16"),
-    Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS),), environment=OLDEST),
     _publishing_stage(
         "docsite",
         # Sphinx reads the same files as rstcheck.
@@ -177,6 +166,23 @@ _TEST_STAGES = (
     _publishing_stage("licences", ("reuse", "lint", "--lines")),
     _publishing_stage("changelog", ("antsibull-changelog", "lint")),
     _publishing_stage("galaxy", ("python", "-m", "tests.tools.galaxy")),
+)
+
+# The order of starting: first the stages that others need, then the longest, so that no stage runs alone at the end.
+_TEST_STAGES = (
+    Stage("releases", (("tests/lab/build-release", *RELEASES, RENUMBERED_RELEASE),)),
+    Stage("lab", (("tests/lab/up", "trixie"),)),
+    Stage("ruff", (_tool("ruff", "check", ".", *_SCRIPTS), _tool("ruff", "format", "--check", ".", *_SCRIPTS))),
+    _system_stage(),
+    Stage("integration", ((*PYTEST, "-n3", "--dist=worksteal", "tests/integration"),), needs=("releases",)),
+    Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=TEST_HOSTS),
+    Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
+    Stage("targets", (_ansible_test("2.19", "integration", "--local", "--color=no"),), needs=("releases",)),
+    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "-p", "tests.tools.remedies", "tests/unit"),)),
+    Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS),), environment=OLDEST),
+    _unit_stage("2.22"),
+    _unit_stage("2.16"),
+    *(dataclasses.replace(stage, has_low_priority=True) for stage in _STATIC_CHECKS),
 )
 
 _QUICK_UNIT_STAGES = (

@@ -30,6 +30,11 @@ def run_stages(*given: Stage) -> dict[str, str]:
     return {name: outcome.status for name, outcome in Runner(given).run().items()}
 
 
+def wait_until(*command: str) -> runner.Command:
+    """Return a command that repeats ``command`` until that succeeds."""
+    return ("timeout", "300", "sh", "-c", 'until "$@"; do sleep 0.01; done', "sh", *command)
+
+
 def test_a_stage_starts_after_the_stages_that_it_needs(tmp_path: Path) -> None:
     file = str(tmp_path / "built")
     users = [Stage(f"user{number}", (("test", "-e", file),), needs=("build", "absent")) for number in range(4)]
@@ -40,10 +45,16 @@ def test_a_stage_starts_after_the_stages_that_it_needs(tmp_path: Path) -> None:
 def test_a_stage_with_clusters_starts_before_later_stages_that_are_waiting(tmp_path: Path) -> None:
     """The computing stages end only after the stage with clusters has run."""
     file = str(tmp_path / "system")
-    wait = ("timeout", "60", "sh", "-c", 'until [ -e "$0" ]; do sleep 0.01; done', file)
     system = Stage("system", (("touch", file),), needs=("build",))
-    computing = [Stage(f"unit{number}", (wait,)) for number in range(3)]
+    computing = [Stage(f"unit{number}", (wait_until("test", "-e", file),)) for number in range(3)]
     assert set(run_stages(Stage("build", (PASS,)), system, *computing).values()) == {PASSED}
+
+
+def test_a_stage_with_low_priority_runs_beside_the_stages_with_clusters(tmp_path: Path) -> None:
+    file = str(tmp_path / "linted")
+    systems = [Stage(f"system{number}", (wait_until("test", "-e", file),), needs=("lab",)) for number in range(3)]
+    lint = Stage("lint", (wait_until("sh", "-c", 'test "$(nice)" -gt 0'), ("touch", file)), has_low_priority=True)
+    assert set(run_stages(*systems, lint).values()) == {PASSED}
 
 
 @pytest.mark.parametrize(

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_
 
 Around = t.Callable[[], t.ContextManager[object]]
 
-_LIMIT = 300.0
+_TIMEOUT_SECONDS = 300.0
 _MODULES = [f"{_modules.__name__}.{module.name}" for module in pkgutil.iter_modules(_modules.__path__)]
 
 _processes = multiprocessing.get_context("forkserver")
@@ -65,12 +65,12 @@ class ModuleProcess:
         self._process.kill()
         self.wait()
 
-    def wait(self) -> ModuleProcess:
+    def wait(self, timeout_seconds: float = _TIMEOUT_SECONDS) -> ModuleProcess:
         """Wait until the module exits, and store its output.
 
         :raises TimeoutError: the module hung, and was killed.
         """
-        self._process.join(_LIMIT)
+        self._process.join(timeout_seconds)
         hangs = self.code is None
         if hangs:
             self._process.kill()
@@ -80,7 +80,7 @@ class ModuleProcess:
             self.output, self.errors = ((directory / name).read_text() for name in ("stdout", "stderr"))
             self._directory.cleanup()
         if hangs:
-            raise TimeoutError(f"the module has not ended within {_LIMIT:g} s:\n{self.errors}")
+            raise TimeoutError(f"the module has not ended within {timeout_seconds:g} s:\n{self.errors}")
         return self
 
     @property

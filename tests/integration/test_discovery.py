@@ -51,6 +51,15 @@ CASES = [  # every third case is a sample that covers the different protocols
 ]
 
 
+def mount_namespace_command() -> list[str]:
+    """Return the prefix that runs a command with private mounts. Skip the test if the machine forbids that."""
+    as_root = [] if os.geteuid() == 0 else ["--map-root-user"]
+    command = ["unshare", *as_root, "--mount", "--propagation=private"]
+    if subprocess.run([*command, "true"], check=False).returncode != 0:
+        pytest.skip("the v2 discovery service needs a mount namespace")
+    return command
+
+
 @contextlib.contextmanager
 def serving(registry: str, directory: Path) -> t.Iterator[str]:
     """Run the discovery service in front of the etcd at ``registry``, and yield the service's URL.
@@ -67,7 +76,7 @@ def serving(registry: str, directory: Path) -> t.Iterator[str]:
     program = debian_program("etcd-discovery", "discovery.etcd.io")
     inside = ["sh", "-c", 'mount --bind "$0" /etc && exec "$1"', str(directory / "etc"), program]
     with subprocess.Popen(
-        ["unshare", "--mount", "--propagation=private", *inside],
+        [*mount_namespace_command(), *inside],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL,
@@ -76,6 +85,7 @@ def serving(registry: str, directory: Path) -> t.Iterator[str]:
             host, _colon, port = address.rpartition(":")
 
             def answers() -> bool:
+                assert process.poll() is None, "the discovery service has exited"
                 with socket.socket() as probe:
                     return probe.connect_ex((host, int(port))) == 0
 

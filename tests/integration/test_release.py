@@ -31,6 +31,8 @@ from ansible_collections.quorum.etcd.tests.integration.support import release
 CACHE = Path(__file__).resolve().parents[2] / ".cache"
 ARCH = upstream_arch(os.uname().machine)
 VERSION = "3.6.16"
+# Without an installed Go and its caches, a build takes many minutes on a busy machine.
+BUILD_TIMEOUT_SECONDS = 1800.0
 
 
 def install(**options: t.Any) -> dict[str, t.Any]:
@@ -155,10 +157,9 @@ def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) 
 
 
 def test_a_release_that_was_built_with_go_is_cached(tmp_path: Path, silent: str) -> None:
-    """This test takes a minute if Go's caches are empty."""
     cache = tmp_path / "cache"
     params = {"version": VERSION, "sources": [silent, "go"], "cache": str(cache), "timeout": 2}
-    built = install(**params, dest=str(tmp_path / "one"))
+    built = ModuleProcess("release", {**params, "dest": str(tmp_path / "one")}).wait(BUILD_TIMEOUT_SECONDS).result
     assert built.get("source") == "go", built
     kept = install(**params, dest=str(tmp_path / "two"))
     assert (kept["source"], kept["checksum"]) == (str(cache), built["checksum"])

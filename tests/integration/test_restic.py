@@ -197,7 +197,8 @@ def test_a_cluster_waits_for_one_that_has_locked_the_repository(
     assert again.fetch(str(tmp_path / "again")).time == snapshots[1].time
 
 
-def test_what_a_killed_restic_has_locked_is_free_at_once(tmp_path: Path, repository: OwnBackups) -> None:
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give restic its own hostname")
+def test_the_lock_of_a_killed_restic_is_removed_at_once(tmp_path: Path, repository: OwnBackups) -> None:
     """The previous test covers the lock of another host with the same name, which restic would mistake for its own."""
     own = lock({"RESTIC_REPOSITORY": repository.place}, lambda: repository._run_with_lock_retries("check"))
     repository.store(snapshot_of(tmp_path, "etcd", time.time()), 0)  # fails if the lock is not removed

@@ -59,7 +59,7 @@ class Stage:
     error_prefixes: tuple[str, ...] = ()
     """How the log lines begin that explain a failure. Without such lines, the end of the log is shown."""
     has_low_priority: bool = False
-    """Whether the stage yields the CPU to other stages. Such a stage must have no timeouts."""
+    """Whether the stage yields the CPU to other stages. Timeouts in such a stage would expire under load."""
 
     @property
     def log(self) -> Path:
@@ -210,7 +210,7 @@ def _explain_failure(stage: Stage) -> list[str]:
 
 
 def _can_start(stage: Stage, running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:
-    """Return whether a place is free. While clusters are tested, stages with low priority have their own place."""
+    """Return whether the limit of parallel stages allows ``stage`` to start now."""
     if not any(other.needs for other in (*running, *waiting)):
         return len(running) < _PARALLEL_STAGES
     places = _PARALLEL_STAGES_WITH_CLUSTERS

@@ -141,7 +141,7 @@ PLAY = """
 @pytest.mark.long
 @in_checkout
 def test_an_installed_restic_needs_no_package(tmp_path: Path) -> None:
-    """Red Hat's distributions have no restic package, so their users install the binary in /usr/local/bin."""
+    """Red Hat's distributions have restic only in EPEL, so users may install the binary in /usr/local/bin."""
     tasks = (roles.ROOT / "roles/etcd/tasks/install/restic.yml").read_text()
     assert "/usr/local/bin, /usr/bin" in tasks
     programs = tmp_path / "programs"

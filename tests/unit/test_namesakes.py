@@ -197,7 +197,7 @@ def test_nothing_of_one_cluster_reaches_another(tmp_path: Path, place: str) -> N
 
 
 def test_every_shared_location_has_a_test() -> None:
-    """Files whose path the user chooses, and files that are named after their service, are not shared."""
+    """Files whose path the user chooses, and files that are named after their service, need no test."""
     rows = re.findall(r"^\| ((?:`|the ).*?) \|.*\| (.*?) \|$", PAGE.read_text(), re.MULTILINE)
     shared = [place for place, owner in rows if not re.match("the service|the data$|all instances", owner)]
     assert [place for place in shared if not place.startswith(("`etcd_status_file`", *PLACES))] == []

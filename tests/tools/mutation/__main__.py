@@ -42,6 +42,8 @@ _SAFETY_CODE = (
     "plugins/plugin_utils/_planner",
 )
 _REQUIRED_PERCENT = 90
+# Ansible's connection plugins write to this directory even if ANSIBLE_HOME names another directory.
+_ANSIBLE_HOME = Path.home() / ".ansible"
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -73,6 +75,7 @@ def run_pytest(plugin: str, test_files: t.Iterable[str]) -> None:
     sandbox = [
         *("bwrap", "--die-with-parent", "--unshare-net", "--unshare-pid"),
         *("--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc", "--perms", "1777", "--tmpfs", "/tmp"),
+        *("--tmpfs", str(_ANSIBLE_HOME)),
         *("--ro-bind", str(ROOT), str(ROOT), "--bind", str(DIRECTORY), str(DIRECTORY)),
         *("--tmpfs", str(CACHE / "hypothesis"), "--tmpfs", "/run", "--dir", "/run/lock"),
     ]
@@ -82,7 +85,7 @@ def run_pytest(plugin: str, test_files: t.Iterable[str]) -> None:
     ]
     variables = {
         **environment.variables(),
-        "ANSIBLE_HOME": "/tmp/ansible",
+        "ANSIBLE_HOME": str(_ANSIBLE_HOME),
         "PYTHONPYCACHEPREFIX": str(DIRECTORY / "bytecode"),
         "TMPDIR": "/tmp",
     }
@@ -116,7 +119,7 @@ def read_noticed_keys() -> set[str]:
 
 def main() -> int:
     arguments = parse_arguments()
-    for directory in (DIRECTORY, CACHE / "hypothesis"):
+    for directory in (DIRECTORY, CACHE / "hypothesis", _ANSIBLE_HOME):
         directory.mkdir(parents=True, exist_ok=True)
     if not arguments.skip_noticed:
         NOTICED_FILE.unlink(missing_ok=True)

@@ -150,6 +150,7 @@ def test_a_package_appears_only_when_it_is_completely_unpacked(monkeypatch: pyte
             raise KeyboardInterrupt
 
     monkeypatch.setattr(debian_packages, "unpack", unpack)
+    monkeypatch.setattr(environment, "CACHE", tmp_path)
     with pytest.raises(KeyboardInterrupt):
         debian_packages.unpack_once(["restic"], directory)
     assert not directory.exists()

@@ -70,7 +70,8 @@ class _Runner:
             test, seconds = tests[index]
             if test not in self._passes_alone:
                 self._passes_alone[test] = self._find_failing_test([(test, seconds)], None) is None
-            if self._passes_alone[test]:
+            # A test might have failed only because of the tests that ran before it.
+            if self._passes_alone[test] and self._find_failing_test([(test, seconds)], trial.fault) is not None:
                 self._noticed_counts[(*function, test)] += 1
                 return True
             tests = tests[index + 1 :]

@@ -3,5 +3,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 bugfixes:
-  - etcd role - refuse a cold start if a majority of the disks is lost, even if the outdated member list of a remaining
-    member shows a lost member as never started. That member was started without data, which could lose writes.
+  - etcd role - if a majority of the voters have no data, do not complete the quorum with a voter that seems never to
+    have started. The cluster could lose writes without a restore being requested.

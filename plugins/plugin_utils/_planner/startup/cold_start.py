@@ -63,7 +63,10 @@ def draft_cold_start(view: ClusterView) -> Draft:
         messages += check_data_move(desired, view.observed[desired.host])
     raise_if_refused(view, messages)
 
-    first_starts = _make_first_start_steps(view, with_data) if len(with_data) < needed else []
+    first_starts: list[Step] = []
+    if len(with_data) < needed and _have_all_writes(view, with_data, size):
+        # Exactly a quorum starts, so that no member is elected without the vote of the member with the newest WAL.
+        first_starts = _make_first_start_steps(view, with_data)[: needed - len(with_data)]
     messages += warn_of_incomplete_data(view, first_starts)
     if len(with_data) + len(first_starts) < needed:
         return _draft_minority_start(view, with_data, size, messages)
@@ -246,6 +249,15 @@ def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], need
     nearly_empty.sort(key=lambda desired: view.observed[desired.host].process is None)
     first = [*with_entries, *nearly_empty[: max(needed - len(with_entries), 0)]]
     return [desired for desired in with_data if desired in first]
+
+
+def _have_all_writes(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> bool:
+    """Return whether the other voters are too few to have acknowledged a write without these members.
+
+    A voter that seems never to have started may have started unobserved, and then lost its disk.
+    """
+    with_entries = [desired for desired in with_data if not has_only_initial_entries(view, desired)]
+    return size - len(with_entries) < quorum(size)
 
 
 def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Step]:

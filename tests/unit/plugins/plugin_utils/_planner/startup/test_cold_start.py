@@ -268,6 +268,37 @@ def test_a_lost_founding_member_does_not_count_as_added() -> None:
     }
 
 
+def stopped_cluster(size: int, *, joining: list[int], wiped: list[int]) -> Scene:
+    """Return a stopped cluster in which the ``joining`` voters have the settings to join, but no data."""
+    scene = Scene(size).down(*range(1, size + 1)).wipe(*joining, *wiped)
+    members = ",".join(f"etcd{number}={peer_url(number)}" for number in range(1, size + 1))
+    settings = {"ETCD_INITIAL_CLUSTER": members, "ETCD_INITIAL_CLUSTER_STATE": "existing"}
+    for number in joining:
+        scene.change(number, "files", bootstrap=settings)
+    return scene
+
+
+@pytest.mark.parametrize(("size", "wiped"), [(3, [1]), (5, [1, 2])])
+def test_a_first_start_is_refused_if_the_voters_without_data_are_a_quorum(size: int, wiped: list[int]) -> None:
+    """The last voter may have started, acknowledged writes with the wiped members, and lost its disk, too."""
+    assert "quorum-lost" in stopped_cluster(size, joining=[size], wiped=wiped).refusal()
+
+
+def test_a_first_start_is_refused_although_a_lagging_member_lists_the_voter_as_not_started() -> None:
+    scene = Scene(2).more(3).wipe(2)
+    assert "quorum-lost" in without_leader(scene, 1, *Scene(2).listed, Member("33", "", (peer_url(3),))).refusal()
+
+
+def test_a_first_start_completes_the_quorum_if_half_of_the_voters_have_data() -> None:
+    made = stopped_cluster(4, joining=[4], wiped=[1]).plan()
+    assert actions(made) == [{"etcd2": "start", "etcd3": "start", "etcd4": "bootstrap"}]
+
+
+def test_two_first_starts_cannot_elect_a_lagging_member() -> None:
+    made = stopped_cluster(4, joining=[3, 4], wiped=[]).plan()
+    assert actions(made) == [{"etcd1": "start", "etcd2": "start", "etcd3": "bootstrap"}]
+
+
 def test_data_of_different_clusters_is_not_started() -> None:
     assert Scene().down(1, 2, 3).change(3, "data", cluster_id="abc").refusal() == {"clusters-mixed": ["etcd"]}
 

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import open_database
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir, wal
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.assessment import assess
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
@@ -28,7 +28,8 @@ from ansible_collections.quorum.etcd.tests.integration.support import Cluster, r
 SOAK = "SOAK" in os.environ
 VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3") if SOAK else ("3.6.16",)
 EARLIER_KEYS, KEYS = 30, 100
-VALUE = b"v" * 300
+SECTOR_BYTES = 512
+VALUE = b"v" * 2 * SECTOR_BYTES
 
 
 @dataclasses.dataclass(frozen=True)
@@ -117,6 +118,43 @@ def test_the_start_of_a_truncated_wal_is_only_used_with_consent(member: Member, 
         member.salvage(data)
     assert not (tmp_path / "snapshot.db").exists()
     assert EARLIER_KEYS < member.salvage(data, allow_data_loss=True)[1] < KEYS
+
+
+def overwrite_in_wal(data: Path, key: bytes, part: str, byte: bytes) -> None:
+    """Overwrite the ``length`` field of the WAL record that has written a key, or a ``sector`` within its value."""
+    (path,) = data.glob("member/wal/*.wal")
+    with path.open("r+b") as stream:
+        content = stream.read(2 * KEYS * len(VALUE))
+        value_offset = content.index(VALUE, content.index(key))
+        if part == "sector":
+            stream.seek(value_offset + -value_offset % SECTOR_BYTES)
+            stream.write(byte * SECTOR_BYTES)
+        else:
+            stream.seek(max(offset for offset in wal._frame_offsets(str(path)) if offset < value_offset))
+            stream.write(byte * 8)
+
+
+@pytest.mark.parametrize(("part", "byte"), [("length", b"\xa5"), ("length", b"\0"), ("sector", b"\0")])
+def test_damage_at_which_etcd_would_cut_the_wal_is_found_before_a_start(
+    member: Member, part: str, byte: bytes, tmp_path: Path
+) -> None:
+    data = member.damaged(tmp_path)
+    overwrite_in_wal(data, b"key050", part, byte)
+    salvage = assess(datadir.observe(str(data), last_index=True))
+    assert salvage is not None
+    assert not salvage.loss
+    assert member.salvage(data)[1] == KEYS
+
+
+@pytest.mark.parametrize(
+    ("part", "byte", "is_damage"), [("length", b"\xa5", True), ("length", b"\0", False), ("sector", b"\0", False)]
+)
+def test_only_zeros_after_the_last_applied_entry_count_as_an_unfinished_write(
+    member: Member, part: str, byte: bytes, tmp_path: Path, *, is_damage: bool
+) -> None:
+    data = member.damaged(tmp_path, Damage("database", "outdated"), Damage("raft_snapshots", "outdated"))
+    overwrite_in_wal(data, b"key095", part, byte)
+    assert (assess(datadir.observe(str(data), last_index=True)) is not None) == is_damage
 
 
 def test_the_wal_is_used_if_etcd_rejects_a_database_with_intact_pages(member: Member, tmp_path: Path) -> None:

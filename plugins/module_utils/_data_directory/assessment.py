@@ -22,7 +22,7 @@ from .._core.model import ObservedData, ObservedSalvage
 from .._machine.files import list_directory_strict
 from .._machine.owner_files import open_file
 from .bolt import Database
-from .wal import read_member_and_cluster_id, segments
+from .wal import TornWriteSigns, find_torn_write_signs, read_member_and_cluster_id, segments
 from .wal_scan import Scan, Stretch, scan_wal
 
 _READ_ATTEMPTS = 3
@@ -190,16 +190,31 @@ def _find_fault(data: ObservedData, database: DatabaseState, *, is_thorough: boo
         return (database.fault if not database.revision else "") or f"{database.path} is older than the raft snapshot"
     if database.fault and scan_wal(data.wal_path, 0).is_restored:
         return database.fault  # etcd would replay the WAL on an empty database, and serve without the restored keys
-    if data.last_index is not None and database.index > data.last_index:
-        # A running server may have appended entries since its WAL was observed.
-        scan = scan_wal(data.wal_path, database.index)
-        if all(stretch.last < database.index for stretch in scan.stretches):
-            return scan.damage or f"the WAL in {data.wal_path} is older than the database"
+    if data.last_index is not None and (fault := _find_early_end(data.wal_path, data.last_index, database.index)):
+        return fault
     if is_thorough and data.damage:
         scan = scan_wal(data.wal_path, snapshot_index, verifies_all=True)
         if scan.damage or scan.stretch_after(snapshot_index) is None:
             return scan.damage or f"the WAL in {data.wal_path} does not reach back to an intact raft snapshot"
     return ""
+
+
+def _find_early_end(wal: str, observed_index: int, database_index: int) -> str:
+    """Return why etcd would start with a WAL that lacks acknowledged entries, or else an empty string.
+
+    :param observed_index: where the WAL ended when it was observed. A running server may have appended entries since.
+    """
+    files = segments(wal)
+    signs = find_torn_write_signs(files[-1]) if files else TornWriteSigns()
+    if database_index <= observed_index and not any(signs):
+        return ""
+    scan = scan_wal(wal, database_index, verifies_all=signs.has_zeroed_sector)
+    last_index = max((stretch.last for stretch in scan.stretches), default=0)
+    if last_index < database_index:
+        return scan.damage or f"the WAL in {wal} is older than the database"
+    # A power cut can leave zeros between entries that were never acknowledged, but it leaves no wrong length.
+    required_index = last_index if signs.has_oversized_frame else database_index
+    return scan.damage if scan.index_before_damage < required_index else ""
 
 
 def _has_damaged_header(wal: str) -> bool:

@@ -36,6 +36,7 @@ from .wal_record import (
 
 _RECORD_HEAD_BYTES = 512  # enough for all fields of a record except an entry's data
 
+SECTOR_BYTES = 512
 _BLOCK_BYTES = 1 << 20
 _LENGTH = struct.Struct("<Q")
 _TYPE_OFFSET = 9  # the record type follows the 8 bytes of the frame length and a protobuf tag
@@ -96,6 +97,23 @@ def last_entry(wal: str) -> tuple[int, int]:
                 if record[1] == ENTRY:
                     return max(reversed(marks), key=lambda mark: mark[1])
     return max([(0, 0), *reversed(marks)], key=lambda mark: mark[1])
+
+
+class TornWriteSigns(t.NamedTuple):
+    """The signs by which etcd recognizes an unfinished write. etcd then cuts off the rest of its last WAL file."""
+
+    has_zeroed_sector: bool = False
+    has_oversized_frame: bool = False
+
+
+def find_torn_write_signs(path: str) -> TornWriteSigns:
+    """Return the signs of an unfinished write in a WAL file. Zeros in an intact value also count as a sign."""
+    starts = _frame_offsets(path)
+    with open(path, "rb", opener=open_pinned) as stream:
+        content = stream.read((starts[-1] if starts else 0) + _LENGTH.size)
+        size, padding = decode_frame_length(int.from_bytes(content[-_LENGTH.size :], "little"))
+        content += stream.read(size + padding if starts else 0)
+        return TornWriteSigns(bytes(SECTOR_BYTES) in content, any(stream.read(_LENGTH.size)))
 
 
 def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:

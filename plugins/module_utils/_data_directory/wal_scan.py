@@ -18,7 +18,7 @@ import re
 import typing as t
 
 from .._machine.owner_files import read_file
-from .wal import segments_after
+from .wal import SECTOR_BYTES, segments_after
 from .wal_record import (
     CHECKSUM,
     ENTRY,
@@ -36,7 +36,6 @@ from .wal_record import (
 
 _LENGTH_BYTES = 8
 _RECORD_FIELDS = 3  # type, checksum and data
-_SECTOR_BYTES = 512
 _FULL_FILE_BYTES = 64_000_000  # etcd starts the next file once the records of a file have this size
 _FILE_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal\Z")
 # The upper half of a length field, followed by the type of a record and the tag of its checksum.
@@ -70,6 +69,7 @@ class Scan:
     :ivar damage: a description of the first damage, or an empty string.
     :ivar has_intact_end: whether the last stretch reaches the end of the WAL, so that no later entry is lost.
     :ivar is_restored: whether a restore has created the WAL, which then lacks the keys of the restored snapshot.
+    :ivar index_before_damage: the raft index of the last entry before the first damage.
     """
 
     files: tuple[str, ...] = ()
@@ -77,6 +77,7 @@ class Scan:
     damage: str = ""
     has_intact_end: bool = False
     is_restored: bool = False
+    index_before_damage: int = 0
 
     def stretch_after(self, index: int) -> Stretch | None:
         """Return the last stretch that continues a database with this raft index without a gap, if there is any."""
@@ -93,8 +94,14 @@ def scan_wal(wal: str, index: int, *, verifies_all: bool = False) -> Scan:
     scanner = _Scanner(0 if verifies_all else index)
     for file_number, path in enumerate(files):
         scanner.read(file_number, path, is_last=path == files[-1])
-    has_intact_end = scanner.current is not None
-    return Scan(tuple(files), tuple(scanner.stretches), scanner.damage, has_intact_end, scanner.is_restored)
+    return Scan(
+        tuple(files),
+        tuple(scanner.stretches),
+        scanner.damage,
+        has_intact_end=scanner.current is not None,
+        is_restored=scanner.is_restored,
+        index_before_damage=scanner.index_before_damage,
+    )
 
 
 def read_entries(scan: Scan, stretch: Stretch, index: int) -> t.Iterator[Fields]:
@@ -118,6 +125,7 @@ class _Scanner:
         self.stretches: list[Stretch] = []
         self.current: Stretch | None = None
         self.damage = ""
+        self.index_before_damage = 0
         self.is_restored = False
         self._applied_index = applied_index
         self._checksum: int | None = None
@@ -207,7 +215,9 @@ class _Scanner:
         if self._is_resumed and self.current is not None:
             # Records between two damaged places may be part of a value that a client has written.
             self.stretches.pop()
-        self.damage = self.damage or description
+        if not self.damage:
+            self.damage = description
+            self.index_before_damage = self.current.last if self.current else 0
         self.current, self._checksum, self._is_resumed = None, None, False
 
 
@@ -242,6 +252,6 @@ def _is_torn_write(content: bytes, start: int, end: int) -> bool:
         return False
     borders = [
         start + _LENGTH_BYTES,
-        *range(start // _SECTOR_BYTES * _SECTOR_BYTES + _SECTOR_BYTES, end, _SECTOR_BYTES),
+        *range(start // SECTOR_BYTES * SECTOR_BYTES + SECTOR_BYTES, end, SECTOR_BYTES),
     ]
     return any(first < last and not any(content[first:last]) for first, last in zip(borders, [*borders[1:], end]))

@@ -231,13 +231,14 @@ class Scenario:
         return results
 
     def _as_they_were(self) -> list[str]:
-        """Run with each member's installed version as its desired version, and return the results.
+        """Run with each member's running or else installed version as its desired version, and return the results.
 
         The desired version of the scenario becomes the cluster version, which later runs use for all members.
         """
         results = []
         for _run in range(RUNS):
-            releases = {host.number: host.release for host in self.world.hosts if host.release and host.data}
+            members = [host for host in self.world.hosts if host.release and host.data]
+            releases = {host.number: host.process.release if host.process else host.release for host in members}
             self.own = {number: release.rpartition("/")[2] for number, release in releases.items()}
             config = self.world.config()
             if config is not None:

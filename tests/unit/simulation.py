@@ -1220,6 +1220,9 @@ class Run:
         if step.downgrade not in ("", CANCEL_DOWNGRADE) and version > line:
             enables = cluster not in world.targets
             if enables:
+                voters = [each for each in world.group(cluster) if each.data and each.data.member in host.data.voters]
+                if any(each.process and each.process.line > (line[0], line[1] + 1) for each in voters):
+                    raise Failed("a member is too new for the downgrade")
                 self._effect()
                 world.targets[cluster] = line
             world.monitor(cluster)

@@ -69,8 +69,8 @@ class VersionChange:
         Other runs may prepare the same downgrade concurrently. Return a list that describes the action if this call has
         enabled the downgrade, otherwise ``[]``.
 
-        :raises Refused: etcd rejects the downgrade, or the cluster is not ready after ``limit`` seconds. After a
-            timeout, try to cancel a downgrade that this call has enabled.
+        :raises Refused: a member is too new, etcd rejects the downgrade, or the cluster is not ready after ``limit``
+            seconds. After a timeout, try to cancel a downgrade that this call has enabled.
         """
         target = Version.parse(f"{line}.0")
         done: list[str] = []
@@ -87,6 +87,7 @@ class VersionChange:
             if not healthy:
                 reason = "no member is healthy"
             elif not current and not lowered:
+                _refuse_skipped_minor_version(observed, target)
                 reason = self._enable(healthy, line, done)
             elif not lowered and Version.parse_or_none(current) == target:
                 reason = f"its version is still {cluster}, and etcd only lowers it while every member answers"
@@ -105,11 +106,13 @@ class VersionChange:
     def validate(self, line: str) -> None:
         """Check that etcd would accept a downgrade to the minor version ``line``, without changing anything.
 
-        :raises Refused: etcd rejects the downgrade.
+        :raises Refused: a member is too new, or etcd rejects the downgrade.
         :raises ClientError: no member has answered.
         """
-        if downgrade_target(self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS)):
+        observed = self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS)
+        if downgrade_target(observed):
             return
+        _refuse_skipped_minor_version(observed, Version.parse(f"{line}.0"))
         try:
             request_from_any(
                 self.clients, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS)
@@ -159,6 +162,20 @@ def _cancel_downgrade(healthy: t.Sequence[Client]) -> bool:
     except ClientError:
         return False
     return True
+
+
+def _refuse_skipped_minor_version(observed: t.Iterable[ObservedEndpoint], target: Version) -> None:
+    """Raise ``Refused`` if a member runs a version more than one minor version above ``target``.
+
+    etcd compares the target only with the cluster version, and the plan only with the hosts that the run has observed.
+    """
+    for endpoint in observed:
+        server = Version.parse_or_none(endpoint.versions.server) if endpoint.versions is not None else None
+        if server is not None and server[:2] > (target.major, target.minor + 1):
+            raise Refused(
+                f"{endpoint.endpoint} runs {server}, which is too new for a downgrade of the cluster to {target.line}.",
+                remedy=f"Revert that member to {target.major}.{target.minor + 1} first.",
+            )
 
 
 def _stores_newer(endpoint: ObservedEndpoint, target: Version) -> bool:

@@ -157,6 +157,22 @@ def test_downgrade_is_enabled_once() -> None:
     assert (etcd.now, len(etcd.calls)) == (now, 2)
 
 
+@pytest.mark.parametrize("method", [VersionChange.prepare_downgrade, VersionChange.validate])
+def test_downgrade_is_refused_during_an_unfinished_upgrade(method: t.Callable[[VersionChange, str], object]) -> None:
+    etcd = Etcd("3.6.16", "3.6.16", "3.7.3")
+
+    def downgrade() -> None:
+        method(etcd.version_change(), "3.5")
+
+    def revert_and_downgrade() -> None:
+        assert not etcd.calls
+        etcd.servers["c"] = "3.6.16"
+        downgrade()
+
+    tried("module_utils/_cluster/version.py", downgrade, revert_and_downgrade, mentions=["3.6"])
+    assert "VALIDATE 3.5" in etcd.calls
+
+
 def test_downgrade_waits_until_every_member_has_converted_its_data() -> None:
     etcd = Etcd("3.7.3", "3.7.3", "3.7.3", cluster="3.6.0")
     etcd.target, etcd.storage["b"] = "3.6.0", "3.7.0"

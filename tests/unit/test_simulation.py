@@ -237,8 +237,11 @@ class Scenario:
         """
         results = []
         for _run in range(RUNS):
-            members = [host for host in self.world.hosts if host.release and host.data]
-            releases = {host.number: host.process.release if host.process else host.release for host in members}
+            releases = {
+                host.number: host.process.release if host.process else host.release
+                for host in self.world.hosts
+                if host.release and host.data
+            }
             self.own = {number: release.rpartition("/")[2] for number, release in releases.items()}
             config = self.world.config()
             if config is not None:

@@ -44,6 +44,8 @@ _SAFETY_CODE = (
 _REQUIRED_PERCENT = 90
 # Ansible's connection plugins write to this directory even if ANSIBLE_HOME names another directory.
 _ANSIBLE_HOME = Path.home() / ".ansible"
+# The caches that unit tests write to. The sandbox replaces them with empty directories.
+_TEST_CACHES = (CACHE / "hypothesis", CACHE / "lab" / "archives")
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -77,7 +79,8 @@ def run_pytest(plugin: str, test_files: t.Iterable[str]) -> None:
         *("--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc", "--perms", "1777", "--tmpfs", "/tmp"),
         *("--tmpfs", str(_ANSIBLE_HOME)),
         *("--ro-bind", str(ROOT), str(ROOT), "--bind", str(DIRECTORY), str(DIRECTORY)),
-        *("--tmpfs", str(CACHE / "hypothesis"), "--tmpfs", "/run", "--dir", "/run/lock"),
+        *(word for cache in _TEST_CACHES for word in ("--tmpfs", str(cache))),
+        *("--tmpfs", "/run", "--dir", "/run/lock"),
     ]
     pytest = [
         *(sys.executable, "-m", "pytest", "-p", f"tests.tools.mutation.{plugin}", "-qq", "-rfE", "--tb=line"),
@@ -119,7 +122,7 @@ def read_noticed_keys() -> set[str]:
 
 def main() -> int:
     arguments = parse_arguments()
-    for directory in (DIRECTORY, CACHE / "hypothesis", _ANSIBLE_HOME):
+    for directory in (DIRECTORY, _ANSIBLE_HOME, *_TEST_CACHES):
         directory.mkdir(parents=True, exist_ok=True)
     if not arguments.skip_noticed:
         NOTICED_FILE.unlink(missing_ok=True)

@@ -45,7 +45,7 @@ _REQUIRED_PERCENT = 90
 # Ansible's connection plugins write to this directory even if ANSIBLE_HOME names another directory.
 _ANSIBLE_HOME = Path.home() / ".ansible"
 # The caches that unit tests write to. The sandbox replaces them with empty directories.
-_TEST_CACHES = (CACHE / "hypothesis", CACHE / "lab" / "archives")
+_TEST_CACHES = (CACHE / "hypothesis", CACHE / "lab")
 
 
 def parse_arguments() -> argparse.Namespace:

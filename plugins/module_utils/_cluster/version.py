@@ -169,12 +169,13 @@ def _refuse_skipped_minor_version(observed: t.Iterable[ObservedEndpoint], target
 
     etcd compares the target only with the cluster version, and the plan only with the hosts that the run has observed.
     """
+    newest = Version(target.major, target.minor + 1, 0)
     for endpoint in observed:
         server = Version.parse_or_none(endpoint.versions.server) if endpoint.versions is not None else None
-        if server is not None and server[:2] > (target.major, target.minor + 1):
+        if server is not None and server[:2] > newest[:2]:
             raise Refused(
                 f"{endpoint.endpoint} runs {server}, which is too new for a downgrade of the cluster to {target.line}.",
-                remedy=f"Revert that member to {target.major}.{target.minor + 1} first.",
+                remedy=f"Revert that member to {newest.line} first.",
             )
 
 

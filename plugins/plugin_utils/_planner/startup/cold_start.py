@@ -51,7 +51,7 @@ def draft_cold_start(view: ClusterView) -> Draft:
 
     moved = find_moved_members(view, with_data)
     staying = [desired for desired in with_data if desired.host not in moved]
-    if sum(not has_only_initial_entries(view, desired) for desired in staying) >= needed:
+    if len(_without_nearly_empty(view, staying)) >= needed:
         # The members that have moved wait, because the change of the member list needs a quorum.
         with_data = staying
         messages += [
@@ -104,6 +104,11 @@ def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], li
 def _has_intact_data(observed: ObservedHost) -> bool:
     """Return whether a host has a member's data, in which no damage was found."""
     return observed.data.initialised and not is_damaged(observed)
+
+
+def _without_nearly_empty(view: ClusterView, members: t.Iterable[Desired]) -> list[Desired]:
+    """Return the members whose WAL has more than the initial entries."""
+    return [desired for desired in members if not has_only_initial_entries(view, desired)]
 
 
 def _describe_unusable_data(desired: Desired, observed: ObservedHost) -> str:
@@ -193,11 +198,8 @@ def _draft_minority_start(
     :raises PlanRefused: there is no member to start, a desired host is not in ``with_data``, these hosts and the absent
         hosts together are not a quorum, or a version change is refused.
     """
-    down = [
-        desired
-        for desired in with_data
-        if view.observed[desired.host].process is None and not has_only_initial_entries(view, desired)
-    ]
+    with_entries = _without_nearly_empty(view, with_data)
+    down = [desired for desired in with_entries if view.observed[desired.host].process is None]
     all_have_data = all(desired in with_data for desired in view.desired)
     if not (down and all_have_data and len(with_data) + len(view.absent) >= quorum(size)):
         raise make_refusal_error(view, *_refuse_lost_quorum(view, with_data, size))
@@ -244,7 +246,7 @@ def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], need
     A nearly empty WAL may belong to a disk that was lost and replaced. Its member must not vote before the members that
     know what was written. If exactly a quorum starts, every vote is needed, and the longest raft log wins the election.
     """
-    with_entries = [desired for desired in with_data if not has_only_initial_entries(view, desired)]
+    with_entries = _without_nearly_empty(view, with_data)
     nearly_empty = [desired for desired in with_data if desired not in with_entries]
     nearly_empty.sort(key=lambda desired: view.observed[desired.host].process is None)
     first = [*with_entries, *nearly_empty[: max(needed - len(with_entries), 0)]]
@@ -256,8 +258,7 @@ def _have_all_writes(view: ClusterView, with_data: t.Sequence[Desired], size: in
 
     A voter that seems never to have started may have started unobserved, and then lost its disk.
     """
-    with_entries = [desired for desired in with_data if not has_only_initial_entries(view, desired)]
-    return size - len(with_entries) < quorum(size)
+    return size - len(_without_nearly_empty(view, with_data)) < quorum(size)
 
 
 def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Step]:

@@ -110,10 +110,12 @@ def find_torn_write_signs(path: str) -> TornWriteSigns:
     """Return the signs of an unfinished write in a WAL file. Zeros in an intact value also count as a sign."""
     starts = _frame_offsets(path)
     with open(path, "rb", opener=open_pinned) as stream:
-        content = stream.read((starts[-1] if starts else 0) + _LENGTH.size)
-        size, padding = decode_frame_length(int.from_bytes(content[-_LENGTH.size :], "little"))
-        content += stream.read(size + padding if starts else 0)
-        return TornWriteSigns(bytes(SECTOR_BYTES) in content, any(stream.read(_LENGTH.size)))
+        stream.seek(starts[-1] if starts else 0)
+        size, padding = decode_frame_length(int.from_bytes(stream.read(_LENGTH.size), "little"))
+        end = stream.seek(size + padding if starts else 0, os.SEEK_CUR)
+        has_oversized_frame = any(stream.read(_LENGTH.size))
+        stream.seek(0)
+        return TornWriteSigns(bytes(SECTOR_BYTES) in stream.read(end), has_oversized_frame)
 
 
 def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:

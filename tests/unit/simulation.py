@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
     quorum,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import next_change
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.version import refuse_skipped_minor_version
 from ansible_collections.quorum.etcd.plugins.module_utils._core.choices import CANCEL_DOWNGRADE
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
@@ -55,6 +56,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Status,
     Versions,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import (
     Result,
     Timing,
@@ -810,6 +812,19 @@ def line_of(release: str) -> tuple[int, int]:
     return int(major), int(minor)
 
 
+def _check_downgrade(voters: t.Iterable[Host], target: Version) -> None:
+    """Raise ``Failed`` if the module would refuse a downgrade because of the versions that the voters run."""
+    endpoints = [
+        ObservedEndpoint(client_url(host.number), True, versions=Versions(host.process.release.rpartition("/")[2], ""))
+        for host in voters
+        if host.process is not None
+    ]
+    try:
+        refuse_skipped_minor_version(endpoints, target)
+    except Refused as refusal:
+        raise Failed("a member is too new for the downgrade") from refusal
+
+
 def make_system(name: str) -> ObservedSystem:
     return ObservedSystem(name, "10.0.0.1", (), "x86_64", "Debian", "Debian", "12", "systemd")
 
@@ -1221,8 +1236,7 @@ class Run:
             enables = cluster not in world.targets
             if enables:
                 voters = [each for each in world.group(cluster) if each.data and each.data.member in host.data.voters]
-                if any(each.process and each.process.line > (line[0], line[1] + 1) for each in voters):
-                    raise Failed("a member is too new for the downgrade")
+                _check_downgrade(voters, Version(*line, 0))
                 self._effect()
                 world.targets[cluster] = line
             world.monitor(cluster)

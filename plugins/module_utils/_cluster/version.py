@@ -87,7 +87,7 @@ class VersionChange:
             if not healthy:
                 reason = "no member is healthy"
             elif not current and not lowered:
-                _refuse_skipped_minor_version(observed, target)
+                refuse_skipped_minor_version(observed, target)
                 reason = self._enable(healthy, line, done)
             elif not lowered and Version.parse_or_none(current) == target:
                 reason = f"its version is still {cluster}, and etcd only lowers it while every member answers"
@@ -112,7 +112,7 @@ class VersionChange:
         observed = self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS)
         if downgrade_target(observed):
             return
-        _refuse_skipped_minor_version(observed, Version.parse(f"{line}.0"))
+        refuse_skipped_minor_version(observed, Version.parse(f"{line}.0"))
         try:
             request_from_any(
                 self.clients, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS)
@@ -164,7 +164,7 @@ def _cancel_downgrade(healthy: t.Sequence[Client]) -> bool:
     return True
 
 
-def _refuse_skipped_minor_version(observed: t.Iterable[ObservedEndpoint], target: Version) -> None:
+def refuse_skipped_minor_version(observed: t.Iterable[ObservedEndpoint], target: Version) -> None:
     """Raise ``Refused`` if a member runs a version more than one minor version above ``target``.
 
     etcd compares the target only with the cluster version, and the plan only with the hosts that the run has observed.
@@ -175,7 +175,7 @@ def _refuse_skipped_minor_version(observed: t.Iterable[ObservedEndpoint], target
         if server is not None and server[:2] > newest[:2]:
             raise Refused(
                 f"{endpoint.endpoint} runs {server}, which is too new for a downgrade of the cluster to {target.line}.",
-                remedy=f"Revert that member to {newest.line} first.",
+                remedy=f"First set etcd_version to a {newest.line} release, in a run that reaches that member's host.",
             )
 
 

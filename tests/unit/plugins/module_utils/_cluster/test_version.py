@@ -169,7 +169,7 @@ def test_downgrade_is_refused_during_an_unfinished_upgrade(method: t.Callable[[V
         etcd.servers["c"] = "3.6.16"
         downgrade()
 
-    tried("module_utils/_cluster/version.py", downgrade, revert_and_downgrade, mentions=["3.6"])
+    tried("module_utils/_cluster/version.py", downgrade, revert_and_downgrade, mentions=["etcd_version", "3.6"])
     assert "VALIDATE 3.5" in etcd.calls
 
 

@@ -195,10 +195,12 @@ def link_collection() -> None:
 def variables() -> dict[str, str]:
     """Return the environment variables with which the tools and the collection are found.
 
-    Container images often set ``PYTHONDONTWRITEBYTECODE``, which would make each process compile Ansible again.
+    Container images often set ``PYTHONDONTWRITEBYTECODE``, which would make each process compile Ansible again, and
+    ``PYTHONUNBUFFERED``, which would make Python read a pipelined module one byte at a time.
     """
+    omitted = ("PYTHONDONTWRITEBYTECODE", "PYTHONUNBUFFERED")
     return {
-        **{name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"},
+        **{name: value for name, value in os.environ.items() if name not in omitted},
         "PATH": os.pathsep.join([str(MAIN.path / "bin"), os.environ.get("PATH", os.defpath)]),
         "VIRTUAL_ENV": str(MAIN.path),
         "ANSIBLE_COLLECTIONS_PATH": str(CACHE),

@@ -42,6 +42,12 @@ def test_a_stage_starts_after_the_stages_that_it_needs(tmp_path: Path) -> None:
     assert list(statuses.values()) == [PASSED] * 5
 
 
+@pytest.mark.parametrize("name", ["PYTHONDONTWRITEBYTECODE", "PYTHONUNBUFFERED"])
+def test_a_stage_does_not_inherit_settings_that_slow_python_down(monkeypatch: pytest.MonkeyPatch, name: str) -> None:
+    monkeypatch.setenv(name, "1")
+    assert run_stages(Stage("check", (("sh", "-c", f"! printenv {name}"),))) == {"check": PASSED}
+
+
 def test_a_stage_with_clusters_starts_before_later_stages_that_are_waiting(tmp_path: Path) -> None:
     """The computing stages end only after the stage with clusters has run."""
     file = str(tmp_path / "system")

@@ -198,8 +198,17 @@ def test_the_certificates_of_an_unmanaged_member_are_named() -> None:
     assert "peer-cert-file: /pki/peer.crt; listen-peer-urls: https://10.0.0.2:2380" in remedy
     assert "etcd_address" not in remedy
 
-    scene = unmanaged(Scene()).set_desired(2, peer_urls=secure)
-    assert re.findall(r"\betcd_\w+|TLS|cert-file", scene.refused().remedy)[:2] == ["TLS", "etcd_settings"]
+
+def test_the_settings_of_an_unmanaged_member_without_tls_are_not_named_as_certificates() -> None:
+    """The inventory enables TLS, so that only the schemes of the member's URLs differ."""
+    scene = unmanaged(Scene()).set_desired(2, peer_urls=("https://10.0.0.2:2380",))
+    process = scene.observed["etcd2"].process
+    assert process is not None
+    environment = {**process.environment, "ETCD_LISTEN_PEER_URLS": "http://10.0.0.2:2380"}
+    scene.change(2, process=dataclasses.replace(process, environment=environment))
+    remedy = scene.refused().remedy
+    assert "listen-peer-urls: http://10.0.0.2:2380" not in remedy
+    assert re.findall(r"\betcd_\w+|TLS|cert-file", remedy)[:2] == ["TLS", "etcd_settings"]
 
 
 def test_the_adoption_of_a_container_names_its_supervisor() -> None:

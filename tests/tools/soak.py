@@ -85,7 +85,7 @@ PARTS = (
     _part(
         "simulation",
         "the planner in simulated clusters",
-        _pytest("-n2", "tests/unit/test_simulation.py", variables=["HYPOTHESIS_PROFILE=search"]),
+        _pytest("-n2", "--dist=worksteal", "tests/unit/test_simulation.py", variables=["HYPOTHESIS_PROFILE=search"]),
     ),
     _part(
         "models",

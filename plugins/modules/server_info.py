@@ -101,6 +101,11 @@ options:
     type: list
     elements: int
     default: []
+  verify_ports:
+    description: Whether to open a new connection to the peer URL of each other member, see RV(server.links).
+    type: bool
+    version_added: 1.3.0
+    default: false
   python_requirements:
     description:
       - If set, the module also checks whether the Python library C(etcd3) for gRPC is installed, see
@@ -969,6 +974,34 @@ server:
         - Only checked if the server is going to load different TLS files, see O(tls_files).
       type: dict
       sample: {}
+    links:
+      description:
+        - With O(verify_ports=true), the result of a new connection to each other member. The module resolves names and
+          connects as the running server does, with the peer certificates that are on disk now.
+        - A member is left out if the result is unknown. A healthy learner has no member list, and so no entries.
+      type: list
+      elements: dict
+      version_added: 1.3.0
+      contains:
+        member_id:
+          description: The ID of the other member.
+          type: str
+          sample: 8211f1d0f64f3269
+        url:
+          description: The peer URL of the other member.
+          type: str
+          sample: https://etcd2.example.com:2380
+        fault:
+          description:
+            - Empty if the connection works. Otherwise V(unresolved) for a name without an address, V(unreachable) for a
+              blocked port, V(closed) if the client port accepts no connection either, or V(tls) for a rejected
+              certificate.
+          type: str
+          sample: unresolved
+        problem:
+          description: The error, empty if the connection works.
+          type: str
+          sample: no such host
     certificates:
       description:
         - The certificate files in the server's settings, in O(tls_files), and in the directory C(tls) next to the
@@ -1513,6 +1546,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         tls_files=params["tls_files"],
         last_entry=params["last_entry"],
         ports=params["ports"],
+        verify_ports=params["verify_ports"],
         backup=backup if backup.directory else None,
     )
     if observed.process is None and len(servers) == 1 and servers[0].keeper is not None:
@@ -1561,6 +1595,7 @@ def main() -> None:
         "moment": {"type": "float"},
         "performance": {"type": "bool", "default": False},
         "ports": {"type": "list", "elements": "int", "default": []},
+        "verify_ports": {"type": "bool", "default": False},
         "python_requirements": {"type": "list", "elements": "str"},
     }
     run_module(with_controller_parser(act), ArgumentSpec(own, instance_spec(), connection_spec()))

@@ -18,6 +18,7 @@ import typing as t
 
 from .clients import ObservedClients
 from .identity import Identity
+from .links import ObservedLink
 from .version import Version
 
 
@@ -569,6 +570,7 @@ class ObservedHost:
     unsafe_paths: t.Tuple[UnsafePath, ...] = ()
     wal_neighbours: t.Tuple[str, ...] = ()
     clients: t.Optional[ObservedClients] = None
+    links: t.Tuple[ObservedLink, ...] = ()
 
     @property
     def unused(self) -> bool:

@@ -27,8 +27,10 @@ from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
 from .._core.identity import Identity
 from .._core.image_name import ImageName
+from .._core.links import ObservedLink
 from .._core.model import (
     DataMove,
+    Member,
     ObservedBackup,
     ObservedData,
     ObservedEndpoint,
@@ -73,6 +75,7 @@ from .instance import (
     host_path_mapper,
     process_observer,
 )
+from .peers.probe import probe_as_server
 from .tls.certificates import Reader, observed_certificates
 
 _FENCE_TIMEOUT_SECONDS = 2.0
@@ -123,6 +126,7 @@ def observe(
     backup: BackupQuery | None = None,
     ports: t.Sequence[int] = (),
     wal_dir: str = "",
+    verify_ports: bool = False,
 ) -> ObservedHost:
     """Return the observed state of an instance and its host, without changing either.
 
@@ -142,6 +146,7 @@ def observe(
     :param backup: the backups to observe, if any.
     :param ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
     :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
+    :param verify_ports: open a new connection from a running server to each of its peers.
     :raises DataError: a server's configuration file needs PyYAML, see ``config_file_exchange``.
     """
     service = build_service(instance, run)
@@ -234,6 +239,7 @@ def observe(
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
         wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
+        links=_observe_links(process, local, data, on_host, run) if verify_ports and process and local else (),
     )
 
 
@@ -596,6 +602,24 @@ def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client])
         return ObservedEndpoint(endpoint=endpoint, healthy=False, problem=str(error), denied=True)
     with contextlib.closing(client):
         return check_endpoint(client, peers=True)
+
+
+def _observe_links(
+    process: ObservedProcess,
+    local: ObservedEndpoint,
+    data: ObservedData,
+    on_host: t.Callable[[str], str],
+    run: RunCommand,
+) -> tuple[ObservedLink, ...]:
+    """Open a new connection from a running server to each other member that the server or its data lists."""
+    stored = [Member(member_id, "", urls) for member_id, urls in data.peer_urls.items()]
+    listed = [member for member in local.members or local.last_known or () if member.started] or stored
+    own_id = local.status.member_id if local.status is not None else data.member_id
+    peers = [member for member in listed if member.id != own_id]
+    # The paths in the settings of an unmanaged container are not paths on this host.
+    environment = process.environment if process.keeper is None else {}
+    probe = probe_as_server(process, environment, on_host, run) if peers else None
+    return probe.members(peers) if probe is not None else ()
 
 
 def _tls_variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, str]:

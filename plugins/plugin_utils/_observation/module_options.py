@@ -30,6 +30,7 @@ OBSERVATION_FIELDS = (
         "client_port",
         "peer_port",
         "firewall",
+        "verify_ports",
     ),
     *("python_client", "python_requirements", "reached_at", "failover_to"),
     *("connect_ca_path", "connect_client_cert", "connect_client_key"),
@@ -54,6 +55,7 @@ def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -
         "last_entry": bool(spec.get("failover_to")) or asks_for_survivors(str(spec.get("restore"))),
         "moment": moment_to_observe(str(spec.get("restore", ""))),
         "ports": [spec["client_port"], spec["peer_port"]] if spec.get("firewall") else [],
+        "verify_ports": spec.get("verify_ports"),
         # The distribution's package has no pinned versions to compare.
         "python_requirements": (spec["python_requirements"] if client == "venv" else [])
         if installs_client and client

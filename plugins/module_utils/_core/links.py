@@ -1,0 +1,41 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Define the result of a new connection from one member to another member. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+
+UNRESOLVED = "unresolved"
+UNREACHABLE = "unreachable"
+CLOSED = "closed"  # the client port refuses connections as well, as it does while a server restarts
+TLS = "tls"
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedLink:
+    """An attempt to connect to a member's peer URL. ``fault`` and ``problem`` are empty unless the attempt failed."""
+
+    member_id: str
+    url: str
+    fault: str = ""
+    problem: str = ""
+
+    def describe(self, source: str, target: str) -> str:
+        """Return a clause that says why the member or host ``source`` cannot connect to ``target``."""
+        verb = {UNRESOLVED: "resolve", TLS: "establish TLS with"}.get(self.fault, "reach")
+        return f"{source} cannot {verb} {target} at {self.url} ({self.problem})"
+
+
+def link_remedy(fault: str) -> str:
+    """Return the sentence that says how to repair a link with this fault."""
+    if fault == UNRESOLVED:
+        return "Add the name to DNS or to /etc/hosts so that all members resolve it, or correct etcd_address."
+    if fault == TLS:
+        return (
+            "Replace the peer certificates in place, so that each is valid for its member's peer URL and source "
+            "address, and is accepted by all members. The servers load them without a restart."
+        )
+    return "Open the port for all members, or correct etcd_address, etcd_listen_address or etcd_peer_port."

@@ -106,6 +106,13 @@ options:
     type: bool
     version_added: 1.3.0
     default: false
+  check_start:
+    description:
+      - Whether to check that the running server could start again with its present configuration, see
+        RV(server.obstacles). The check changes nothing.
+    type: bool
+    version_added: 1.3.0
+    default: false
   python_requirements:
     description:
       - If set, the module also checks whether the Python library C(etcd3) for gRPC is installed, see
@@ -1002,6 +1009,57 @@ server:
           description: The error, empty if the connection works.
           type: str
           sample: no such host
+    disks:
+      description:
+        - The file systems of the present data directory and WAL directory, and of O(data_dir) and O(wal_dir). A
+          directory that does not exist yet has the file system of its nearest ancestor.
+        - A directory is left out if it cannot be read, or if its file system is configured but not mounted.
+      type: list
+      elements: dict
+      version_added: 1.3.0
+      contains:
+        path:
+          description: The directory.
+          type: str
+          sample: /var/lib/etcd/member/wal
+        mount_point:
+          description: The mount point of the file system.
+          type: str
+          sample: /var
+        device:
+          description: The major and minor number of the device, which are equal for all mounts of a file system.
+          type: str
+          sample: "254:1"
+        file_system:
+          description: The type of the file system.
+          type: str
+          sample: ext4
+        in_memory:
+          description: Whether the file system is known to keep its files only in memory, as a tmpfs does.
+          type: bool
+          sample: false
+        free:
+          description: The bytes that are available to users other than root. V(null) if the file system has no size.
+          type: int
+          sample: 21474836480
+        wal_size:
+          description: The bytes that are allocated for the WAL files in the directory.
+          type: int
+          sample: 128000000
+    obstacles:
+      description: With O(check_start=true), the proven reasons why the running server would not start again.
+      type: list
+      elements: dict
+      version_added: 1.3.0
+      contains:
+        problem:
+          description: What prevents the start.
+          type: str
+          sample: /etc/etcd/tls/peer.key does not exist
+        remedy:
+          description: The repair that helps.
+          type: str
+          sample: Restore /etc/etcd/tls/peer.key.
     certificates:
       description:
         - The certificate files in the server's settings, in O(tls_files), and in the directory C(tls) next to the
@@ -1552,6 +1610,10 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     if observed.process is None and len(servers) == 1 and servers[0].keeper is not None:
         service_found = dataclasses.replace(observed.service, keeper=servers[0].keeper)
         observed = dataclasses.replace(observed, service=service_found)
+    if params["check_start"]:
+        from ..module_utils._instance.restartability import observe_obstacles  # imported late: few runs need it
+
+        observed = dataclasses.replace(observed, obstacles=observe_obstacles(instance, observed, run))
     warnings = []
     if observed.process is not None and not observed.process.executable:
         warnings.append(
@@ -1596,6 +1658,7 @@ def main() -> None:
         "performance": {"type": "bool", "default": False},
         "ports": {"type": "list", "elements": "int", "default": []},
         "verify_ports": {"type": "bool", "default": False},
+        "check_start": {"type": "bool", "default": False},
         "python_requirements": {"type": "list", "elements": "str"},
     }
     run_module(with_controller_parser(act), ArgumentSpec(own, instance_spec(), connection_spec()))

@@ -78,8 +78,9 @@ RETURN:
         sample: []
       findings:
         description:
-          - The measured problems that make the cluster slow or will stop it, with the most urgent problem first.
-          - Only available if the performance of the members was measured, as the playbook C(quorum.etcd.status) does.
+          - The problems that make the cluster slow or will stop it, with the most urgent problem first.
+          - They include failed connections between members, servers that would not start again, and data that is in
+            memory or on a disk with too little free space.
         type: list
         elements: dict
         contains:

@@ -27,6 +27,12 @@ LIMITS = {
 }
 # Members have no metrics for these.
 UNMEASURED = {
+    "peer-name-unresolved",
+    "peer-unreachable",
+    "peer-tls-failed",
+    "start-blocked",
+    "data-in-memory",
+    "disk-space-low",
     "data-in-volume",
     "memory-high",
     "package-scripts",

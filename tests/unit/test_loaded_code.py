@@ -33,6 +33,8 @@ NOT_FOR_OBSERVATION = (
     "_instance.diagnosis",
     "_instance.fencing",
     "_instance.performance",
+    "_instance.restartability",
+    "_instance.start_check",
     "_machine.firewall",
     "_rollout",
 )

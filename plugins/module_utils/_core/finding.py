@@ -12,6 +12,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .links import TLS, UNREACHABLE, UNRESOLVED, link_remedy
+
 # The thresholds come from https://etcd.io/docs/v3.6/faq and https://etcd.io/docs/v3.6/tuning. The clock difference is
 # the value at which etcd itself logs a warning. The alerts and the dashboard in playbooks/files use the same values.
 MAX_WAL_WRITE_SECONDS = 0.01  # for the 99th percentile of WAL writes
@@ -37,7 +39,22 @@ class Kind(t.NamedTuple):
     remedy: str
 
 
+# The most urgent kind comes first.
 KINDS = {
+    "peer-name-unresolved": Kind("the name of a peer has no address", link_remedy(UNRESOLVED)),
+    "peer-unreachable": Kind("new connections to a peer fail", link_remedy(UNREACHABLE)),
+    "peer-tls-failed": Kind("new TLS connections to a peer fail", link_remedy(TLS)),
+    "start-blocked": Kind(
+        "the server would not start again", "Until then, do not restart the server or reboot its machine."
+    ),
+    "data-in-memory": Kind(
+        "the data is not on a disk",
+        "Set etcd_data_dir, and any wal-dir in etcd_settings, to a directory on a disk, and run quorum.etcd.site.",
+    ),
+    "disk-space-low": Kind(
+        "disk space is low",
+        "Free or add space there, or choose a larger disk with etcd_data_dir or with wal-dir in etcd_settings.",
+    ),
     "data-in-volume": Kind(
         "a container engine could delete the data",
         "Set etcd_data_dir to a directory outside its volumes, such as /var/lib/etcd, and run quorum.etcd.site.",
@@ -98,6 +115,11 @@ def finding(code: str, subject: str, evidence: str) -> Finding:
     """Build a finding whose reason is ``PROBLEM: EVIDENCE``."""
     kind = KINDS[code]
     return Finding(code, subject, f"{kind.problem}: {evidence}", kind.remedy)
+
+
+def sort_by_urgency(findings: t.Iterable[Finding]) -> tuple[Finding, ...]:
+    """Return the findings with the most urgent kind first."""
+    return tuple(sorted(findings, key=lambda found: list(KINDS).index(found.code)))
 
 
 def cpu_wait_share(ran: float, waited: float) -> float:

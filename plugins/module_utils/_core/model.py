@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import posixpath
 import types
 import typing as t
 
@@ -423,6 +424,27 @@ class ObservedData:
 
 
 @dataclasses.dataclass(frozen=True)
+class ObservedDisk:
+    """The file system that holds the data directory or WAL directory ``path``, or that will hold that directory."""
+
+    path: str
+    mount_point: str
+    device: str
+    file_system: str
+    in_memory: bool = False
+    free: t.Optional[int] = None
+    wal_size: int = 0
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedObstacle:
+    """A reason why a running server would not start again."""
+
+    problem: str
+    remedy: str
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedEndpoint:
     """The responses of one endpoint.
 
@@ -571,6 +593,12 @@ class ObservedHost:
     wal_neighbours: t.Tuple[str, ...] = ()
     clients: t.Optional[ObservedClients] = None
     links: t.Tuple[ObservedLink, ...] = ()
+    disks: t.Tuple[ObservedDisk, ...] = ()
+    obstacles: t.Tuple[ObservedObstacle, ...] = ()
+
+    def find_disk(self, directory: str) -> t.Optional[ObservedDisk]:
+        """Return the file system of a present or desired data directory or WAL directory, or ``None`` if unknown."""
+        return next((disk for disk in self.disks if disk.path == posixpath.normpath(directory)), None)
 
     @property
     def unused(self) -> bool:

@@ -49,6 +49,7 @@ from .._core.settings.flags import variable_for_flag
 from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
+from .._data_directory.disks import observe_disks
 from .._data_directory.other_files import find_occupying_files
 from .._deployment import containers as _containers
 from .._deployment.data_locations import DataDirectories, find_manual_move, original_directories_during_adoption
@@ -240,6 +241,7 @@ def observe(
         wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
         links=_observe_links(process, local, data, on_host, run) if verify_ports and process and local else (),
+        disks=observe_disks([data.path, data.wal_path, *DataDirectories.of(instance.data_dir, wal_dir)]),
     )
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Map paths in containers to paths on this host, and find file systems that are configured but not mounted.
+"""Find the mount of a path on this host or in a container, and file systems that are configured but not mounted.
 
 This module reads the kernel's mount tables, so it works with any container engine.
 """
@@ -17,14 +17,23 @@ from .._core.settings.container_mappings import containing_volume
 from .files import list_directory_strict, read_text
 
 _OCTAL_ESCAPE = re.compile(r"\\([0-7]{3})")
+_MEMORY_FILE_SYSTEMS = ("tmpfs", "ramfs", "devtmpfs", "rootfs")
+_MEMORY_DEVICE = re.compile(r"/dev/z?ram\d+(p\d+)?")
+_UPPER_DIRECTORY = re.compile(r"(?:^|,)upperdir=(/[^,]*)")
 
 
 class Mount(t.NamedTuple):
-    """A mount table entry: the directory ``root`` of the file system on ``device`` is mounted at ``path``."""
+    """A mount table entry: the directory ``root`` of the file system on ``device`` is mounted at ``path``.
+
+    ``file_system`` is the type, ``source`` is usually a device file, and ``options`` are those of the file system.
+    """
 
     device: str
     root: str
     path: str
+    file_system: str = ""
+    source: str = ""
+    options: str = ""
 
 
 def host_path(pid: int, path: str) -> str:
@@ -50,12 +59,35 @@ def host_path(pid: int, path: str) -> str:
 
 def parse_mountinfo(mountinfo: str) -> tuple[Mount, ...]:
     """Parse the content of ``/proc/PID/mountinfo``. Later mounts come first, because they hide earlier mounts."""
-    rows = [line.split(" ") for line in mountinfo.splitlines()]
-    return tuple(
-        Mount(row[2], unescape_mount_path(row[3]), unescape_mount_path(row[4]))
-        for row in reversed(rows)
-        if len(row) > 4
-    )
+    mounts = []
+    for line in reversed(mountinfo.splitlines()):
+        mount, _separator, file_system = line.partition(" - ")
+        row = mount.split(" ")
+        if len(row) > 4:
+            root, path = unescape_mount_path(row[3]), unescape_mount_path(row[4])
+            mounts.append(Mount(row[2], root, path, *file_system.split(" ")[:3]))
+    return tuple(mounts)
+
+
+def find_mount(path: str, mounts: t.Sequence[Mount]) -> Mount | None:
+    """Return the mount of an existing path without symbolic links, or ``None`` if ``mounts`` lacks that mount.
+
+    :raises OSError: the path cannot be examined.
+    """
+    number = os.stat(path).st_dev
+    device = f"{os.major(number)}:{os.minor(number)}"
+    # The device rules out hidden mounts, but a file on Btrfs or on an overlay has another device than its mount.
+    containing = (mount for mount in mounts if is_below(path, mount.path))
+    return max(containing, key=lambda mount: (mount.device == device, len(mount.path)), default=None)
+
+
+def is_in_memory(mount: Mount, mounts: t.Sequence[Mount]) -> bool:
+    """Return whether a mount, or the upper directory of an overlay, is known to keep its files only in memory."""
+    upper = _UPPER_DIRECTORY.search(mount.options) if mount.file_system == "overlay" else None
+    directory = unescape_mount_path(upper.group(1)) if upper else ""
+    if os.path.isdir(directory):  # a container cannot see the upper directory of its root
+        mount = find_mount(os.path.realpath(directory), mounts) or mount
+    return mount.file_system in _MEMORY_FILE_SYSTEMS or bool(_MEMORY_DEVICE.fullmatch(mount.source))
 
 
 def host_path_candidates(path: str, inner: t.Sequence[Mount], outer: t.Sequence[Mount]) -> t.Iterator[str]:

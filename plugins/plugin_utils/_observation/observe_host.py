@@ -65,7 +65,7 @@ def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *,
     wanted = known if has_version else {**known, "version": None}
     options = {
         **server_info_options(wanted, installs_client=request.installs_client),
-        **({"verify_backup": True, "performance": True} if request.for_status else {}),
+        **({"verify_backup": True, "performance": True, "check_start": True} if request.for_status else {}),
         **request.module_options,
     }
     return with_secrets(options, known, request.restic)

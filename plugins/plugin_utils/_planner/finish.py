@@ -14,6 +14,7 @@ from ...module_utils._core.address import url_host
 from ...module_utils._core.model import ObservedHost
 from .checks.addresses import address_warnings
 from .checks.start_checks import check_start
+from .checks.storage import warn_of_unfit_storage
 from .draft import Draft
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused
 from .plan import Plan, Step, Turn
@@ -39,6 +40,7 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
     raise_if_refused(view, messages)
     new_hosts = [step.host for step in steps if step.starts_new_member]
     messages += map(PlanWarning, address_warnings(view.desired, view.observed, new_hosts))
+    messages += warn_of_unfit_storage(view, steps)
 
     turns = [
         dataclasses.replace(

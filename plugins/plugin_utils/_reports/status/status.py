@@ -13,9 +13,9 @@ import typing as t
 from ....module_utils._cluster.health import combine_endpoints
 from ....module_utils._cluster.quorum import listed_members, quorum
 from ....module_utils._core.duration import HOUR_SECONDS
-from ....module_utils._core.finding import Finding, ObservedPerformance
+from ....module_utils._core.finding import Finding, ObservedPerformance, sort_by_urgency
 from ....module_utils._core.identity import Identity, known_ids
-from ....module_utils._core.model import ObservedHost, Space
+from ....module_utils._core.model import Member, ObservedHost, Space
 from ....module_utils._data_directory.catching_up import is_term_of_healthy_member, rejection_text
 from ..._desired.variables import cluster_id_history, observed_cluster_id
 from ..._pipeline.cluster_history import (
@@ -31,6 +31,8 @@ from ..._planner.datacenters.lost_members import describe_lost, describe_problem
 from ..._planner.hosts.split import label_clusters
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.findings import APPLIED, Server, diagnose_cluster
+from ..findings.hosts import diagnose_hosts
+from ..findings.links import BrokenLink, Peer, diagnose_links, explain_isolation, find_broken_links
 from .clients import summarize_clients
 from .rows import Row, find_member, observed_row, unobserved_row, why_unobservable
 
@@ -192,8 +194,7 @@ def cluster_status(
 
     :param absent: the reason for each host that was not observed, by inventory name.
     :param names: the member name of each observed or absent host, by inventory name.
-    :param performance: the measurements by inventory name, for the hosts that were measured. Without measurements,
-        there are no findings.
+    :param performance: the measurements by inventory name, for the hosts that were measured.
     """
     measured = performance or {}
     whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses)
@@ -322,7 +323,9 @@ def _single_cluster_status(
     ]
     backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
     own = _find_own_backups(observed, names.values())
-    servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
+    peers = _list_peers(rows, observed, members)
+    broken_links = find_broken_links(peers)
+    rows = [_with_isolation(row, peers, broken_links) for row in rows]
     fullest, free = max(_database_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
     lost = find_lost_members(observed.values())
     return ClusterStatus(
@@ -346,7 +349,7 @@ def _single_cluster_status(
         not_backed_up=tuple(describe_omitted_v2_keys(observed)),
         fullest=fullest,
         free=free,
-        findings=diagnose_cluster(name, servers),
+        findings=_collect_findings(name, rows, observed, performance, broken_links),
         changes=_recent_changes(observed),
         clients=summarize_clients(observed, absent, name_addresses),
         fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
@@ -359,6 +362,44 @@ def _single_cluster_status(
             if len(names) > 1 and each.local is not None and each.local.may_be_healthy and not observed_cluster_id(each)
         ),
     )
+
+
+def _list_peers(
+    rows: t.Sequence[Row], observed: t.Mapping[str, ObservedHost], members: t.Sequence[Member]
+) -> list[Peer]:
+    """Return the members among the rows. If no server has a member list, the members' data supplies the other IDs."""
+    learners = {member.id for member in members if member.is_learner}
+    ids = {member.id for member in members} or {link.member_id for host in observed.values() for link in host.links}
+    peers = [
+        Peer(row.id, row.name, row.host, observed.get(row.host), is_learner=row.id in learners)
+        for row in rows
+        if row.id and (row.id in ids or not members)
+    ]
+    unnamed = sorted(ids - {peer.id for peer in peers})
+    return [*peers, *(Peer(member_id, member_id, "", None) for member_id in unnamed)]
+
+
+def _with_isolation(row: Row, peers: t.Sequence[Peer], broken_links: t.Sequence[BrokenLink]) -> Row:
+    """Return the row with the cause added to its problem, if its member is unhealthy and no link works."""
+    is_unhealthy = not row.healthy and "unobserved" not in row.role
+    cause = explain_isolation(row.id, peers, broken_links) if is_unhealthy else ""
+    problem = ", and ".join(filter(None, [row.problem.rstrip("."), cause]))
+    return dataclasses.replace(row, problem=problem) if cause else row
+
+
+def _collect_findings(
+    cluster: str,
+    rows: t.Sequence[Row],
+    observed: t.Mapping[str, ObservedHost],
+    performance: t.Mapping[str, ObservedPerformance],
+    broken_links: t.Sequence[BrokenLink],
+) -> tuple[Finding, ...]:
+    """Return the findings from the measurements, the hosts and the links of a cluster, the most urgent first."""
+    servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
+    measured = diagnose_cluster(cluster, servers)
+    lacking_address = {found.subject for found in measured if found.code == "peer-address-missing"}
+    hosts = [(row.name, observed[row.host]) for row in rows if row.id and row.host in observed]
+    return sort_by_urgency([*measured, *diagnose_hosts(hosts), *diagnose_links(broken_links, lacking_address)])
 
 
 def _may_serve(observed: ObservedHost) -> bool:

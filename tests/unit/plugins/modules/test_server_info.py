@@ -57,6 +57,12 @@ def test_a_blank_host_has_no_data_and_no_process(tmp_path: Path, capfd: pytest.C
     assert list(tmp_path.iterdir()) == before
 
 
+def test_the_disks_of_future_directories_are_observed(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+    observed = decode(ObservedHost, call(capfd, wal_dir=str(tmp_path / "wal"), **options(tmp_path))["server"])
+    assert observed.find_disk(f"{tmp_path}/m1/data") is not None
+    assert observed.find_disk(f"{tmp_path}/wal/") is not None
+
+
 def test_the_module_supports_check_mode(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     assert "server" in call(capfd, _ansible_check_mode=True, **options(tmp_path))
 

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Warn about data that will be in memory or on a disk with too little free space after a run."""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+
+from ....module_utils._core.finding import Finding
+from ....module_utils._core.model import Desired, ObservedDisk, ObservedHost
+from ....module_utils._core.storage import Storage, diagnose_storage
+from ..messages import PlanWarning
+from ..plan import CONVERGE, RESTORE, Step
+from ..view import ClusterView
+
+
+def warn_of_unfit_storage(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[PlanWarning]:
+    """Yield the findings for the desired directories as warnings. Hosts with the same finding share a warning."""
+    if view.options.operation not in (CONVERGE, RESTORE) or view.options.keys:
+        return
+    replaced = {step.host for step in steps if step.decommission}
+    sizes = [view.observed[desired.host].db_size for desired in view.desired if desired.host not in replaced]
+    database_bytes = max([view.options.source.size, *sizes])
+    hosts: dict[Finding, list[str]] = {}
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        keeps_data = observed.data.initialised and desired.host not in replaced
+        for found in diagnose_storage("", _forecast_storage(desired, observed, database_bytes, keeps_data=keeps_data)):
+            hosts.setdefault(found, []).append(desired.host)
+    for found, names in hosts.items():
+        yield PlanWarning(str(dataclasses.replace(found, subject=", ".join(names))))
+
+
+def _forecast_storage(desired: Desired, observed: ObservedHost, database_bytes: int, *, keeps_data: bool) -> Storage:
+    """Return a member's storage in its desired directories.
+
+    :param keeps_data: whether the member continues with its data. Data that is moved aside still takes its space.
+    """
+    wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
+    data, wal = observed.find_disk(desired.data_dir), observed.find_disk(wal_dir)
+    present_data, present_wal = observed.find_disk(observed.data.path), observed.find_disk(observed.data.wal_path)
+    has_wal = keeps_data and _needs_no_copy(present_wal, wal)
+    return Storage(
+        data,
+        wal,
+        desired.environment,
+        database_bytes,
+        has_database=keeps_data and _needs_no_copy(present_data, data),
+        wal_bytes=present_wal.wal_size if has_wal and present_wal is not None else 0,
+    )
+
+
+def _needs_no_copy(present: ObservedDisk | None, desired: ObservedDisk | None) -> bool:
+    """Return whether files stay below their mount point, within which a move links them instead of copying them."""
+    return present is not None and desired is not None and present.mount_point == desired.mount_point

@@ -1,0 +1,32 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Diagnose what threatens a member on its own host: unfit storage, and obstacles to the next start of its server."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.storage import Storage, diagnose_storage
+
+
+def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+    """Yield the findings for the hosts of a cluster, each of which is given with the name of its member."""
+    database_bytes = max((host.db_size for _name, host in hosts), default=0)
+    for name, host in hosts:
+        for obstacle in host.obstacles:
+            found = finding("start-blocked", name, obstacle.problem)
+            yield dataclasses.replace(found, remedy=f"{obstacle.remedy} {found.remedy}")
+        if host.data.initialised:
+            yield from diagnose_storage(name, _present_storage(host, database_bytes))
+
+
+def _present_storage(host: ObservedHost, database_bytes: int) -> Storage:
+    """Return the storage of a member in the directories that now hold its data."""
+    data, wal = host.find_disk(host.data.path), host.find_disk(host.data.wal_path)
+    wal_bytes = wal.wal_size if wal is not None else 0
+    return Storage(data, wal, host.environment or {}, database_bytes, has_database=True, wal_bytes=wal_bytes)

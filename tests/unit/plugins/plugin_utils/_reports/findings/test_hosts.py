@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test the findings about a member's own host, which need no measurement."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedDisk,
+    ObservedHost,
+    ObservedObstacle,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.checks.test_storage import (
+    GROWTH,
+    MEMORY,
+    ROOT,
+    SECOND,
+    WAL_FILE,
+    holding,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+    host,
+    status_of,
+    stopped,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+def codes(observed: ObservedHost) -> list[str]:
+    return [finding.code for finding in status_of({"etcd1": observed}).findings]
+
+
+def check(**changes: t.Any) -> None:
+    for finding in status_of({"etcd1": dataclasses.replace(host(1), **changes)}).findings:
+        raise QuorumError(finding.reason, remedy=finding.remedy)
+
+
+def check_with_separate_wal(data: tuple[ObservedDisk, ...], wal: ObservedDisk) -> None:
+    disks = (*data, dataclasses.replace(wal, path="/srv/wal"))
+    check(data=dataclasses.replace(host(1).data, wal_path="/srv/wal"), disks=disks)
+
+
+def test_the_space_that_the_wal_already_takes_is_not_needed_again() -> None:
+    needed_bytes = 5 * WAL_FILE + host(1).db_size + GROWTH
+    for free, expected in ((needed_bytes, []), (needed_bytes - 1, ["disk-space-low"])):
+        assert codes(dataclasses.replace(host(1), disks=holding(ROOT, wal_size=2 * WAL_FILE, free=free))) == expected
+
+
+def test_only_the_directories_that_hold_data_are_judged() -> None:
+    assert codes(dataclasses.replace(host(1), disks=(*holding(ROOT), *holding(MEMORY, "/run/etcd")))) == []
+    assert codes(dataclasses.replace(stopped(1, data="absent"), disks=holding(MEMORY))) == []
+    assert codes(dataclasses.replace(stopped(1), disks=holding(MEMORY))) == ["data-in-memory"]
+
+
+def test_an_obstacle_is_reported_first_with_its_own_remedy() -> None:
+    obstacle = ObservedObstacle("/etc/etcd/tls/peer.key does not exist", "Restore /etc/etcd/tls/peer.key.")
+    observed = dataclasses.replace(host(1), obstacles=(obstacle,), disks=holding(MEMORY, free=0))
+    assert codes(observed) == ["start-blocked", "data-in-memory", "disk-space-low"]
+    assert obstacle.problem in status_of({"etcd1": observed}).findings[0].reason
+    tried("module_utils/_core/finding.py", lambda: check(obstacles=(obstacle,)), check, mentions=[obstacle.remedy])
+
+
+def test_remedy_for_data_in_memory() -> None:
+    tried(
+        "module_utils/_core/finding.py",
+        lambda: check_with_separate_wal(holding(MEMORY), MEMORY),
+        lambda: check_with_separate_wal(holding(ROOT), SECOND),
+        mentions=["etcd_data_dir", "wal-dir", "quorum.etcd.site"],
+    )
+
+
+def test_remedy_for_a_small_disk() -> None:
+    small = holding(ROOT, free=100 << 20)
+    tried(
+        "module_utils/_core/finding.py",
+        lambda: check(disks=small),
+        lambda: check(disks=holding(ROOT, free=500 << 20)),
+        lambda: check(
+            data=dataclasses.replace(host(1).data, path="/srv", wal_path="/srv/member/wal"),
+            disks=holding(SECOND, "/srv"),
+        ),
+        lambda: check_with_separate_wal(small, SECOND),
+        mentions=["etcd_data_dir", "wal-dir"],
+    )

@@ -26,6 +26,10 @@ options:
       - The inventory host of a container that uses the nameservers. If that host serves the records, it comes first.
       - The result then has no host names and no loopback addresses, which a container with its own network cannot use.
     type: str
+  without_absent:
+    description: Whether to leave out the hosts that have C(dnsmasq_state) set to V(absent).
+    type: bool
+    default: false
 author:
   - The quorum.etcd authors (@quorum-etcd)
 """
@@ -48,12 +52,17 @@ import typing as t
 
 
 def nameservers(
-    hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], container_on: str = ""
+    hosts: t.Sequence[str],
+    hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
+    container_on: str = "",
+    without_absent: bool = False,
 ) -> list[str]:
     """Return the addresses of the given DNS hosts."""
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.address import is_loopback, parse_ip
 
+    if without_absent:
+        hosts = [host for host in hosts if hostvars[host].get("dnsmasq_state") != "absent"]
     variables_by_host = {host: hostvars[host] for host in sorted(hosts, key=lambda host: host != container_on)}
     addresses = [variables["ansible_host"] for variables in variables_by_host.values() if "ansible_host" in variables]
     addresses += [host for host, variables in variables_by_host.items() if "ansible_host" not in variables]

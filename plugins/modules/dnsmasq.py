@@ -20,6 +20,8 @@ description:
     would conflict with it.
   - Tests a new configuration first. If it is not valid, or dnsmasq does not start with it, the previous configuration
     is restored, and the module fails.
+  - Goes on serving the name of an etcd member that is missing from the new records, for as long as a member may use
+    that name. With O(state=absent), fails if members may depend on this host for such names.
   - Can also make the host itself use this dnsmasq, see O(resolv_conf).
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -34,7 +36,8 @@ attributes:
     support: full
 requirements:
   - dnsmasq on the host (Debian C(dnsmasq-base), Red Hat C(dnsmasq))
-  - for O(resolv_conf), dnspython >= 1.15 on the host (Debian C(python3-dnspython), Red Hat C(python3-dns))
+  - for O(resolv_conf), and for O(state=absent) while members use the records, dnspython >= 1.15 on the host (Debian
+    C(python3-dnspython), Red Hat C(python3-dns))
 options:
   state:
     description:
@@ -125,6 +128,13 @@ options:
     description: Seconds to wait until a dedicated service accepts connections.
     type: float
     default: 15
+  usage:
+    description:
+      - The DNS names and nameservers that the etcd members of the inventory use, as the lookup
+        P(quorum.etcd.dns_usage#lookup) returns them.
+      - Without this option, the module cannot prove that a member has stopped using a name, and keeps its address.
+    type: dict
+    version_added: 1.2.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -171,6 +181,12 @@ firewall:
   type: dict
   version_added: 1.1.0
   sample: {"name": "firewalld", "closed": [53], "zones": []}
+deferred:
+  description: Whether the host keeps records or settings that are no longer desired, because members may need them.
+  returned: success
+  type: bool
+  version_added: 1.2.0
+  sample: false
 missing:
   description: The requirement that is not installed on the host, V(dnsmasq) or V(dnspython).
   returned: if that is the cause of the failure
@@ -189,8 +205,9 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import dataclass_from_mapping
-from ..module_utils._discovery.dns.dns_host import DnsRequest, Host, OwnResolver
+from ..module_utils._discovery.dns.dns_host import DnsRequest, Host
 from ..module_utils._discovery.dns.resolver import respawn_for_dnspython
+from ..module_utils._discovery.dns.resolver_guard import ResolverRequest
 from ..module_utils._machine import firewall
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
@@ -219,26 +236,29 @@ def argument_spec() -> ArgumentSpec:
             },
         },
         "timeout": {"type": "float", "default": 15.0},
+        "usage": {"type": "dict"},
     }
     return ArgumentSpec(own, required_if=[("state", "present", ("records", "config", "unit"))])
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Serve or remove the DNS records, and return ``changed``, ``services``, ``firewall`` and ``diff``.
+    """Serve or remove the DNS records, and return the module's result.
 
     A firewall that closes the DNS port is only reported, not changed.
     """
     resolv_conf = module.params["resolv_conf"]
-    if resolv_conf is not None:
+    if resolv_conf is not None or module.params["state"] == "absent":
         respawn_for_dnspython()
-        resolv_conf = dataclass_from_mapping(OwnResolver, resolv_conf)
+    if resolv_conf is not None:
+        resolv_conf = dataclass_from_mapping(ResolverRequest, resolv_conf)
     host = Host(module, dataclass_from_mapping(DnsRequest, module.params, resolv_conf=resolv_conf))
-    changes, services = host.serve() if module.params["state"] == "present" else host.remove()
-    changed = [change for change in changes if change.changed or change.before != change.after]
+    outcome = host.serve() if module.params["state"] == "present" else host.remove()
+    changed = [change for change in outcome.changes if change.changed or change.before != change.after]
     active = firewall.observe((module.params["port"],))
     return {
         "changed": bool(changed),
-        "services": list(services),
+        "services": list(outcome.services),
+        "deferred": outcome.is_deferred,
         "firewall": active and dataclasses.asdict(active),
         "diff": [diff_entry(change.path, change.before, change.after) for change in changed],
     }

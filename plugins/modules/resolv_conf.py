@@ -19,6 +19,7 @@ description:
     host could resolve public names before. One working nameserver is enough, and the module warns about the others. If
     no nameserver works, the module fails without changes.
   - Restores the previous file and fails if the host itself cannot resolve O(verify_names) afterwards.
+  - Fails without changes if an etcd member on the host could no longer resolve the names in its cluster's URLs.
   - Configures NetworkManager and Debian's dhclient not to overwrite the file, and verifies this in every run. For other
     programs that may overwrite it, a warning explains how to prevent that.
   - The next run completes an interrupted run. Until then, the file C(/etc/resolv.conf.pending) exists.
@@ -28,7 +29,7 @@ attributes:
   check_mode:
     support: full
     details:
-      - Does not check the nameservers.
+      - Does not check new nameservers.
   diff_mode:
     support: full
   idempotent:
@@ -82,6 +83,13 @@ options:
     description: Seconds to wait for each answer of a nameserver.
     type: float
     default: 3
+  usage:
+    description:
+      - The DNS names and nameservers that the etcd members of the inventory use, as the lookup
+        P(quorum.etcd.dns_usage#lookup) returns them.
+      - Without this option, the module only knows the names of the etcd servers on this host.
+    type: dict
+    version_added: 1.2.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -127,6 +135,12 @@ nameservers:
   type: list
   elements: str
   sample: [127.0.0.1, 192.0.2.53]
+deferred:
+  description: Whether the host keeps settings that are no longer desired, because etcd members may still need them.
+  returned: success
+  type: bool
+  version_added: 1.2.0
+  sample: false
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -138,10 +152,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._discovery.dns.host_resolver import host_resolver
+from ..module_utils._discovery.dns.local_usage import read_usage
 from ..module_utils._discovery.dns.resolv_conf import PATH
 from ..module_utils._discovery.dns.resolv_conf_text import parse
 from ..module_utils._discovery.dns.resolver import respawn_for_dnspython
+from ..module_utils._discovery.dns.resolver_guard import ResolverGuard, ResolverRequest
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
 
@@ -151,25 +168,20 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     In the returned result, ``managed``, ``owner``, ``kind`` and ``target`` describe the file before the change, and
     ``nameservers`` lists the nameservers after the change.
     """
+    respawn_for_dnspython()
     params, resolver = module.params, host_resolver(module)
-    if params["state"] == "present":
-        respawn_for_dnspython()
     observed = resolver.resolv_conf.observe()
-    if params["state"] == "absent":
-        outcomes = resolver.restore(check_mode=module.check_mode)
-    else:
-        outcomes = resolver.manage(
-            params["nameservers"],
-            options=params["resolver_options"],
-            **{name: params[name] for name in ("domains", "search", "fallback", "verify_names", "timeout")},
-            check_mode=module.check_mode,
-        )
+    guard = ResolverGuard(resolver, read_usage(params["usage"]), check_mode=module.check_mode)
+    request = dataclass_from_mapping(ResolverRequest, params)
+    done = guard.restore(request) if params["state"] == "absent" else guard.manage(request)
+    outcomes = done.files
     diffs = {path: diff_entry(path, outcome.before, outcome.after) for path, outcome in outcomes.items()}
     changed_paths = [path for path, outcome in outcomes.items() if outcome.changed]
     return {
         "changed": bool(changed_paths),
         **{name: getattr(observed, name) for name in ("managed", "owner", "kind", "target")},
         "nameservers": list(parse(outcomes[PATH].after).nameservers),
+        "deferred": done.is_deferred,
         "diff": diffs[PATH] if changed_paths in ([], [PATH]) else [diffs[path] for path in changed_paths],
         "warnings": [warning for outcome in outcomes.values() for warning in outcome.warnings],
     }
@@ -186,6 +198,7 @@ def main() -> None:
         "resolver_options": {"type": "list", "elements": "str"},
         "verify_names": {"type": "list", "elements": "str", "default": [], "aliases": ["prove"]},
         "timeout": {"type": "float", "default": 3.0},
+        "usage": {"type": "dict"},
     }
     exclusive = [("domains", "search"), ("domains", "resolver_options")]
     run_module(

@@ -62,6 +62,14 @@ nameservers:
   type: list
   elements: str
   sample: [127.0.0.53]
+effective_nameservers:
+  description:
+    - The nameservers that the host asks, with the nameservers of systemd-resolved in place of its stub resolver.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.2.0
+  sample: [192.0.2.53]
 search:
   description: The search domains for names without a dot.
   returned: success
@@ -102,6 +110,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     return {
         **{name: getattr(observed, name) for name in ("kind", "target", "managed", "owner")},
         "nameservers": list(observed.content.nameservers),
+        "effective_nameservers": list(resolver.nameservers()),
         "search": list(observed.previous.search),
         "resolver_options": list(observed.previous.options),
         "upstream": list(resolver.upstream()),

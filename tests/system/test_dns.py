@@ -12,9 +12,10 @@ import dns.message
 import dns.query
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually, role_play
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually, role_play, soak
 
 DOMAIN = "one.test"
+NEW_DOMAIN = "two.test"
 RESOLVED = """set -e
 export DEBIAN_FRONTEND=noninteractive
 apt-get -qq update
@@ -145,3 +146,69 @@ def test_dnsmasq_is_removed_from_a_host_that_then_joins(cluster: Cluster) -> Non
     assert ask(cluster.hosts["etcd1"], f"etcd4.{DOMAIN}", "A") == [host.address]
     assert host.run("readlink /etc/resolv.conf") == "../run/systemd/resolve/stub-resolv.conf\n"
     assert f"~{DOMAIN}" in host.run("resolvectl domain")
+
+
+def assert_all_hosts_resolve(cluster: Cluster, name: str) -> None:
+    for host in cluster.hosts.values():
+        assert host.run(f"getent ahosts {name}", check=False), host
+
+
+def assert_nothing_to_do(cluster: Cluster, remote_tasks: int) -> None:
+    """Assert that a further run changes nothing, with at most that many remote tasks on each host."""
+    again = cluster.site()
+    assert not again.changes
+    assert max(len(again.remote_tasks(host)) for host in cluster.hosts) <= remote_tasks
+
+
+def test_dns_is_not_removed_while_members_use_it(cluster: Cluster) -> None:
+    before = [state_of(cluster.hosts[name]) for name in cluster.inventory["dns"]["hosts"]]
+    assert set(cluster.site(fails=True, dnsmasq_state="absent").failed_on) == set(cluster.members)
+    run_dnsmasq(cluster, "dns", fails=True, dnsmasq_state="absent")
+    assert [state_of(cluster.hosts[name]) for name in cluster.inventory["dns"]["hosts"]] == before
+    assert_all_hosts_resolve(cluster, f"etcd1.{DOMAIN}")
+
+
+@soak
+def test_previous_names_stay_until_the_last_member_has_its_new_name(cluster: Cluster) -> None:
+    cluster.variables["etcd_dns_domain"] = NEW_DOMAIN
+    run_dnsmasq(cluster, "dns")
+    assert_all_hosts_resolve(cluster, f"etcd4.{DOMAIN}")
+
+    cluster.site("--limit=etcd1,etcd4")
+    for name in (f"etcd1.{DOMAIN}", f"etcd3.{DOMAIN}", f"etcd1.{NEW_DOMAIN}"):
+        assert_all_hosts_resolve(cluster, name)
+    assert f"~{DOMAIN}" in cluster.hosts["etcd4"].run("resolvectl domain")
+
+    cluster.site()
+    for name in cluster.inventory["dns"]["hosts"]:
+        assert DOMAIN not in cluster.hosts[name].run("cat /etc/dnsmasq-etcd.conf")
+    assert DOMAIN not in cluster.hosts["etcd4"].run("resolvectl domain")
+    assert_nothing_to_do(cluster, remote_tasks=3)
+
+
+@soak
+def test_a_nameserver_is_removed_after_its_users_have_left_it(cluster: Cluster) -> None:
+    leaving = cluster.hosts["etcd1"]
+    cluster.members["etcd1"]["dnsmasq_state"] = "absent"
+    cluster.site("--check")
+    assert cluster.site("--limit=!etcd4", fails=True).failed_on == ["etcd1"]
+    assert leaving.run("pidof dnsmasq")
+
+    cluster.site()
+    assert not leaving.run("pidof dnsmasq", check=False)
+    assert leaving.address not in cluster.hosts["etcd4"].run("resolvectl dns")
+    assert_all_hosts_resolve(cluster, f"etcd2.{NEW_DOMAIN}")
+    assert_nothing_to_do(cluster, remote_tasks=3)
+
+
+@soak
+def test_a_cluster_leaves_dns_and_removes_it_in_one_run(cluster: Cluster) -> None:
+    cluster.variables["dnsmasq_state"] = "absent"
+    cluster.site("--check", fails=True)
+    cluster.variables["etcd_bootstrap"] = "static"
+    cluster.site("--check")
+    cluster.site()
+    files = "/etc/dnsmasq-etcd* /etc/resolv.conf.previous /etc/systemd/resolved.conf.d/*quorum*"
+    for host in cluster.hosts.values():
+        assert not host.run(f"pgrep dnsmasq; ls -d {files} 2>/dev/null || true")
+    assert_nothing_to_do(cluster, remote_tasks=2)

@@ -13,7 +13,7 @@ import dns.resolver
 from ansible_collections.quorum.etcd.tests.system.harness import Host, MakeCluster
 
 OWN = "address=/printer.lan/192.0.2.77\ndhcp-range=192.0.2.10,192.0.2.20\n"
-DOMAIN = {"domain": "example.com", "servers": [{"name": "etcd1", "addresses": ["192.0.2.11"]}]}
+DOMAIN = {"domain": "example.com", "servers": [{"name": "etcd1", "addresses": ["127.0.0.11"]}]}
 
 
 def role(state: str) -> list[dict[str, t.Any]]:
@@ -43,7 +43,7 @@ def test_an_existing_dnsmasq_keeps_its_own_records(make_cluster: MakeCluster) ->
         f" printf '{OWN}' >/etc/dnsmasq.d/lan.conf && systemctl restart dnsmasq"
     )
     assert made.play(role("present")).changes
-    assert answers(host) == ["192.0.2.77", "192.0.2.11"]
+    assert answers(host) == ["192.0.2.77", "127.0.0.11"]
     assert not made.play(role("present")).changes
     assert made.play(role("absent")).changes
     assert answers(host) == ["192.0.2.77", ""]

@@ -14,7 +14,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import VERSION
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually, role_play, soak
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually, soak
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
 FIRST, WITH_TLS, WITH_FENCING, WITH_HOST_TOOL = RELEASES[0], RELEASES[1], RELEASES[4], RELEASES[5]
@@ -99,7 +99,8 @@ def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Clu
     hand_over(cluster)
     command = f"/etc/etcd/release/etcdctl --discovery-srv={DOMAIN} --insecure-discovery member list"
     assert cluster.hosts["etcd1"].run(command).count("started") == 3
-    cluster.play([role_play("dnsmasq", "dns", dnsmasq_state="absent")])
+    cluster.variables.update(etcd_bootstrap="static", dnsmasq_state="absent")
+    cluster.site()
     assert {name: host.run("cat /etc/resolv.conf") for name, host in cluster.hosts.items()} == resolv_conf
 
 

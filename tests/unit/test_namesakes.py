@@ -36,7 +36,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import refuse_removing_live_records
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.record_guard import Served, choose_retained
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import Usage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.dns_group import marker_path
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
@@ -165,14 +166,11 @@ def names(_place: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as member:
         service = f"srv-host=_etcd-server-ssl._tcp.a.example.com,n1.a.example.com,{member.getsockname()[1]}\n"
         before = f"{service}host-record=n1.a.example.com,127.0.0.1\n"
+        renamed = before.replace("a.example", "b.example")
         with pytest.raises(Refused, match=r"removed from this host: n1\.a\.example\.com"):
-            refuse_removing_live_records(
-                before, before.replace("a.example", "b.example").replace("127.0.0.1", "127.0.0.10"), ""
-            )
-        refuse_removing_live_records(
-            before, before.replace("a.example", "b.example"), ""
-        )  # the same cluster in another domain
-    refuse_removing_live_records(before, "", "")
+            choose_retained(Served("", before), renamed.replace("127.0.0.1", "127.0.0.10"), "", Usage())
+        assert choose_retained(Served("", before), renamed, "", Usage())  # the same cluster in another domain
+    assert not choose_retained(Served("", before), "", "", Usage())
 
 
 PLACES = {

@@ -71,6 +71,23 @@ def test_containers_on_a_bridge_use_the_dns_hosts(
 
 
 @pytest.mark.parametrize(
+    ("peer", "expected"), [("etcd2.example.com", ["192.0.2.1"]), ("192.0.2.2", []), ("[2001:db8::2]", [])]
+)
+@pytest.mark.parametrize("is_running", [True, False])
+def test_a_container_keeps_its_dns_hosts_while_a_peer_has_a_name(
+    peer: str, expected: list[str], is_running: bool
+) -> None:
+    urls = [f"https://{peer}:2380"]
+    server = {
+        "files": {"unit": "ExecStart=podman run --dns=192.0.2.1 --dns=198.51.100.53 etcd"},
+        "local": {"members": [{"peer_urls": urls}]} if is_running else None,
+        "data": {"peer_urls": {} if is_running else {"b2": urls}},
+    }
+    given = {"etcd_container_network": "bridge", "etcd_dns_hosts": ["a"], "__etcd_observed": {"server": server}}
+    assert value_of("etcd_container_nameservers", **given) == expected
+
+
+@pytest.mark.parametrize(
     ("listen", "address", "expected"),
     [
         ("", "", "192.0.2.1"),

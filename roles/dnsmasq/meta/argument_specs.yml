@@ -17,7 +17,7 @@ argument_specs:
         description:
           - Whether the host serves the records.
           - V(absent) stops the service, removes the role's files and restores the previous resolv.conf. Packages stay
-            installed.
+            installed. The role fails instead if etcd members need names that no other nameserver resolves.
         type: str
         choices: [present, absent]
         default: present

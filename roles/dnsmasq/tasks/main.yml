@@ -20,6 +20,7 @@
       hosts: "{{ __dnsmasq_hosts if dnsmasq_addresses == 'hosts-file' else '' }}"
       hosts_file: "{{ dnsmasq_hosts_file }}"
       resolv_conf: "{{ __dnsmasq_resolv_conf if dnsmasq_manage_resolv_conf | bool else omit }}"
+      usage: "{{ __dnsmasq_usage }}"
   block:
     - name: Serve the records
       quorum.etcd.dnsmasq:

@@ -7,7 +7,8 @@
 
 - name: Configure resolv.conf
   module_defaults:
-    quorum.etcd.resolv_conf: "{{ __dnsmasq_resolv_conf | combine({'state': dnsmasq_state}) }}"
+    quorum.etcd.resolv_conf: >-
+      {{ __dnsmasq_resolv_conf | combine({'state': __dnsmasq_state, 'usage': __dnsmasq_usage}) }}
   block:
     - name: Configure resolv.conf
       quorum.etcd.resolv_conf:
@@ -20,4 +21,5 @@
 
     - name: Configure resolv.conf with the installed packages
       quorum.etcd.resolv_conf:
+      register: __dnsmasq_served
       when: __dnsmasq_result.missing is defined

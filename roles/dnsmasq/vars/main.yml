@@ -5,6 +5,10 @@
 # The playbook site sets these instead of the public variables, which extra variables (-e) would override.
 __dnsmasq_domains: "{{ dnsmasq_etcd_domains | quorum.etcd.typed('list') }}"
 __dnsmasq_nameservers: "{{ dnsmasq_nameservers | quorum.etcd.typed('list') }}"
+__dnsmasq_state: "{{ dnsmasq_state }}"
+
+# The playbook site replaces this value to name its DNS hosts, and to defer removals until the members have changed.
+__dnsmasq_usage: "{{ lookup('quorum.etcd.dns_usage') }}"
 
 __dnsmasq_hosts: "{{ lookup('ansible.builtin.template', 'hosts.j2') | trim }}"
 __dnsmasq_records: "{{ lookup('ansible.builtin.template', 'records.j2') | trim }}"

@@ -408,7 +408,8 @@ argument_specs:
           - The IP addresses of the nameservers for the container. By default, the container engine uses the nameservers
             in the host's C(/etc/resolv.conf), without loopback addresses if the container has its own network.
           - With O(etcd_bootstrap=dns) and O(etcd_container_network=bridge), the default is up to three of
-            O(etcd_dns_hosts), beginning with the host itself.
+            O(etcd_dns_hosts), beginning with the host itself. With another bootstrap, a container keeps these
+            nameservers while a peer URL of its cluster has a host name.
         type: list
         elements: str
       etcd_container_mounts:

@@ -105,8 +105,18 @@ __etcd_desired_address: "{{ etcd_address | default(__etcd_addresses[__etcd_boots
 # Container engines do not pass loopback nameservers to a container with its own network, but a DNS host uses loopback
 # as its nameserver. C libraries support at most three nameservers.
 __etcd_container_nameservers:
-  bridge: "{{ (__etcd_dns_addresses if __etcd_bootstrap == 'dns' else [])[:3] }}"
-__etcd_dns_addresses: "{{ __etcd_dns_hosts | quorum.etcd.nameservers(hostvars, container_on=inventory_hostname) }}"
+  bridge: "{{ (__etcd_dns_addresses if __etcd_bootstrap == 'dns' else __etcd_needed_dns_addresses)[:3] }}"
+__etcd_dns_addresses: >-
+  {{ __etcd_dns_hosts | quorum.etcd.nameservers(hostvars, container_on=inventory_hostname, without_absent=true) }}
+# While a cluster leaves DNS, a container keeps its DNS hosts to resolve the peers that still have names.
+__etcd_needed_dns_addresses: >-
+  {{ __etcd_observed.server.files.unit | default('', true) | regex_findall('--dns=([0-9A-Fa-f.:]+)')
+  | select('in', __etcd_dns_hosts | quorum.etcd.nameservers(hostvars)) | list
+  if __etcd_has_named_peers else [] }}
+__etcd_has_named_peers: >-
+  {{ __etcd_observed.server.local.members | default([], true) | map(attribute='peer_urls') | flatten
+  | default(__etcd_observed.server.data.peer_urls | default({}) | dict2items | map(attribute='value') | flatten, true)
+  | map('urlsplit', 'hostname') | reject('match', '[0-9.]+$|.*:') | list | length > 0 }}
 __etcd_made_plans: >-
   {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
 # The files in tasks/carry_out that a host runs next. A host with nothing to do is not in __etcd_plans.hosts.

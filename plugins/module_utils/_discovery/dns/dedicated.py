@@ -14,7 +14,7 @@ from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand
 from ..._deployment.stateless import Outcome, ServiceContext, ensure_running, remove
 from ..._machine.files import read_text
-from .dnsmasq import refuse_removing_live_records, verify_text, write_or_remove
+from .dnsmasq import verify_text, write_or_remove
 
 EXECUTABLE = "/usr/sbin/dnsmasq"
 
@@ -40,13 +40,12 @@ class Dedicated:
         :param accepted: is called before the service starts, once the configuration, ``unit`` and the service have
             passed their checks.
         :raises InvalidInput: dnsmasq is not installed, or ``unit`` is not valid.
-        :raises Refused: members that may be running would lose their records, or the service is unmanaged.
+        :raises Refused: the service is unmanaged.
         :raises ServiceError: dnsmasq rejects the configuration, in which case nothing was changed, or systemd fails.
         :raises ServerFailed: the service does not start. Its previous configuration was restored, unless the start is
             still queued.
         """
         previous = read_text(self._path)
-        refuse_removing_live_records(previous, f"{config}{hosts}", self._path)
         # A killed run leaves the last working configuration in the saved file.
         served = read_text(self._previous) or previous
         loaded, listen = f"{config}{hosts}".encode(), ("127.0.0.1", port)

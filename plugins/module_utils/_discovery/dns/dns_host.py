@@ -10,11 +10,17 @@ import dataclasses
 import typing as t
 
 from ..._deployment.stateless import Outcome, ServiceContext
+from ..._machine.files import read_text
 from .dedicated import Dedicated
 from .dnsmasq import Dnsmasq
 from .host_resolver import host_resolver
-from .hosts_file import write_block
+from .hosts_file import read_block, write_block
+from .local_usage import read_usage
+from .record_guard import Served, check_service_removal, choose_retained
 from .resolv_conf import Changed
+from .resolver_guard import ResolverGuard, ResolverRequest
+from .retention import clusters_of
+from .served_names import ServedName, parse_served_names, render_hosts_lines, render_retained
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -32,14 +38,16 @@ class ContentChange(t.NamedTuple):
     changed: bool = False
 
 
-@dataclasses.dataclass(frozen=True)
-class OwnResolver:
-    """The option ``resolv_conf``: how the DNS host itself resolves names."""
+class HostOutcome(t.NamedTuple):
+    """What the module has done on a DNS host.
 
-    nameservers: tuple[str, ...]
-    domains: tuple[str, ...] | None = None
-    fallback: bool = True
-    verify_names: tuple[str, ...] = ()
+    :param services: the existing dnsmasq services that have or had the records. Empty for the dedicated service.
+    :param is_deferred: whether the host keeps something that is no longer desired, because members may still need it.
+    """
+
+    changes: list[ContentChange]
+    services: tuple[str, ...] = ()
+    is_deferred: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,7 +65,8 @@ class DnsRequest:
     hosts: str = ""
     listen_addresses: tuple[str, ...] = ()
     upstream: tuple[str, ...] = ()
-    resolv_conf: OwnResolver | None = None
+    resolv_conf: ResolverRequest | None = None
+    usage: t.Mapping[str, t.Any] | None = None
 
 
 class Host:
@@ -75,15 +84,15 @@ class Host:
         self._existing = Dnsmasq(module.run_command, service, self._request.port, root=root)
         world = ServiceContext(self._existing.service, dry=self._dry)
         self._dedicated = Dedicated(world, module.run_command, self._request.config_path)
-        self._resolver = host_resolver(module, root=root)
+        self._usage = read_usage(request.usage, root=root)
+        self._resolver = ResolverGuard(host_resolver(module, root=root), self._usage, check_mode=self._dry, root=root)
 
-    def serve(self) -> tuple[list[ContentChange], tuple[str, ...]]:
-        """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file.
-
-        Return the changes, and the names of the existing dnsmasq services that received the records. There are no names
-        if the dedicated service is used.
-        """
-        request = self._request
+    def serve(self) -> HostOutcome:
+        """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file."""
+        served = self._read_served()
+        desired = self._request.config if served.is_dedicated else self._request.records
+        retained = choose_retained(served, desired, self._request.hosts, self._usage)
+        request = _with_retained(self._request, retained)
         hosts: list[ContentChange] = []
 
         def write_hosts() -> None:
@@ -105,32 +114,53 @@ class Host:
             changes.append(self._unit_change(done))
         if not hosts:  # nothing had to restart, or this is check mode
             write_hosts()
+        is_deferred = bool(retained)
         own = request.resolv_conf
         if own is not None:
             managed = self._resolver.manage(
-                own.nameservers,
-                domains=None if added.units else own.domains,
-                fallback=own.fallback or bool(added.units),
-                verify_names=own.verify_names,
-                check_mode=self._dry,
+                dataclasses.replace(own, domains=None, fallback=True) if added.units else own
             )
-            changes += self._report_resolver(managed)
-        return [*hosts, *changes], added.units
+            changes += self._report_resolver(managed.files)
+            is_deferred |= managed.is_deferred
+        if retained and not self._usage.can_defer:
+            self._module.warn(
+                f"This host still serves {', '.join(name.name for name in retained)}, because members may use these "
+                "names. The records are removed when a run has observed all members, and no member's URL has the names."
+            )
+        return HostOutcome([*hosts, *changes], added.units, is_deferred)
 
-    def remove(self) -> tuple[list[ContentChange], tuple[str, ...]]:
+    def remove(self) -> HostOutcome:
         """Restore ``/etc/resolv.conf``, and remove the hosts file block, the records and any dedicated service.
 
-        Return the changes, and the names of the existing dnsmasq services that had the records.
+        :raises Refused: members depend on this host's resolver settings or on its DNS service.
         """
-        restored = self._resolver.restore(check_mode=self._dry)
-        changes = [*self._report_resolver(restored), self._write_hosts("")]
+        own = self._request.resolv_conf
+        can_switch = own is not None and self._usage.is_site
+        restored = self._resolver.restore(own, successors=self._usage.other_nameservers if can_switch else ())
+        changes = self._report_resolver(restored.files)
+        served = self._read_served()
+        has_service = bool(served.hosts or (served.config and (self._existing.is_own() or not served.is_dedicated)))
+        # The service always goes last, after the other hosts have stopped using it.
+        is_deferred = restored.is_deferred or (has_service and self._usage.can_defer)
+        if is_deferred and not self._dry:
+            return HostOutcome(changes, is_deferred=True)
+        if has_service and not is_deferred:
+            check_service_removal(served, self._usage, self._resolver, nameservers=restored.nameservers)
+        changes.append(self._write_hosts(""))
         removed = self._existing.remove(check_mode=self._dry)
         changes.append(ContentChange(removed.path, removed.before, removed.after, removed.changed))
         if removed.own:
             before, done = self._dedicated.remove()
             changes.append(ContentChange(self._request.config_path, before, ""))
             changes.append(self._unit_change(done))
-        return changes, removed.units
+        return HostOutcome(changes, removed.units, is_deferred)
+
+    def _read_served(self) -> Served:
+        """Return the records that earlier runs have written on this host."""
+        shared = self._existing.managed_file()
+        path = shared or self._request.config_path
+        hosts = read_block(self._request.hosts_file, self._request.service)
+        return Served(path, read_text(path), hosts, is_dedicated=not shared)
 
     def _report_resolver(self, outcomes: t.Mapping[str, Changed]) -> list[ContentChange]:
         """Print the warnings about the host's name resolution, and return the change of each of its files."""
@@ -152,3 +182,16 @@ class Host:
         return ContentChange(
             f"{self._request.service}.service", done.before or "", done.after or "", bool(done.actions)
         )
+
+
+def _with_retained(request: DnsRequest, retained: t.Sequence[ServedName]) -> DnsRequest:
+    """Return a request that also serves the retained names."""
+    if not retained:
+        return request
+
+    def extend(config: str) -> str:
+        """Append the retained records to a configuration."""
+        return config + render_retained(retained, clusters_of(parse_served_names(config).values()))
+
+    hosts = "\n".join([*request.hosts.splitlines(), *render_hosts_lines(retained)])
+    return dataclasses.replace(request, records=extend(request.records), config=extend(request.config), hosts=hosts)

@@ -178,13 +178,6 @@ _DIRECTORY = "/etc/dnsmasq.d"
 _NAME = "quorum-etcd"
 _START_TIMEOUT_SECONDS = 15.0
 _POLL_SECONDS = 0.1
-_CONNECT_TIMEOUT_SECONDS = 2.0
-# Matches the service, host name and port of each member's SRV record.
-_SERVERS = re.compile(r"(?m)^srv-host=(_etcd-server[^,]*),([^,]+),(\d+)")
-_OTHER_INVENTORY = (
-    "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
-    "dnsmasq_records."
-)
 
 
 class PortHolder(t.NamedTuple):
@@ -256,11 +249,11 @@ class Dnsmasq:
         :param accepted: is called before the restart, once dnsmasq has accepted the text, and only if a file is
             changed.
         :raises Refused: dnsmasq rejects the text or does not start with it, in which case its configuration is
-            restored. Also raised if dnsmasq reads no configuration directory, if running members would lose their
-            records, or if there is no dnsmasq and the port or the service name is in use.
+            restored. Also raised if dnsmasq reads no configuration directory, or if there is no dnsmasq and the port
+            or the service name is in use.
         :raises ServiceError: an enabled dnsmasq that was down does not start.
         """
-        if self._is_own():
+        if self.is_own():
             return Result(own=True)
         observed = self.service.observed()
         if observed.enabled and observed.state != "active":
@@ -285,8 +278,6 @@ class Dnsmasq:
     def remove(self, *, check_mode: bool = False) -> Result:
         """Remove the managed file, and restart each dnsmasq that has read it or whose last update was interrupted.
 
-        There is no check for running members.
-
         :raises Refused: dnsmasq does not start without the file, so the file was restored.
         """
         chosen = [
@@ -295,9 +286,16 @@ class Dnsmasq:
             if read_text(server.path) or _is_pending(server.path)
         ]
         chosen.append(Server("", (), self._default_path(), serves=False))  # dnsmasq may no longer be running
-        return self._apply("", chosen, bool, check_mode)._replace(own=self._is_own())
+        return self._apply("", chosen, bool, check_mode)._replace(own=self.is_own())
 
     # observe
+
+    def managed_file(self) -> str:
+        """Return the path of the file that has the records for an existing dnsmasq, or an empty string without any."""
+        if self.is_own():
+            return ""
+        paths = [*(server.path for server in self._servers(())), self._default_path()]
+        return next((path for path in paths if path and read_text(path)), "")
 
     def _dns_service(self, unit: str) -> SystemdService:
         """Return a controller for the systemd service ``unit`` that holds DNS queries during a restart."""
@@ -310,7 +308,7 @@ class Dnsmasq:
 
         return DnsService(unit, self._run, self._port, addresses, root=self._root)
 
-    def _is_own(self) -> bool:
+    def is_own(self) -> bool:
         """Return whether the service's unit sets ``QUORUM_CONFIG_DIGEST``, and so was installed by the role."""
         return is_managed_stateless_unit(self.service.unit())
 
@@ -400,8 +398,6 @@ class Dnsmasq:
             before = read_text(path)
             if text == before and not _is_pending(path):
                 continue
-            if text:
-                refuse_removing_live_records(before, text, path)
             result = result._replace(changed=True, path=path, before=before, after=text)
             if not check_mode:
                 readers = [server for server in servers if server.path == path and server.unit]
@@ -512,52 +508,6 @@ def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple
             verify_configuration(run, (program, f"--conf-file={unread}"), service, text)
     finally:
         os.unlink(unread)
-
-
-def refuse_removing_live_records(before: str, after: str, path: str) -> None:
-    """Refuse a configuration change that would remove the DNS records of members that may still be running.
-
-    Such members may belong to another inventory, and need the records to find each other. The peer port of each such
-    member is probed over TCP. Any failure other than a refused connection may be caused by a firewall. The change is
-    then refused unless other members of the same cluster have records in ``after``, which means that the member was
-    removed from this inventory.
-
-    :param path: the file that contains the records, for the error message.
-    :raises Refused: a member that would lose its record is running, or may be running in an unknown cluster.
-    """
-    kept = set(re.split(r"[\s,]+", after))
-    known = {_service_without_tls(service) for service, _name, _port in _SERVERS.findall(after)}
-    addresses = dict(re.findall(r"(?m)^host-record=([^,]+),([^,\n]+)", before))
-    running, unknown = [], []
-    for service, name, port in sorted(set(_SERVERS.findall(before))):
-        address = addresses.get(name, name)
-        if not kept.isdisjoint((name, address)):
-            known.add(_service_without_tls(service))
-            continue
-        try:
-            socket.create_connection((address, int(port)), timeout=_CONNECT_TIMEOUT_SECONDS).close()
-            running.append(name)
-        except ConnectionRefusedError:
-            continue
-        except OSError as error:
-            unknown.append((_service_without_tls(service), f"{name} ({error.strerror or error})"))
-    if running:
-        raise Refused(
-            f"The records of members that are running would be removed from this host: {', '.join(running)}.",
-            remedy=f"{_OTHER_INVENTORY} Otherwise, stop these members first.",
-        )
-    silent = [text for cluster, text in unknown if cluster not in known]
-    if silent:
-        raise Refused(
-            "The records of members that may be running would be removed from this host, which cannot reach them: "
-            f"{', '.join(silent)}.",
-            remedy=f"{_OTHER_INVENTORY} If they are gone for good, remove the lines with their names from {path}.",
-        )
-
-
-def _service_without_tls(service: str) -> str:
-    """Return a server SRV service name without ``-ssl``, to identify its cluster."""
-    return service.replace("_etcd-server-ssl", "_etcd-server", 1)
 
 
 def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> str:

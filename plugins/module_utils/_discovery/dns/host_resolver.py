@@ -14,7 +14,7 @@ from ..._core.errors import InvalidInput, Refused
 from .resolv_conf import PATH, Changed, NoResolution, ResolvConf, check_input, host_resolv_conf
 from .resolv_conf_text import STUBS, State
 from .resolved import DROP_IN, Resolved
-from .resolved_text import recorded_upstream, render_drop_in
+from .resolved_text import parse_settings, recorded_upstream, render_drop_in
 from .resolver import Resolver, SystemAnswer, check_nameservers, system_addresses
 
 if t.TYPE_CHECKING:
@@ -39,13 +39,37 @@ class HostResolver:
     ) -> None:
         self.resolv_conf = resolv_conf
         self._resolved = resolved
-        self._resolver = resolver
+        self.resolver_at = resolver
         self._system = system
 
     def upstream(self) -> tuple[str, ...]:
         """Return the nameservers on other hosts that this host used before the collection changed them."""
         recorded = recorded_upstream(self._resolved.drop_in())
         return self.resolv_conf.observe().upstream if recorded is None else recorded
+
+    def nameservers(self) -> tuple[str, ...]:
+        """Return the nameservers that this host asks, with systemd-resolved's nameservers in place of its stub."""
+        addresses: list[str] = []
+        for address in self.resolv_conf.observe().content.nameservers:
+            if address in STUBS:
+                addresses += [*parse_settings([self._resolved.drop_in()]).nameservers, *self.resolv_conf.stub_uplinks()]
+            else:
+                addresses.append(address)
+        return tuple(dict.fromkeys(addresses))
+
+    def previous_nameservers(self) -> tuple[str, ...]:
+        """Return the nameservers that this host would ask after ``restore``."""
+        listed = [address for address in self.resolv_conf.observe().previous.nameservers if address not in STUBS]
+        return tuple(dict.fromkeys([*listed, *self.upstream()]))
+
+    def routed_zones(self) -> tuple[str, ...]:
+        """Return the zones that the collection has routed to nameservers in systemd-resolved."""
+        return parse_settings([self._resolved.drop_in()]).split_zones
+
+    def uses_stub(self) -> bool:
+        """Return whether the host's own configuration resolves names through a running systemd-resolved."""
+        previous = self.resolv_conf.observe().previous
+        return self._resolved.is_active() and any(address in STUBS for address in previous.nameservers)
 
     def manage(
         self,
@@ -68,7 +92,7 @@ class HostResolver:
             if not _DOMAIN.fullmatch(domain):
                 raise InvalidInput(f"{domain!r} is not a domain name, such as example.com.")
         state = self.resolv_conf.observe()
-        uses_stub = self._resolved.is_active() and any(address in STUBS for address in state.previous.nameservers)
+        uses_stub = self.uses_stub()
         if uses_stub and domains is not None and not self._keeps_managed_file(state):
             check_input(nameservers, ())
             return self._route(state, nameservers, domains, verify_names, timeout, check_mode)
@@ -122,7 +146,7 @@ class HostResolver:
                 warnings += self._check_global_nameservers(nameservers)
             if changes and not check_mode:
                 current = state.content.nameservers
-                warnings += check_nameservers(self._resolver, nameservers, current, verify_names, timeout)
+                warnings += check_nameservers(self.resolver_at, nameservers, current, verify_names, timeout)
                 self._resolved.apply(text, functools.partial(self._verify, verify_names, timeout))
         restored = self.resolv_conf.restore(check_mode=check_mode)
         return {DROP_IN: Changed(changes, before, text, tuple(warnings)), PATH: restored}
@@ -149,7 +173,7 @@ class HostResolver:
         """Check that the names resolve through the stub, which etcd queries, and through the C library."""
         unresolved = [name for name, answer in self._system(names, 2 * timeout).items() if not answer.addresses]
         try:
-            check_nameservers(self._resolver, STUBS[:1], (), names, timeout)
+            check_nameservers(self.resolver_at, STUBS[:1], (), names, timeout)
         except Refused:
             unresolved = unresolved or list(names) or ["names"]
         if unresolved:

@@ -23,16 +23,44 @@ def with_block(text: str, name: str, lines: str) -> str:
     A BEGIN marker without its own END marker is kept with the lines that follow it, because those lines may belong to
     the user.
     """
-    begin, end = (f"# {word} {name} of quorum.etcd" for word in ("BEGIN", "END"))
+    begin, end = _markers(name)
     block = f"{begin}\n{lines}\n{end}\n" if lines else ""
-    begin_line = rf"^{re.escape(begin)}\r?$"
-    pattern = rf"(?ms){begin_line}(?:(?!{begin_line}).)*?^{re.escape(end)}\r?(\n|\Z)"
-    after, count = re.subn(pattern, lambda _found: block, text)
+    after, count = _block_pattern(name).subn(lambda _found: block, text)
     if count or not block:
         return after
     if text and not text.endswith("\n"):
         text += "\n"
     return text + block
+
+
+def _markers(name: str) -> tuple[str, str]:
+    """Return the first and the last line of the block ``name``."""
+    return f"# BEGIN {name} of quorum.etcd", f"# END {name} of quorum.etcd"
+
+
+def _block_pattern(name: str) -> re.Pattern[str]:
+    """Return a pattern that matches the block ``name``, with the lines between the markers as its first group."""
+    begin, end = map(re.escape, _markers(name))
+    return re.compile(rf"(?ms)^{begin}\r?$((?:(?!^{begin}\r?$).)*?)^{end}\r?(?:\n|\Z)")
+
+
+def read_block(path: str, name: str) -> str:
+    """Return the lines of the block ``name`` in a file, without the markers.
+
+    :raises Refused: the file cannot be read.
+    """
+    return "".join(_block_pattern(name).findall(_read(path))).strip()
+
+
+def read_unmanaged_lines(path: str) -> str:
+    """Return the lines of a file that are outside all blocks of the collection.
+
+    :raises Refused: the file cannot be read.
+    """
+    text = _read(path)
+    for name in re.findall(r"(?m)^# BEGIN (\S+) of quorum\.etcd", text):
+        text = with_block(text, name, "")
+    return text
 
 
 def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -> tuple[str, str]:

@@ -470,8 +470,12 @@ class ResolvConf:
         """Return the previous nameservers on other hosts, including the servers behind systemd-resolved's stub."""
         addresses = stub_nameservers(text) or previous.nameservers
         if any(address in STUBS for address in addresses):
-            addresses += parse(read_text(self._rooted_path(_UPLINKS))).nameservers or parse(text).nameservers
+            addresses += self.stub_uplinks() or parse(text).nameservers
         return tuple(dict.fromkeys(filter(_is_remote_address, addresses)))
+
+    def stub_uplinks(self) -> tuple[str, ...]:
+        """Return the nameservers that systemd-resolved asks."""
+        return parse(read_text(self._rooted_path(_UPLINKS))).nameservers
 
     def locked(self, check_mode: bool) -> t.ContextManager[None]:
         """Return a lock for changes, which waits without a timeout, or a no-op in check mode.

@@ -22,3 +22,9 @@ def test_a_host_without_ansible_host_is_reached_at_its_name() -> None:
 
 def test_a_container_gets_its_own_host_first_and_only_addresses_that_it_can_reach() -> None:
     assert nameservers(list(HOSTVARS), HOSTVARS, container_on="ns2") == ["192.0.2.2", "192.0.2.1", "2001:db8::53"]
+
+
+def test_hosts_that_stop_serving_can_be_left_out() -> None:
+    hostvars: dict[str, dict[str, str]] = {"192.0.2.1": {"dnsmasq_state": "absent"}, "192.0.2.2": {}}
+    assert nameservers(list(hostvars), hostvars) == ["192.0.2.1", "192.0.2.2"]
+    assert nameservers(list(hostvars), hostvars, without_absent=True) == ["192.0.2.2"]

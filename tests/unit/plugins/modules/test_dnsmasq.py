@@ -19,6 +19,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dedicated as _dedicated
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dns_host import Host
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.hosts_file import with_block
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import firewall
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
@@ -112,3 +113,38 @@ def test_the_role_learns_which_firewall_closes_the_port(
     (root / "etc/ufw/ufw.conf").write_text("ENABLED=yes\n")
     found = call(**PRESENT, _ansible_check_mode=True)["firewall"]
     assert found == {"name": "ufw", "closed": [53], "zones": []}
+
+
+def member_records(domain: str) -> str:
+    return f"srv-host=_etcd-server._tcp.{domain},etcd1.{domain},2380\n"
+
+
+def test_a_used_name_stays_in_the_configuration_and_in_the_hosts_file(root: Path, call: Call) -> None:
+    (root / "etc/dnsmasq.d/quorum-etcd.conf").unlink()
+    (root / "etc/dns.conf").write_text(member_records("old.test"))
+    (root / "etc/hosts").write_text(with_block("", "dnsmasq", "127.0.0.11 etcd1.old.test"))
+    desired = {**PRESENT, "config": member_records("new.test"), "hosts": "127.0.0.11 etcd1.new.test"}
+    for names, is_kept in ((["etcd1.old.test"], True), (["etcd1.new.test"], False)):
+        cluster = {"hosts": [{"name": "etcd1", "addresses": ["127.0.0.11"]}], "names": names, "is_complete": True}
+        result = call(**desired, usage={"clusters": [cluster]}, _ansible_check_mode=True)
+        hosts, config = (entry["after"] for entry in result["diff"][:2])
+        assert ["etcd1.old.test" in hosts, "etcd1.old.test" in config, result["deferred"]] == [is_kept] * 3
+
+
+def test_a_removal_waits_for_the_last_call_of_a_run(root: Path, call: Call) -> None:
+    assert call(state="absent", usage={"can_defer": True}, _ansible_check_mode=True)["changed"]
+    first = call(state="absent", usage={"can_defer": True})
+    assert (first["changed"], first["deferred"]) == (False, True)
+    last = call(state="absent")
+    assert (last["changed"], last["deferred"]) == (True, False)
+    assert not call(state="absent", usage={"can_defer": True})["deferred"]
+
+
+def test_the_records_of_a_stopped_member_on_this_host_are_not_removed(root: Path, call: Call) -> None:
+    records = root / "etc/dnsmasq.d/quorum-etcd.conf"
+    records.write_text("host-record=etcd1.old.test,127.0.0.11\n")
+    (root / "etc/resolv.conf").write_text("")
+    (root / "etc/etcd").mkdir()
+    (root / "etc/etcd/etcd.env").write_text("ETCD_ADVERTISE_CLIENT_URLS=https://etcd1.old.test:2379\n")
+    assert "etcd1.old.test" in call(state="absent")["msg"]
+    assert records.exists()

@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import resolv_conf as _resolv_conf
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.local_usage import read_usage
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer
 from ansible_collections.quorum.etcd.plugins.modules import resolv_conf, resolv_conf_info
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
@@ -41,6 +42,7 @@ def path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setattr(_resolv_conf, "Resolver", FakeResolver)
     for module in (resolv_conf, resolv_conf_info):
         monkeypatch.setattr(module, "host_resolver", functools.partial(module.host_resolver, root=str(tmp_path)))
+    monkeypatch.setattr(resolv_conf, "read_usage", functools.partial(read_usage, root=str(tmp_path)))
     (tmp_path / "etc").mkdir()
     found = tmp_path / "etc" / "resolv.conf"
     found.write_text(PREVIOUS)

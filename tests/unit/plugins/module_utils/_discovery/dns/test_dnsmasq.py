@@ -8,7 +8,6 @@ import contextlib
 import dataclasses
 import os
 import shutil
-import socket
 import typing as t
 from pathlib import Path
 
@@ -21,7 +20,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq
     Dnsmasq,
     Result,
     conflicting_address,
-    refuse_removing_live_records,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -496,70 +494,11 @@ def test_conflicting_listen_addresses_are_found(address: str, listen: t.Sequence
     assert conflicting_address([address], listen) == (address if is_taken else "")
 
 
-@pytest.fixture
-def silent_port(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[int]:
-    """Yield a port with a full backlog, so that connections time out as they do behind a firewall."""
-    monkeypatch.setattr(dnsmasq, "_CONNECT_TIMEOUT_SECONDS", 0.2)
-    with contextlib.ExitStack() as stack:
-        server = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=0))
-        for __ in range(4):
-            client = stack.enter_context(socket.socket())
-            client.setblocking(False)
-            client.connect_ex(server.getsockname())
-        yield server.getsockname()[1]
-
-
-def records(*servers: tuple[str, str, int]) -> str:
-    """Return the dnsmasq records of a cluster, given the name, domain and port of each member."""
-    return "".join(
-        f"srv-host=_etcd-server-ssl._tcp.{domain},{name}.{domain},{port}\nhost-record={name}.{domain},127.0.0.1\n"
-        for name, domain, port in servers
-    )
-
-
-def test_a_silent_member_of_another_inventory_may_be_running(silent_port: int) -> None:
-    other, own = records(("n1", "a.example.com", silent_port)), RECORDS
-    with pytest.raises(Refused, match=r"may be running .*: n1\.a\.example\.com \(timed out\)"):
-        refuse_removing_live_records(other, own, "/etc/dnsmasq-etcd.conf")
-    tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
-        lambda: refuse_removing_live_records(other, own, "/etc/dnsmasq-etcd.conf"),
-        lambda: refuse_removing_live_records("", own, ""),
-        lambda: refuse_removing_live_records(other, own + other, ""),
-        lambda: refuse_removing_live_records(
-            "".join(line for line in other.splitlines(True) if "n1." not in line), own, ""
-        ),
-        mentions=["dnsmasq_records", "/etc/dnsmasq-etcd.conf"],
-    )
-    with socket.create_server(("127.0.0.1", 0)) as stopped:
-        port = stopped.getsockname()[1]
-    refuse_removing_live_records(records(("n1", "a.example.com", port)), own, "")
-
-
-def test_the_records_of_a_running_member_of_another_inventory_stay() -> None:
-    with socket.create_server(("127.0.0.1", 0)) as member:
-        other = records(("n1", "a.example.com", member.getsockname()[1]))
-
-        def stop() -> None:
-            member.close()
-            refuse_removing_live_records(other, RECORDS, "")
-
-        tried(
-            "module_utils/_discovery/dns/dnsmasq.py",
-            lambda: refuse_removing_live_records(other, RECORDS, ""),
-            lambda: refuse_removing_live_records("", RECORDS, ""),
-            lambda: refuse_removing_live_records(other, RECORDS + other, ""),
-            stop,
-            mentions=["dnsmasq_records"],
-        )
-
-
-def test_a_silent_member_that_was_removed_from_its_cluster_can_go(silent_port: int) -> None:
-    left, dead = ("n1", "a.example.com", 2380), ("n2", "a.example.com", silent_port)
-    refuse_removing_live_records(records(left, dead), records(left), "")
-    refuse_removing_live_records(
-        records(dead), records(("n3", "a.example.com", 2380)).replace("127.0.0.1", "127.0.0.3"), ""
-    )
+def test_the_file_with_the_records_is_found(host: Host) -> None:
+    host.serve()
+    assert host.dnsmasq().managed_file() == ""
+    host.dnsmasq().add(RECORDS)
+    assert host.dnsmasq().managed_file() == str(host.path(FILE))
 
 
 @pytest.mark.parametrize("outcome", ["ActiveState=active\nMainPID=8", "ActiveState=failed\nMainPID=0"])

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._ansible.dns_group import REQUESTS, DnsGroup, asks_for_dns, marker_path
+from ..._ansible.dns_group import REQUESTS, DnsGroup, asks_for_dns, marker_path
 
 
 def select_dns_hosts(

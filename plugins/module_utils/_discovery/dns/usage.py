@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Describe which DNS names and nameservers the members of an inventory use. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..._core.address import is_host_name, is_loopback, url_host
+
+_URL_VARIABLES = ("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_ADVERTISE_CLIENT_URLS")
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterHost:
+    """An inventory host of a cluster.
+
+    :param addresses: the IP addresses that a DNS record of the host's member may have.
+    :param nameservers: the nameservers that the host and its container ask, or ``None`` if they are unknown.
+    """
+
+    name: str
+    addresses: t.Tuple[str, ...] = ()
+    peer_port: int = 2380
+    nameservers: t.Optional[t.Tuple[str, ...]] = None
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterUsage:
+    """The host names in the peer URLs and client URLs of a cluster.
+
+    :param is_complete: whether the run has seen every member. Otherwise, members may use further names.
+    """
+
+    hosts: t.Tuple[ClusterHost, ...] = ()
+    names: t.Tuple[str, ...] = ()
+    is_complete: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class Usage:
+    """What is known about the users of a host's DNS service and resolver settings.
+
+    :param host: the inventory name of the host on which the module runs.
+    :param other_nameservers: the addresses of other hosts that may go on serving the records.
+    :param is_site: whether the playbook ``site`` runs the module. That playbook sets up ``other_nameservers``, and
+        reads the nameservers of all members that it can reach.
+    :param can_defer: whether the module runs again later in this run, and so may postpone a removal instead of failing.
+    :param local_names: the names in the URLs of the etcd servers on this machine, or ``None`` if it has no server.
+    """
+
+    host: str = ""
+    clusters: t.Tuple[ClusterUsage, ...] = ()
+    other_nameservers: t.Tuple[str, ...] = ()
+    is_site: bool = False
+    can_defer: bool = False
+    local_names: t.Optional[t.Tuple[str, ...]] = None
+
+    @property
+    def names(self) -> frozenset[str]:
+        """The names that any member is known to use."""
+        return frozenset(self.local_names or ()).union(*(cluster.names for cluster in self.clusters))
+
+    @property
+    def own_names(self) -> frozenset[str]:
+        """The names that this host is known to need for its cluster."""
+        return frozenset(self.local_names or ()).union(*(cluster.names for cluster in self._own_clusters))
+
+    @property
+    def may_need_other_names(self) -> bool:
+        """Whether this host has a server whose peers may use names that are not in ``own_names``."""
+        return self.local_names is not None and not any(cluster.is_complete for cluster in self._own_clusters)
+
+    @property
+    def _own_clusters(self) -> list[ClusterUsage]:
+        """The clusters that this host belongs to."""
+        return [cluster for cluster in self.clusters if any(host.name == self.host for host in cluster.hosts)]
+
+
+def normalize_name(name: str) -> str:
+    """Return a DNS name in lower case, and without a trailing dot."""
+    return name.lower().rstrip(".")
+
+
+def names_in_urls(urls: t.Iterable[str]) -> set[str]:
+    """Return the hosts of the URLs that need a DNS lookup."""
+    return {normalize_name(host) for host in map(url_host, urls) if is_host_name(host) and not is_loopback(host)}
+
+
+def advertised_urls(environment: t.Mapping[str, str]) -> list[str]:
+    """Return the peer URLs and client URLs that a server with this environment advertises."""
+    return [url for variable in _URL_VARIABLES for url in environment.get(variable, "").split(",") if url]

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out from the observations of a run which DNS names and nameservers the members use. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.model import ObservedHost
+from ....module_utils._discovery.dns.usage import ClusterHost, ClusterUsage, advertised_urls, names_in_urls
+from ..._desired.tls import server_environment
+
+
+@dataclasses.dataclass(frozen=True)
+class InventoryHost:
+    """A host of the inventory, with the latest observation that the run has of it.
+
+    :param addresses: the IP addresses that the inventory gives the host.
+    :param nameservers: the nameservers that the host asks, or ``None`` if the run has not read them.
+    """
+
+    name: str
+    cluster: str = "etcd"
+    addresses: tuple[str, ...] = ()
+    peer_port: int = 2380
+    observed: ObservedHost | None = None
+    nameservers: tuple[str, ...] | None = None
+
+
+def describe_clusters(hosts: t.Iterable[InventoryHost]) -> tuple[ClusterUsage, ...]:
+    """Return the names that each cluster uses, and whether its members may use further names."""
+    clusters: dict[str, list[InventoryHost]] = {}
+    for host in hosts:
+        clusters.setdefault(host.cluster, []).append(host)
+    return tuple(map(_describe_cluster, clusters.values()))
+
+
+def _describe_cluster(hosts: t.Sequence[InventoryHost]) -> ClusterUsage:
+    """Return the usage of the cluster that consists of these hosts."""
+    urls = [url for host in hosts if host.observed is not None for url in _known_urls(host.observed)]
+    return ClusterUsage(tuple(map(_describe_host, hosts)), tuple(sorted(names_in_urls(urls))), _is_complete(hosts))
+
+
+def _describe_host(host: InventoryHost) -> ClusterHost:
+    """Return a host with its observed addresses, and with the nameservers of its container."""
+    if host.observed is None:
+        return ClusterHost(host.name, host.addresses, host.peer_port, host.nameservers)
+    addresses = tuple(dict.fromkeys((*host.addresses, *host.observed.system.addresses)))
+    in_container = re.findall(r"--dns=([0-9A-Fa-f.:]+)", host.observed.files.unit or "")
+    nameservers = None if host.nameservers is None and not in_container else (*(host.nameservers or ()), *in_container)
+    return ClusterHost(host.name, addresses, host.peer_port, nameservers)
+
+
+def _known_urls(observed: ObservedHost) -> list[str]:
+    """Return the URLs that a host's server advertises, and the URLs that it has for the other members."""
+    if observed.unused:
+        return []
+    urls = [*advertised_urls(server_environment(observed)), *advertised_urls(observed.files.environment or {})]
+    urls += [url for member in listed_members([observed]) for url in (*member.peer_urls, *member.client_urls)]
+    if not _has_leader(observed):
+        urls += [url for peer_urls in observed.data.peer_urls.values() for url in peer_urls]
+    return urls
+
+
+def _is_complete(hosts: t.Sequence[InventoryHost]) -> bool:
+    """Return whether the run knows the member list as each member has it.
+
+    The current member list is not enough. A member that was down while its peers got new URLs still needs their
+    previous names to reconnect.
+    """
+    observations = [host.observed for host in hosts if host.observed is not None]
+    members = listed_members(observations, with_quorum=True)
+    if members:
+        seen = {_member_id(observed) for observed in observations if _shows_member_list(observed)}
+        return all(member.id in seen for member in members)
+    return len(observations) == len(hosts) and all(
+        _shows_member_list(observed) or not _may_have_member(observed) for observed in observations
+    )
+
+
+def _member_id(observed: ObservedHost) -> str:
+    """Return the ID of a host's member, or an empty string if it is unknown."""
+    status = observed.local.status if observed.local is not None else None
+    return status.member_id if status is not None else observed.data.member_id
+
+
+def _has_leader(observed: ObservedHost) -> bool:
+    """Return whether a host's server follows a leader or leads, and so has the current member list."""
+    return observed.local is not None and observed.local.status is not None and bool(observed.local.status.leader_id)
+
+
+def _shows_member_list(observed: ObservedHost) -> bool:
+    """Return whether the observation shows which URLs the host's server has for its peers."""
+    is_learner = observed.local is not None and observed.local.status is not None and observed.local.status.is_learner
+    # A learner does not answer requests for the member list.
+    return bool(listed_members([observed]) or observed.data.peer_urls) or (is_learner and _has_leader(observed))
+
+
+def _may_have_member(observed: ObservedHost) -> bool:
+    """Return whether a host has a server, or has data that may be a member's."""
+    has_data = observed.data.initialised or bool(observed.data.problem)
+    return not observed.unused and (has_data or bool(server_environment(observed)))

@@ -47,6 +47,8 @@ plugin_routing:
       action_plugin: quorum.etcd.run_module
     member:
       action_plugin: quorum.etcd.run_module
+    peer_listener:
+      action_plugin: quorum.etcd.run_module
     peer_ports:
       action_plugin: quorum.etcd.run_module
     proxy:

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: peer_ports
-short_description: Verify that a new member can reach its peers and has a fast disk
+short_description: Verify that a member can reach its peers and has a fast disk
 version_added: 0.1.0
 description:
   - Connects to the peer ports of the other members in parallel. Fails if one of these ports is blocked for this host.
-  - Works before any server has started. A refused connection shows that packets arrive, so the port counts as open. The
-    module therefore cannot detect a firewall that refuses connections in the same way as a host without a server.
+  - Works before any server has started. A refused connection shows that packets arrive, so the port counts as open,
+    unless the host is in O(listening). A firewall can refuse connections in the same way as a host without a server.
   - Can also measure the latency of the disk that will hold the WAL. A slow disk causes a warning, not a failure.
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -26,13 +26,42 @@ options:
   peers:
     description:
       - The peer URLs of the other members, keyed by the names of their hosts.
-      - A host name that cannot be resolved counts as reachable.
+      - A host name that cannot be resolved counts as reachable, unless O(resolves=true).
     type: dict
     required: true
   timeout:
     description: Seconds to wait for a connection.
     type: float
     default: 5
+  resolves:
+    description: Whether to fail if a host name cannot be resolved.
+    type: bool
+    default: false
+    version_added: 1.3.0
+  resolve_timeout:
+    description: With O(resolves=true), the number of seconds to wait for a name that has no address yet.
+    type: float
+    default: 0
+    version_added: 1.3.0
+  server_pid:
+    description:
+      - The process ID of this host's etcd server. The module then resolves names and connects as that server does,
+        which differs from the host if the server runs in a container.
+    type: int
+    default: 0
+    version_added: 1.3.0
+  listening:
+    description: The hosts in O(peers) on which a process is known to listen, so that a refused connection is a failure.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.3.0
+  names_only:
+    description: The hosts in O(peers) whose ports may be blocked until a container engine publishes them.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.3.0
   log_dir:
     description:
       - The directory that will hold the WAL. It does not have to exist yet.
@@ -99,11 +128,12 @@ from ..module_utils._core.finding import (
     slow_writes_text,
     write_latency_limit,
 )
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._core.text import escape_unprintable
 from ..module_utils._machine.disk_latency import time_writes
 from ..module_utils._machine.progress import cpu_times
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
-from ..module_utils._rollout.port_check import verify_ports
+from ..module_utils._rollout.port_check import PortCheck, verify_ports
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -112,7 +142,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     A slow disk only causes a warning, whose threshold allows for the time that this process has waited for a CPU.
     """
     params = module.params
-    verify_ports(params["host"], params["peers"], params["timeout"])
+    verify_ports(dataclass_from_mapping(PortCheck, params), module.run_command)
     if not params["log_dir"]:
         return {}
     before = cpu_times(os.getpid())
@@ -133,6 +163,11 @@ def main() -> None:
         "host": {"type": "str", "required": True},
         "peers": {"type": "dict", "required": True},
         "timeout": {"type": "float", "default": 5.0},
+        "resolves": {"type": "bool", "default": False},
+        "resolve_timeout": {"type": "float", "default": 0.0},
+        "server_pid": {"type": "int", "default": 0},
+        "listening": {"type": "list", "elements": "str", "default": []},
+        "names_only": {"type": "list", "elements": "str", "default": []},
         "log_dir": {"type": "path"},
     }
     run_module(act, ArgumentSpec(own))

@@ -13,7 +13,8 @@ version_added: 0.1.0
 description:
   - Compares the running server with the desired state. If they differ, the module waits until the cluster keeps its
     quorum without the member, transfers leadership, writes the files, restarts the server, and waits until the server
-    is healthy. If the update fails, the module rolls back to the previous configuration.
+    is healthy and connected with the other members in both directions. A server that could not start again is not
+    stopped. If the update fails, the module rolls back to the previous configuration.
   - If an update is interrupted at any point, run the module again to complete it.
   - Also creates the system user and the data directory. The module never deletes data unless O(delete_data=true). A
     data directory without a WAL is moved aside before a first start.
@@ -125,8 +126,10 @@ options:
       - If several servers must start together and Ansible has too few forks to run the module on all hosts at once,
         call the module with V(start) on every host, and then with V(wait) on every host. Use the same options for both
         calls.
+      - V(check) only runs the checks and the quorum gate that precede a start, so that the member list need not change
+        for an update that would be refused. It was added in version 1.3.0.
     type: str
-    choices: [turn, start, wait]
+    choices: [turn, start, wait, check]
     default: turn
   action:
     description:
@@ -196,6 +199,36 @@ options:
     type: list
     elements: str
     default: []
+  verify_ports:
+    description:
+      - Whether to verify that the member and the other voters can open new connections to each other, before a healthy
+        server stops and as O(peer_check) says. The command C(etcd-away) uses the value of the last update.
+    type: bool
+    version_added: 1.3.0
+    default: true
+  peer_check:
+    description:
+      - What to do if the new process is healthy, but is not connected in both directions with each running voter.
+        V(roll_back) restores the previous configuration and fails, V(fail) fails and leaves the server running, and
+        V(none) skips the check.
+      - Defaults to V(roll_back) for O(action=restart) with O(wait_for_quorum), to V(fail) for O(state=back), and
+        otherwise to V(none).
+    type: str
+    version_added: 1.3.0
+    choices: [none, fail, roll_back]
+  excused_peers:
+    description: The IDs of the members whose connections with this member may fail, because a later step repairs them.
+    type: list
+    elements: str
+    version_added: 1.3.0
+    default: []
+  repairs_connections:
+    description:
+      - Whether the update or the reboot may repair the member's connections. The server then stops even if it cannot
+        reach another member now, or cannot be reached.
+    type: bool
+    version_added: 1.3.0
+    default: false
   gate_timeout:
     description: The number of seconds to wait until the cluster keeps its quorum without the member.
     type: float
@@ -406,6 +439,12 @@ rolled_back:
   description: Whether the previous configuration was restored and is healthy.
   returned: when the server did not become healthy
   type: bool
+peer_urls:
+  description: The peer URLs in the configuration that is in place now. Empty after the rollback of an adoption.
+  returned: when an update did not become healthy
+  type: list
+  elements: str
+  version_added: 1.3.0
 put_back:
   description: An alias of RV(rolled_back).
   returned: when the server did not become healthy
@@ -418,6 +457,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._core.choices import NO_PEER_CHECK, ROLL_BACK_UNLESS_CONNECTED
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.model import FenceRecord, dataclass_from_mapping, decode, is_masked
 from ..module_utils._deployment.files import PREVIOUS
@@ -465,7 +505,7 @@ def server_spec() -> ArgumentSpec:
         "unit": {"type": "str", "aliases": ["definition"]},
         "group": {"type": "str"},
         "enabled": {"type": "bool", "default": True},
-        "phase": {"type": "str", "choices": ["turn", "start", "wait"], "default": "turn"},
+        "phase": {"type": "str", "choices": ["turn", "start", "wait", "check"], "default": "turn"},
         "action": {
             "type": "str",
             "choices": ["bootstrap", "start", "restart", "sync_files", "settle"],
@@ -480,6 +520,10 @@ def server_spec() -> ArgumentSpec:
         "snapshot_index": {"type": "int", "default": 0},
         "disarm": {"type": "bool", "default": False},
         "peers": {"type": "list", "elements": "str", "default": []},
+        "verify_ports": {"type": "bool", "default": True},
+        "peer_check": {"type": "str", "choices": ["none", "fail", "roll_back"]},
+        "excused_peers": {"type": "list", "elements": "str", "default": []},
+        "repairs_connections": {"type": "bool", "default": False},
         "gate_timeout": {"type": "float", "default": 60.0},
         "start_timeout": {"type": "float", "default": 120.0},
         "failed_peers": {"type": "list", "elements": "str", "default": []},
@@ -512,6 +556,7 @@ def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
     if bootstrap is not None:
         bootstrap = stringify({**bootstrap, **(params["bootstrap_secrets"] or {})})
     environment = stringify(params["environment"])
+    is_rolling_restart = params["action"] == "restart" and params["wait_for_quorum"]
     return dataclass_from_mapping(
         UpdateRequest,
         params,
@@ -521,6 +566,7 @@ def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
         bootstrap=bootstrap,
         etcdctl=stringify(params["etcdctl_environment"]),
         simultaneous=params["simultaneous"] or params["phase"] == "start",
+        peer_check=params["peer_check"] or (ROLL_BACK_UNLESS_CONNECTED if is_rolling_restart else NO_PEER_CHECK),
     )
 
 
@@ -626,6 +672,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         return f"{params['environment'].get('ETCD_NAME', '')} has copied {copied} of its data" if copied else ""
 
     may_copy = params["state"] == "started" and params["return_after"] and not module.check_mode
+    may_copy = may_copy and params["phase"] != "check"
     if params["job"] or (may_copy and _needs_data_copy(module)):
         # Ansible deletes the module's code when the module returns, so the background process cannot import this later.
         from ..module_utils._client import grpc  # noqa: F401  # pylint: disable=unused-import

@@ -29,7 +29,7 @@ TRANSPORTS: dict[str, t.Callable[[str, Connection], Transport]] = {
 
 _OK = 200
 _SERVER_ID = re.compile(r'^etcd_server_id\{server_id="0*([0-9a-f]+)"\} 1$', re.MULTILINE)
-_ACTIVE_PEER = re.compile(r'^etcd_network_active_peers\{.*Remote="0*([0-9a-f]+)"\} 1$', re.MULTILINE)
+_PEER_ACTIVITY = re.compile(r'^etcd_network_active_peers\{.*Remote="0*([0-9a-f]+)"\} (\S+)$', re.MULTILINE)
 _DB_SIZE = re.compile(r"^etcd_mvcc_db_total_size_in_bytes (\S+)$", re.MULTILINE)
 _QUOTA = re.compile(r"^etcd_server_quota_backend_bytes (\S+)$", re.MULTILINE)
 _COMPACTED = "has been compacted"
@@ -198,9 +198,21 @@ class Client:
         own = _SERVER_ID.findall(metrics)
         if not own:
             raise not_etcd_error(self.endpoint, "/metrics")
-        reached = {*own, *_ACTIVE_PEER.findall(metrics)}
+        reached = {*own, *(peer for peer, value in _PEER_ACTIVITY.findall(metrics) if value == "1")}
         members = self.members(linearizable=False, timeout=timeout)
         return tuple(member.id for member in members if member.id not in reached)
+
+    def peer_activity(self, *, timeout: float | None = None) -> dict[str, bool]:
+        """Return whether the server is connected now, for each member ID that it has been connected to since its start.
+
+        Needs no credentials. A server whose own attempts to connect fail reports false, even if the peer is connected.
+
+        :raises ClientError: the request failed, or the metrics have no etcd server ID.
+        """
+        metrics = self.metrics(timeout=timeout)
+        if not _SERVER_ID.search(metrics):
+            raise not_etcd_error(self.endpoint, "/metrics")
+        return {peer: value == "1" for peer, value in _PEER_ACTIVITY.findall(metrics)}
 
     def metrics(self, *, timeout: float | None = None) -> str:
         """Return the body of the server's ``/metrics`` page, whatever the HTTP status. Needs no credentials."""

@@ -336,6 +336,8 @@ def _timed_out(desired: DesiredMember, problem: QuorumError | None, timeout: flo
         "voter": "could not become a voter",
         "absent": "could not be removed",
     }[desired.state]
+    if desired.id and desired.peer_urls and desired.state != "absent":
+        what = f"could not be listed as a {desired.state} at {', '.join(desired.peer_urls)}"
     if problem is None:
         problem = Refused("etcd accepted the change, but the member list does not show it yet.", remedy="Run again.")
     return Refused(

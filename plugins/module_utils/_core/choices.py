@@ -11,3 +11,6 @@ DISCOVERY_PROTOCOLS = ("v3", "v2", "public")
 
 # The option ``downgrade`` of the module ``server`` has this value, in place of a minor version, to cancel a downgrade.
 CANCEL_DOWNGRADE = "cancel"
+
+# What an update does if its server is healthy, but is not connected with the other members in both directions.
+NO_PEER_CHECK, FAIL_UNLESS_CONNECTED, ROLL_BACK_UNLESS_CONNECTED = "none", "fail", "roll_back"

@@ -78,7 +78,10 @@ def instance_from_params(params: t.Mapping[str, t.Any]) -> Instance:
         Instance,
         params,
         runner=params["procfile_runner"],
-        options={name: params[name] for name in _HOST_TOOL_OPTIONS if params.get(name)},
+        options={
+            **{name: params[name] for name in _HOST_TOOL_OPTIONS if params.get(name)},
+            **({} if params.get("verify_ports") is None else {"verify_ports": params["verify_ports"]}),
+        },
         tool=HostTool(
             params["release_dir"],
             archive=params.get("host_tool") or "",

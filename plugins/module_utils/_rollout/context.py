@@ -12,6 +12,8 @@ import typing as t
 
 from .._client.client import Client
 from .._client.transport import local_url
+from .._cluster.connectivity import Survey
+from .._core.choices import NO_PEER_CHECK
 from .._core.errors import ClientError, InvalidInput, Rejected
 from .._core.model import (
     Change,
@@ -30,6 +32,7 @@ from .._deployment.files import Files
 from .._deployment.service import Service
 from .._deployment.startup_files import OnHost
 from .._instance.performance import check_peer_tls
+from .._instance.start_check.obstacles import NextStart, StartObstacle
 from .._machine.service_user import Owner
 
 if t.TYPE_CHECKING:
@@ -41,6 +44,8 @@ CHECK_TIMEOUT_SECONDS = 1.5  # for one request to a server
 # The timeout of a request that may need a login first. etcd verifies passwords slowly by design, which takes seconds on
 # a busy machine. With a shorter timeout, every attempt to log in could time out.
 LOGIN_TIMEOUT_SECONDS = 4 * CHECK_TIMEOUT_SECONDS
+
+SurveyPeers = t.Callable[[ObservedProcess, t.Mapping[str, str], str, t.Sequence[Member], t.Container[str]], Survey]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,6 +75,9 @@ class Context(ClusterAccess):
     :param untrusted: returns the members that a server with other settings could not connect to, with the reasons.
     :param usage_of: returns the resource usage of a PID.
     :param blocking_units: returns the units whose systemd jobs would delay a start with the given unit file.
+    :param start_obstacles: returns what on this host would keep a running server from starting again.
+    :param survey_peers: examines a server's connections. It takes the process, the environment and unit that name its
+        certificates, the other members, and the IDs of the members to connect to.
     """
 
     service: Service
@@ -86,6 +94,8 @@ class Context(ClusterAccess):
     usage_of: t.Callable[[int], Usage] = read_resource_usage
     blocking_units: t.Callable[[str], tuple[str, ...]] = lambda _unit: ()
     dependents: Dependents | None = None
+    start_obstacles: t.Callable[[NextStart], tuple[StartObstacle, ...]] = lambda _start: ()
+    survey_peers: SurveyPeers = lambda *_arguments: Survey()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -126,6 +136,11 @@ class UpdateRequest:
     :param last_change: the time of the instance's last change when the plan was made. ``None`` skips the check for
         changes by other runs.
     :param run: the ID of this run.
+    :param verify_ports: whether to examine the connections between the members.
+    :param peer_check: what happens if the server is healthy, but not connected in both directions: ``none``, ``fail``
+        or ``roll_back``.
+    :param excused_peers: the IDs of the members whose connections with this member a later step repairs.
+    :param repairs_connections: whether the update may repair connections that fail now.
     """
 
     action: str
@@ -152,6 +167,10 @@ class UpdateRequest:
     failed_peers: tuple[str, ...] = ()
     last_change: float | None = None
     run: str = ""
+    verify_ports: bool = True
+    peer_check: str = NO_PEER_CHECK
+    excused_peers: tuple[str, ...] = ()
+    repairs_connections: bool = False
 
     @property
     def wal_dir(self) -> str | None:
@@ -242,6 +261,13 @@ class Servers:
             return self.client(url).healthy(timeout=timeout)
         except (ClientError, InvalidInput) as error:
             return False, error.message
+
+    def read_peer_activity(self, url: str) -> t.Mapping[str, bool] | None:
+        """Return ``Client.peer_activity`` of a server, or ``None`` if the request fails."""
+        try:
+            return self.client(url).peer_activity(timeout=CHECK_TIMEOUT_SECONDS)
+        except (ClientError, InvalidInput):
+            return None
 
     def members(self, url: str, peers: t.Iterable[str]) -> tuple[Member, ...]:
         """Return the member list from the server at ``url``, or from the first of the ``peers`` that answers.

@@ -10,16 +10,21 @@ next machine still has to wait, because this member is down, however long the re
 
 from __future__ import annotations
 
+import functools
 import typing as t
 
+from .._client.transport import local_url
+from .._core.choices import FAIL_UNLESS_CONNECTED, NO_PEER_CHECK
 from .._core.errors import Refused, ServerFailed
-from .._core.model import ObservedData, dataclass_from_mapping
+from .._core.model import ObservedData, ObservedProcess, dataclass_from_mapping
 from .._deployment.files import BOOTSTRAP
+from .._instance.start_check.obstacles import NextStart
 from .._machine.reboot import boot_id, set_drained
 from .._machine.waiting import attempts
 from .context import Context, Servers, UpdateRequest, UpdateResult
-from .gate import Gate
-from .wait import ExpectedProcess, NotHealthy, Wait, read_log_since
+from .gate import Gate, refuse_start_obstacles
+from .peer_check import PeerCheck
+from .wait import ExpectedProcess, NotConnected, NotHealthy, Wait, read_log_since
 
 _BOOTING_STATES = (
     "initializing",
@@ -32,7 +37,14 @@ def change_drain_state(context: Context, options: t.Mapping[str, t.Any], *, chec
     """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options."""
     written = context.files.observed().environment or {}
     data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
-    request = dataclass_from_mapping(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
+    request = dataclass_from_mapping(
+        UpdateRequest,
+        options,
+        action="start",
+        environment=written,
+        data_dir=data_dir,
+        peer_check=options.get("peer_check") or FAIL_UNLESS_CONNECTED,
+    )
     absence = Drain(context, request, check_mode=check_mode)
     return absence.begin() if options["state"] == "away" else absence.end(options.get("former_boot") or "")
 
@@ -52,6 +64,7 @@ class Drain:
         self._check_mode = check_mode
         self._result = UpdateResult()
         self._servers = Servers(context)
+        self._peers = PeerCheck(context, request, self._servers)
 
     def begin(self) -> UpdateResult:
         """Pass the quorum gate, stop the server, and mark it as drained so that other runs do not start it.
@@ -59,7 +72,8 @@ class Drain:
         The call can be repeated. If the unit is already stopping, the stop is left to systemd and the cluster lock is
         left to expire.
 
-        :raises Refused: another member is unhealthy or being changed, or a supervisor would start the server again.
+        :raises Refused: another member is unhealthy or being changed, the member could not come back, or a supervisor
+            would start the server again.
         """
         context, request = self._context, self._request
         service = context.service.observed()
@@ -76,15 +90,22 @@ class Drain:
             # A proxy, a host that has not joined yet, or a member whose disk may be mounted again after the reboot.
             return self._result
         stops = [f"stop {service.name}"] if process is not None else []
+        is_stopping = service.state == "deactivating"
+        if process is not None and not is_stopping:
+            self._check_next_start(process)
         if self._check_mode:
             self._result.actions += stops
             return self._result
         gate = Gate(context, request.gate, self._servers, self._result, everyone=True)
         try:
-            gate.wait(process.environment if process is not None else request.environment, data.member_id)
+            if process is None:
+                gate.wait(request.environment, data.member_id)
+            else:
+                find_obstacle = functools.partial(self._peers.before_reboot, process, is_stopping=is_stopping)
+                gate.wait(process.environment, data.member_id, find_obstacle)
             set_drained(service.name, True)
             gate.confirm_lock()
-            if service.state == "deactivating":
+            if is_stopping:
                 # The unit has called this code while stopping, and stops the server next, before the lock expires.
                 return self._result
             context.service.stop()
@@ -93,7 +114,7 @@ class Drain:
             set_drained(service.name, False)
             raise
         finally:
-            if service.state != "deactivating":
+            if not is_stopping:
                 context.lock.release()
         return self._result
 
@@ -102,7 +123,8 @@ class Drain:
 
         :param former_boot: the boot ID before the reboot. If it is given, the current boot ID must differ.
         :raises Refused: the machine has not rebooted. Nothing was changed.
-        :raises ServerFailed: the member's data is missing, or the server did not become healthy.
+        :raises ServerFailed: the member's data is missing, or the server did not become healthy, or is not
+            connected with its peers in both directions.
         """
         context, request = self._context, self._request
         if former_boot and boot_id() == former_boot:
@@ -133,7 +155,34 @@ class Drain:
                 log=list(log),
             ) from None
         self._result.pid = process.pid
+        self._verify_connections(process, self._result.member_id or data.member_id)
         return self._result
+
+    def _check_next_start(self, process: ObservedProcess) -> None:
+        """Raise ``Refused`` if a healthy server could not start again, for a reason that outlasts a reboot."""
+        context, request = self._context, self._request
+        start = NextStart(
+            request.environment or process.environment,
+            context.service.unit() or "",
+            context.files.release() or "",
+            process,
+            after_reboot=True,
+        )
+        obstacles = context.start_obstacles(start)
+        if obstacles and self._servers.observe(local_url(process.environment)).may_be_healthy:
+            refuse_start_obstacles(request.gate.name, obstacles)
+
+    def _verify_connections(self, process: ObservedProcess, member_id: str) -> None:
+        """Wait until the server is connected with the other voters in both directions, unless the request says not to.
+
+        :raises ServerFailed: a connection fails.
+        """
+        if self._request.peer_check == NO_PEER_CHECK:
+            return
+        obstacle = self._peers.after_start(process, member_id, self._request.start_timeout)
+        if obstacle is not None:
+            text = NotConnected(obstacle).described(self._context.service.name, ())
+            raise ServerFailed(text, remedy=obstacle.remedy, log=[])
 
     def _has_been_member(self) -> bool:
         """Return whether ``etcd.env`` exists and ``bootstrap.env`` does not, as after the member's first start."""

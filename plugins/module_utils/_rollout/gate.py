@@ -11,6 +11,7 @@ restarts another member meanwhile.
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 from .._client.transport import local_url
@@ -18,6 +19,7 @@ from .._cluster.lock import LOCK_HELD_REMEDY
 from .._cluster.quorum import evaluate_quorum_gate, tolerates_restart
 from .._core.errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
 from .._core.model import Member, ObservedEndpoint
+from .._instance.start_check.obstacles import StartObstacle
 from .._machine.waiting import Waiting, poll_until
 from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 
@@ -33,6 +35,10 @@ _LOGIN_REMEDY = (
     "Set etcd_auth_user and etcd_auth_password, or for etcd-away ETCDCTL_USER and ETCDCTL_PASSWORD, to a user with the "
     "role root."
 )
+_UNRESOLVED = re.compile(r"\[Errno -\d")  # only the errors of getaddrinfo have negative numbers
+
+# Takes the member list, the member's ID, and the client URLs of the other healthy voters by member ID.
+FindObstacle = t.Callable[[t.Sequence[Member], str, t.Mapping[str, str]], t.Optional[StartObstacle]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,7 +46,8 @@ class _View:
     """One observation of the cluster from this member's host.
 
     :param healthy: the IDs of the healthy members that were checked.
-    :param client_urls: the client URLs of the other healthy members.
+    :param client_urls: the client URLs of the other healthy members, by member ID.
+    :param unanswered: why each other voter has not answered, by member ID.
     :param reachable: the IDs of the healthy members that accept peer connections.
     :param problem: why this member does not answer.
     :param denied: why this member rejects the user.
@@ -48,13 +55,20 @@ class _View:
 
     members: tuple[Member, ...]
     healthy: frozenset[str]
-    client_urls: tuple[str, ...]
+    client_urls: t.Mapping[str, str]
+    unanswered: t.Mapping[str, str]
     reachable: frozenset[str]
     member_id: str
     self_healthy: bool
     leads: bool
     problem: str
     denied: str
+
+    @property
+    def healthy_voters(self) -> dict[str, str]:
+        """The client URLs of the other healthy voters, by member ID."""
+        voters = {member.id for member in self.members if not member.is_learner}
+        return {member_id: url for member_id, url in self.client_urls.items() if member_id in voters}
 
 
 @dataclasses.dataclass
@@ -77,7 +91,7 @@ class Gate:
         """Turn off ``everyone``, which requires all other voters to be healthy, if the request allows downtime."""
         self.everyone = self.everyone and not self.request.allow_downtime
 
-    def wait(self, environment: t.Mapping[str, str], member_id: str) -> None:
+    def wait(self, environment: t.Mapping[str, str], member_id: str, find_obstacle: FindObstacle | None = None) -> None:
         """Wait until the cluster keeps its quorum without the member, and acquire the cluster lock.
 
         After passing, transfer the leadership if the member is the leader.
@@ -87,6 +101,8 @@ class Gate:
 
         :param environment: the settings that the member's server is running with.
         :param member_id: the ID in the member's data, which is used if the server does not report its ID.
+        :param find_obstacle: returns why a healthy member must not stop although enough other members are healthy.
+            ``allow_downtime`` does not override the obstacle, because the member might not come back.
         :raises Refused: the member cannot be stopped safely or the lock stays taken for ``gate_timeout``, or the user
             is denied access.
         """
@@ -98,6 +114,7 @@ class Gate:
         self._passed = False
         while True:
             self.context.lock.renew()
+            obstacle = None
             view = self._observe_cluster(environment, member_id)
             moment = clock.monotonic()
             unhealthy_since = None if view.self_healthy else moment if unhealthy_since is None else unhealthy_since
@@ -114,6 +131,9 @@ class Gate:
                 if not passes and request.allow_downtime:
                     hopeless = not tolerates_restart(view.members, view.member_id)
                     passes = hopeless or moment - waiting.since >= min(GRACE_SECONDS, request.gate_timeout)
+                if passes and view.self_healthy and find_obstacle is not None and not self.context.lock.held:
+                    obstacle = find_obstacle(view.members, view.member_id, view.healthy_voters)
+                    passes = obstacle is None
                 if passes and (self.context.lock.held or self._lockless):
                     if not verdict.passes or verdict.downtime:
                         self.result.downtime = True
@@ -133,9 +153,8 @@ class Gate:
             if unhealthy_since is not None and moment - unhealthy_since >= outage and not is_needed:
                 break  # it is down anyway, a restart can only help
             if waiting.is_over(moment):
-                if view.denied and not view.members:
-                    raise Refused(f"{self.request.name} cannot be restarted now: {view.denied}", remedy=_LOGIN_REMEDY)
-                raise self._timeout_error(reason, busy=passes, unanswered=view.self_healthy and not view.members)
+                obstacle = obstacle or (None if passes else self._find_running_voters(view, environment))
+                raise self._timeout_error(view, reason, obstacle, busy=passes)
             clock.sleep(PAUSE_SECONDS)
         if view.leads:
             self._transfer_leadership(environment, view)
@@ -156,12 +175,32 @@ class Gate:
                 temporary=True,
             )
 
-    def _timeout_error(self, reason: str, *, busy: bool, unanswered: bool) -> Refused:
-        """Build the temporary error for a timeout at the gate, with ``reason`` and a remedy.
+    def _find_running_voters(self, view: _View, environment: t.Mapping[str, str]) -> StartObstacle | None:
+        """Return the obstacle that voters seem to be down only because this host cannot query them, or ``None``."""
+        connected = (self.servers.read_peer_activity(local_url(environment)) if view.unanswered else None) or {}
+        problems = [
+            f"this host cannot query {member.label}: {view.unanswered[member.id].rstrip('.')}"
+            for member in view.members
+            if member.id in view.unanswered
+            and (
+                connected.get(member.id) or (member.id in connected and _UNRESOLVED.search(view.unanswered[member.id]))
+            )
+        ]
+        if not problems:
+            return None
+        return StartObstacle(
+            "; ".join(problems),
+            "That member is running. Make its client URL resolve and open its port for all members, or restore the "
+            "previous value of the variable that has changed the URL. Then run again.",
+        )
+
+    def _timeout_error(self, view: _View, reason: str, obstacle: StartObstacle | None, *, busy: bool) -> Refused:
+        """Build the error for a timeout at the gate, with the ``obstacle`` or else the ``reason``, and a remedy.
 
         :param busy: the quorum is safe, but the cluster lock could not be acquired.
-        :param unanswered: this member is healthy, but no server has returned the member list.
         """
+        if view.denied and not view.members:
+            return Refused(f"{self.request.name} cannot be restarted now: {view.denied}", remedy=_LOGIN_REMEDY)
         waited = f"(waited {self.request.gate_timeout:g} s)"
         if busy:
             return Refused(
@@ -169,11 +208,17 @@ class Gate:
                 remedy=LOCK_HELD_REMEDY,
                 temporary=True,
             )
+        if obstacle is not None:
+            return Refused(
+                f"{self.request.name} cannot be stopped safely now: {obstacle.problem} {waited}.",
+                remedy=obstacle.remedy,
+                temporary=True,
+            )
         how = "run quorum.etcd.reboot with" if self.everyone else "set"
         return Refused(
             f"{self.request.name} cannot be stopped safely now: {reason} {waited}.",
             remedy="Restore the other members, or fix what prevents this host from querying them."
-            if unanswered
+            if view.self_healthy and not view.members
             else f"Restore the other members, or {how} etcd_allow_downtime=true: writes stop until the member is back.",
             temporary=True,
         )
@@ -186,7 +231,7 @@ class Gate:
         """
         # Without other members, the lock is held through the server's own URL, which the restart may change.
         own = dict.fromkeys((local_url(environment), self.request.url))
-        clients = self.servers.usable_clients(view.client_urls) or self.servers.usable_clients(own)
+        clients = self.servers.usable_clients(view.client_urls.values()) or self.servers.usable_clients(own)
         if not clients:
             return "no member that could hold the lock is reachable"
         try:
@@ -236,9 +281,16 @@ class Gate:
         return _View(
             members=members,
             healthy=frozenset(healthy) - {""},
-            client_urls=tuple(
-                healthy[member.id] for member in members if member.id in healthy and member.id != member_id
-            ),
+            client_urls={
+                member.id: healthy[member.id] for member in members if member.id in healthy and member.id != member_id
+            },
+            unanswered={
+                owners[endpoint.endpoint]: endpoint.problem
+                for endpoint in observed
+                if not endpoint.has_answered
+                and endpoint.endpoint in owners
+                and owners[endpoint.endpoint] not in healthy
+            },
             reachable=frozenset(peers[link] for link in self.context.reachable(peers, CHECK_TIMEOUT_SECONDS)),
             member_id=member_id,
             self_healthy=local.may_be_healthy,
@@ -290,3 +342,13 @@ def _longest_election_seconds(environment: t.Mapping[str, str]) -> float:
     """
     timeout = environment.get("ETCD_ELECTION_TIMEOUT", "")
     return UNHEALTHY_AFTER_SECONDS * int(timeout) / 1000 if timeout.isdigit() else 0.0
+
+
+def refuse_start_obstacles(name: str, obstacles: t.Sequence[StartObstacle]) -> None:
+    """Raise ``Refused`` if there are any reasons why the server of the member ``name`` would not start again."""
+    if obstacles:
+        problems = "; ".join(obstacle.problem for obstacle in obstacles)
+        raise Refused(
+            f"{name} was not stopped, because it could not start again: {problems}.",
+            remedy=" ".join(dict.fromkeys(obstacle.remedy for obstacle in obstacles)),
+        )

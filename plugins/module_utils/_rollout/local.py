@@ -13,9 +13,10 @@ import typing as t
 
 from .._client.cluster import check_endpoints
 from .._client.transport import Connection
+from .._cluster.connectivity import Survey
 from .._cluster.lock import Lock
 from .._core.errors import DataError, ServerFailed
-from .._core.model import RunCommand
+from .._core.model import Member, ObservedProcess, RunCommand
 from .._core.settings.flags import setting_text
 from .._data_directory import datadir
 from .._deployment.containers import ReleaseBinaries
@@ -26,10 +27,14 @@ from .._instance.instance import (
     build_engine,
     build_files,
     build_service,
+    host_path_mapper,
     instance_from_params,
     owner_from_params,
     process_observer,
 )
+from .._instance.peers.probe import probe_as_server
+from .._instance.peers.survey import survey_peers
+from .._instance.start_check.obstacles import find_start_obstacles
 from .._machine import process
 from .._unmanaged.adoptable import AdoptableService
 from .._unmanaged.supervisors import SupervisorControl
@@ -48,6 +53,18 @@ def build_context(
     service = build_service(instance, run)
     desired = DesiredServer(stringify(options.get("environment") or {}), options.get("unit") or "")
     reads_last_index = options.get("last_index") is not None
+
+    def survey(
+        server: ObservedProcess,
+        environment: t.Mapping[str, str],
+        unit: str,
+        others: t.Sequence[Member],
+        wanted: t.Container[str],
+    ) -> Survey:
+        """Examine the connections of a server, with the certificates that ``environment`` and ``unit`` name."""
+        probe = probe_as_server(server, environment, host_path_mapper(instance, unit), run)
+        return Survey() if probe is None else survey_peers(probe, server, others, wanted)
+
     return Context(
         service=service,
         files=build_files(instance, run, owner=owner, dry=check_mode),
@@ -66,6 +83,8 @@ def build_context(
         dependents=service.dependents if isinstance(service, AdoptableService) else None,
         programs=ReleaseBinaries(build_engine(instance, run), run),
         lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
+        start_obstacles=lambda start: find_start_obstacles(instance, owner, run, start),
+        survey_peers=survey,
     )
 
 
@@ -86,8 +105,8 @@ def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Calla
             keys = [changed["key"] for changed in failure.details.get("changes", ())]
             _record_change(context, reason or "update", keys if names_settings else (), outcome, run=run)
             raise
-        # The phase that only waits belongs to a change that is already recorded.
-        if result.changed and not context.files.dry and options.get("phase") != "wait":
+        # The phases that only check or wait belong to a change that another phase records.
+        if result.changed and not context.files.dry and options.get("phase") not in ("check", "wait"):
             keys = [changed.key for changed in result.changes]
             _record_change(context, reason or ", ".join(result.actions), keys if names_settings else (), run=run)
         return result

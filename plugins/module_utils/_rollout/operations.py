@@ -53,7 +53,7 @@ def update_server(
     on_host = host_path_mapper(instance, request.unit)
     request = dataclasses.replace(request, environment={**request.environment, **digests(request.environment, on_host)})
     result = ServerUpdate(context, request, phase=phase, check_mode=check_mode).run()
-    if fence_record is not None and not result.waiting:
+    if fence_record is not None and not result.waiting and phase != "check":
         result.actions += update_fencing(context, request, fence_record, run, check_mode=check_mode)
     return result
 

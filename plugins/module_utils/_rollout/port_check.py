@@ -2,43 +2,82 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check that a host can reach the peer ports of the other members, before a new member starts."""
+"""Check that a host can resolve and reach peer URLs, before a new member starts or a URL enters the member list."""
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
-from .._core.address import parse_url, split_http_url
+from .._core.address import split_http_url
 from .._core.errors import InvalidInput, Refused
+from .._core.links import CLOSED, UNRESOLVED, ObservedLink, link_remedy
+from .._core.model import RunCommand
+from .._instance.peers.probe import Probe
+from .._instance.peers.viewpoint import Viewpoint
+from .._machine.waiting import map_in_parallel, poll_until
 from .._module_support.argspec import check_timeout
-from .relay import PEER_PORT, find_blocked_urls
+
+_PAUSE_SECONDS = 1.0
+_CLOSED_REMEDY = (
+    "Open the port for all members, for example with etcd_firewall: true, or correct etcd_address, "
+    "etcd_listen_address or etcd_peer_port."
+)
 
 
-def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
-    """Check that this host can reach the peer port of each member in ``peers``, which maps host names to URLs.
+@dataclasses.dataclass(frozen=True)
+class PortCheck:
+    """The options of the module ``peer_ports`` that say which URLs to test, and which failures count."""
 
-    A refused connection counts as reachable, because the member's server may not be running yet. A host name that does
-    not resolve is not reported either.
+    host: str
+    peers: t.Mapping[str, t.Any]
+    timeout: float = 5.0
+    server_pid: int = 0
+    resolves: bool = False
+    resolve_timeout: float = 0.0
+    listening: tuple[str, ...] = ()
+    names_only: tuple[str, ...] = ()
 
-    :param timeout: how long to wait for a connection, in seconds.
-    :raises Refused: a port is blocked.
+    def is_proof(self, name: str, link: ObservedLink) -> bool:
+        """Return whether an attempt proves that the member of this host could not connect to the host ``name``."""
+        if link.fault == UNRESOLVED:
+            return self.resolves
+        if link.fault == CLOSED:
+            return name in self.listening
+        return bool(link.fault) and name not in self.names_only
+
+
+def verify_ports(check: PortCheck, run: RunCommand) -> None:
+    """Check that this host can resolve and reach each peer URL.
+
+    :raises Refused: a name has no address, or a port is blocked.
     """
-    check_timeout(timeout)
-    for name, url in peers.items():
+    check_timeout(check.timeout)
+    for name, url in check.peers.items():
         if not isinstance(url, str) or split_http_url(url) is None:
             raise InvalidInput(
                 f"peers: {url!r} is not the peer URL of {name}.", remedy="Use http://HOST:PORT or https://HOST:PORT."
             )
-    problems = find_blocked_urls(peers.values(), timeout)
-    closed = {name: problems[url] for name, url in sorted(peers.items()) if url in problems}
-    if closed:
-        closed_ports = [
-            f"port {parse_url(peers[name]).port or PEER_PORT} of {name} is closed for {host} ({problem})"
-            for name, problem in closed.items()
-        ]
+    probe = Probe(Viewpoint(run, check.server_pid), timeout_seconds=check.timeout)
+    names = sorted(check.peers)
+    attempts = map_in_parallel(lambda name: _try_until_resolved(check, probe, check.peers[name]), names)
+    failed = {name: link for name, link in zip(names, attempts) if link is not None and check.is_proof(name, link)}
+    if failed:
+        problems = "; ".join(link.describe(check.host, name) for name, link in failed.items())
+        remedies = (link_remedy(UNRESOLVED) if link.fault == UNRESOLVED else _CLOSED_REMEDY for link in failed.values())
         raise Refused(
-            f"{'; '.join(closed_ports)}. No new member was started.",
-            remedy="Open the port for all members, for example with etcd_firewall: true. If you are sure that it is "
-            "open, set etcd_verify_ports: false.",
-            closed=closed,
+            f"{problems}. No member was started or changed.",
+            remedy=f"{' '.join(dict.fromkeys(remedies))} If you are sure that the members can connect, set "
+            "etcd_verify_ports: false.",
+            closed={name: link.problem for name, link in failed.items()},
         )
+
+
+def _try_until_resolved(check: PortCheck, probe: Probe, url: str) -> ObservedLink | None:
+    """Connect to a URL, and try again for up to ``resolve_timeout`` seconds while its name has no address."""
+    return poll_until(
+        lambda: probe.url(url),
+        lambda link: link is None or link.fault != UNRESOLVED,
+        check.resolve_timeout if check.resolves else 0.0,
+        _PAUSE_SECONDS,
+    )

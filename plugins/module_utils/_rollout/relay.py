@@ -32,19 +32,6 @@ def find_reachable_urls(urls: t.Iterable[str], timeout: float) -> frozenset[str]
     return frozenset(url for url, error in _try_connections(urls, timeout).items() if error is None)
 
 
-def find_blocked_urls(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
-    """Return the URLs that this machine's packets do not reach, with the reasons.
-
-    A refused connection does not count as blocked: it shows that packets arrive, and that no server listens yet. An
-    invalid URL or an unresolvable host name does not count either.
-    """
-    return {
-        url: "timed out" if isinstance(error, socket.timeout) else error.strerror or str(error)
-        for url, error in _try_connections(urls, timeout).items()
-        if error is not None and not isinstance(error, ConnectionRefusedError)
-    }
-
-
 def _try_connections(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None]:
     """Try a TCP connection to each URL in parallel, and return the error or ``None`` for each URL."""
     todo = tuple(dict.fromkeys(urls))

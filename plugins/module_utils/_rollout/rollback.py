@@ -21,7 +21,7 @@ from .._deployment import files as _instance
 from .._deployment.releases.archive import reports_full_disk
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
-from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait, read_log_since
+from .wait import ExpectedProcess, NotConnected, NotHealthy, RejectsLeader, StartQueued, Wait, read_log_since
 
 
 def _awaited_condition(log: t.Sequence[str]) -> str:
@@ -77,6 +77,8 @@ class Rollback:
         """
         if isinstance(failure, StartQueued):
             return self._leave_queued(failure)
+        if isinstance(failure, NotConnected) and not failure.may_stop:
+            return self._error(failure, (), "The server was left running.", remedy=failure.remedy)
         context = self.context
         previous = context.files.previous()
         began = previous.began if previous is not None else context.clock.time() - self.request.start_timeout
@@ -206,13 +208,24 @@ class Rollback:
             log=list(log),
             rolled_back=rolled_back,
             put_back=rolled_back,
+            peer_urls=self._configured_peer_urls(),
             changed=True,
             actions=list(self.result.actions),
             changes=[dataclasses.asdict(change) for change in self.result.changes],
         )
 
+    def _configured_peer_urls(self) -> list[str]:
+        """Return the peer URLs in the collection's configuration as it is now, or nothing if there is none."""
+        urls = ""
+        with contextlib.suppress(QuorumError):
+            files = self.context.files
+            urls = files.parse(files.environment() or "").get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "")
+        return list(filter(None, urls.split(",")))
+
     def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
         """Choose the remedy for a failed update, based on the kind of failure and the server's log."""
+        if isinstance(failure, NotConnected):
+            return failure.remedy
         is_damaged = bool(find_damage_message(log))
         if self.request.failed_peers and not is_damaged:
             return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."

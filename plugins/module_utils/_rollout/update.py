@@ -5,7 +5,7 @@
 """Update one server atomically.
 
 An update passes the quorum gate, transfers the leadership, writes the files, restarts the server, and waits until the
-server is healthy. If the server fails, the update is rolled back.
+server is healthy and connected with its peers. If the server fails, the update is rolled back.
 
 Each action is derived from the host's state, so an update that was killed at any point is completed by running it
 again. Its only record is ``previous/`` (see ``_deployment/files``), which holds the last healthy configuration.
@@ -15,12 +15,13 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import os
 import typing as t
 
 from .._client.transport import local_url
 from .._cluster.version import VersionChange
-from .._core.choices import CANCEL_DOWNGRADE
+from .._core.choices import CANCEL_DOWNGRADE, FAIL_UNLESS_CONNECTED, ROLL_BACK_UNLESS_CONNECTED
 from .._core.duration import time_text
 from .._core.errors import ClientError, InvalidInput, QuorumError, Refused
 from .._core.model import Change, ObservedData, ObservedFiles, ObservedProcess, ObservedService, Supervisor
@@ -30,15 +31,21 @@ from .._core.settings.unit import conflicting_drop_ins, unit_drift
 from .._core.version import Version
 from .._data_directory.other_files import find_occupying_files
 from .._deployment import files as _instance
+from .._instance.peers.listener import stop_listeners
+from .._instance.start_check.obstacles import NextStart
 from .._machine import service_user as _owner
 from .._machine.process import data_directories
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .defragment import disarm_nospace
-from .gate import Gate
+from .gate import Gate, refuse_start_obstacles
+from .peer_check import PeerCheck
 from .raft_snapshot import RaftSnapshot
 from .relocate import Relocation
 from .rollback import Rollback
-from .wait import ExpectedProcess, NotHealthy, StillWaiting, Wait
+from .wait import ExpectedProcess, NotConnected, NotHealthy, StillWaiting, Wait
+
+# Peers try to connect ten times per second, but a resolver may keep an outdated answer for a while.
+_CONNECT_TIMEOUT_SECONDS = 30.0
 
 
 def _parent_directory(path: str) -> str:
@@ -72,8 +79,8 @@ class _HostState:
 class ServerUpdate:
     """The update of one server.
 
-    ``phase`` is ``turn`` for the whole update, ``start`` for everything except the wait until the server is healthy, or
-    ``wait`` for only that wait.
+    ``phase`` is ``turn`` for the whole update, ``start`` for everything except the wait until the server is healthy,
+    ``wait`` for only that wait, or ``check`` for only the checks and the quorum gate.
     """
 
     def __init__(
@@ -89,6 +96,7 @@ class ServerUpdate:
         self._gate = Gate(context, request.gate, self._servers, self._result)
         # While all members start there is no cluster yet that could commit anything.
         self._wait = Wait(context, request, self._servers, commits_noops=not request.simultaneous)
+        self._peers = PeerCheck(context, request, self._servers)
         self._snapshot = RaftSnapshot(self._wait)
         self._relocation = Relocation(context, request, self._result)
         self._rollback = Rollback(context, request, self._servers, self._wait, self._relocation, self._result)
@@ -108,6 +116,11 @@ class ServerUpdate:
         """
         with self._context.lock:
             host = self._observe_when_startable()
+            if self._phase == "check":
+                self._validate(host)
+                if self._needs_restart(host):
+                    self._pass_gate(host)
+                return self._result
             if self._phase != "wait":
                 self._validate(host)
                 host = self._write_and_start(host)
@@ -244,6 +257,11 @@ class ServerUpdate:
             raise Refused(
                 f"{host.service.name} {what}, which was not the case when the plan was made.", remedy="Run again."
             )
+        if host.process is not None and starts and self._needs_quorum_gate(host):
+            start = NextStart(
+                request.environment, request.unit, request.release, host.process, is_dry_run=self._check_mode
+            )
+            refuse_start_obstacles(request.gate.name, self._context.start_obstacles(start))
 
     def _refuse_outdated_plan(self, host: _HostState) -> None:
         """Raise ``Refused`` if another run has changed the server since the plan, and the update may undo that.
@@ -268,7 +286,10 @@ class ServerUpdate:
         if host.process is not None:
             own = {port for _host, port in listen_addresses(host.unit or "", host.process.environment)}
         places = [address for address in listen_addresses(request.unit, request.environment) if address[1] not in own]
-        conflicts = port_conflicts(places, self._context.listeners() if places else (), service=host.service.name)
+        listeners = self._context.listeners() if places else ()
+        if not self._check_mode:
+            stop_listeners(listeners, {port for _host, port in places})
+        conflicts = port_conflicts(places, listeners, service=host.service.name)
         if conflicts:
             raise Refused(
                 f"{host.service.name} cannot start: {', and '.join(conflicts)}.",
@@ -437,6 +458,8 @@ class ServerUpdate:
             return
         if host.pending and self._snapshot.is_being_taken(files):
             return
+        if not host.pending and self._request.peer_check == ROLL_BACK_UNLESS_CONNECTED:
+            return  # the connections are checked first, and a rollback needs the previous files
         if self._servers.check_health(local_url(host.process.environment))[0]:
             if not self._check_mode:
                 self._relocation.finish()
@@ -446,7 +469,8 @@ class ServerUpdate:
     def _pass_gate(self, host: _HostState) -> None:
         """Wait at the quorum gate if the server is running and its restart needs the gate."""
         if host.process is not None and not self._check_mode and self._needs_quorum_gate(host):
-            self._gate.wait(host.process.environment, host.data.member_id)
+            find_obstacle = functools.partial(self._peers.before_restart, host.process)
+            self._gate.wait(host.process.environment, host.data.member_id, find_obstacle)
 
     def _needs_quorum_gate(self, host: _HostState) -> bool:
         """Return whether a restart must pass the quorum gate.
@@ -596,6 +620,7 @@ class ServerUpdate:
             process, member_id = self._wait.until_healthy(
                 self._desired, old=old, return_after=self._request.return_after
             )
+            self._verify_connections(process, member_id or self._result.member_id)
         except StillWaiting as far:
             self._result.waiting, self._result.progress = True, str(far)
             return
@@ -606,6 +631,26 @@ class ServerUpdate:
         self._result.pid = process.pid
         self._result.member_id = member_id or self._result.member_id
         self._clean_up()
+
+    def _verify_connections(self, process: ObservedProcess, member_id: str) -> None:
+        """Wait until the new process is connected with the other voters in both directions, if the request says so.
+
+        :raises NotConnected: a connection fails.
+        """
+        request, previous = self._request, self._context.files.previous()
+        rolls_back = request.peer_check == ROLL_BACK_UNLESS_CONNECTED and previous is not None
+        if not rolls_back and request.peer_check != FAIL_UNLESS_CONNECTED:
+            return
+        obstacle = self._peers.after_start(process, member_id, min(request.start_timeout, _CONNECT_TIMEOUT_SECONDS))
+        if obstacle is None:
+            return
+        may_stop = rolls_back and previous is not None and not previous.blank
+        if may_stop:
+            try:
+                self._gate.wait(process.environment, member_id)  # the server votes, and another may have failed since
+            except Refused:
+                may_stop = False
+        raise NotConnected(obstacle, may_stop=may_stop)
 
     def _clean_up(self) -> None:
         """Remove what a healthy server no longer needs: old data directories, ``previous/`` and ``bootstrap.env``.

@@ -31,6 +31,7 @@ from .._data_directory.catching_up import (
     stuck_term,
 )
 from .._deployment.server_log import relevant_lines, summarize_failure
+from .._instance.start_check.obstacles import StartObstacle
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
 from .._machine.systemd.jobs import describe_awaited_units
 from .._machine.waiting import Waiting, attempts
@@ -131,6 +132,23 @@ class StartFenced(StartQueued):
 
 class RejectsLeader(NotHealthy):
     """The server runs, but cannot catch up with the leader. Its data may have writes that the cluster has lost."""
+
+
+class NotConnected(NotHealthy):
+    """The server is healthy, but it cannot connect to a running member, or that member cannot connect to the server.
+
+    ``may_stop`` is whether a rollback may stop the server.
+    """
+
+    def __init__(self, obstacle: StartObstacle, *, may_stop: bool = False) -> None:
+        """Store the obstacle's problem as the reason, and its remedy."""
+        super().__init__(obstacle.problem, alive=True)
+        self.remedy = obstacle.remedy
+        self.may_stop = may_stop
+
+    def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - etcd sees no failure
+        """Return a sentence that says which connections fail."""
+        return f"{service} has started, but {self.reason}."
 
 
 class StillWaiting(Exception):

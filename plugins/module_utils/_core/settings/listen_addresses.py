@@ -14,6 +14,9 @@ from ..model import Listener
 
 _PUBLISHED = re.compile(r"--publish=(\S+):(\d+):\d+")
 
+TEMPORARY_LISTENER = "quorum-listener"
+"""The process name of the listener that tests a new peer port. It is stopped before a server needs the port."""
+
 Address = t.Tuple[str, int]
 
 
@@ -70,7 +73,7 @@ def port_conflicts(
     means that the collection has set up the proxy and stops it before the server starts.
     """
     own = (f"{service}.service", *([f"{service}-proxy.service"] if proxy else []))
-    others = [listener for listener in listeners if listener.unit not in own]
+    others = [listener for listener in listeners if listener.unit not in own and listener.program != TEMPORARY_LISTENER]
     conflicts = {}
     for host, port in addresses:
         for other in others:

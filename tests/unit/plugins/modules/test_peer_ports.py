@@ -10,9 +10,15 @@ import typing as t
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
+    CLOSED,
+    UNREACHABLE,
+    UNRESOLVED,
+    ObservedLink,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.probe import Probe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout import port_check
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
@@ -63,7 +69,7 @@ def test_a_slow_disk_is_a_warning(
 def test_a_port_that_cannot_be_tested_does_not_count_as_open(
     capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, options: dict[str, t.Any], reported: str
 ) -> None:
-    monkeypatch.setattr(port_check, "find_blocked_urls", lambda _urls, _timeout: {})
+    monkeypatch.setattr(Probe, "url", lambda _probe, url: ObservedLink("", url))
     with patch_module_args({"host": "etcd1", "peers": {}, **options}), pytest.raises(SystemExit):
         peer_ports.main()
     assert reported in json.loads(capfd.readouterr().out)["msg"]
@@ -73,9 +79,7 @@ def test_remedies_for_invalid_urls_and_closed_ports(
     capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def call(url: str = "http://192.0.2.12:2380", closed: bool = False, **options: t.Any) -> dict[str, t.Any]:
-        monkeypatch.setattr(
-            port_check, "find_blocked_urls", lambda urls, _timeout: {url: "refused" for url in urls if closed}
-        )
+        monkeypatch.setattr(Probe, "url", lambda _probe, url: ObservedLink("", url, UNREACHABLE if closed else ""))
         with patch_module_args({"host": "etcd1", "peers": {"etcd2": url}, **options}), pytest.raises(SystemExit):
             peer_ports.main()
         return t.cast("dict[str, t.Any]", json.loads(capfd.readouterr().out))
@@ -94,3 +98,44 @@ def test_remedies_for_invalid_urls_and_closed_ports(
         lambda: call(closed=True, peers={}),  # as the role gives them then
         mentions=["etcd_firewall: true", "etcd_verify_ports: false"],
     )
+
+
+@pytest.mark.parametrize(
+    ("fault", "options", "fails"),
+    [
+        (UNREACHABLE, {}, True),
+        (UNREACHABLE, {"names_only": ["etcd2"]}, False),
+        (CLOSED, {}, False),
+        (CLOSED, {"listening": ["etcd2"]}, True),
+        (CLOSED, {"listening": ["etcd3"]}, False),
+        (UNRESOLVED, {}, False),
+        (UNRESOLVED, {"resolves": True}, True),
+        (UNRESOLVED, {"resolves": True, "names_only": ["etcd2"]}, True),
+        (None, {"resolves": True, "listening": ["etcd2"]}, False),
+    ],
+)
+def test_only_a_proven_fault_fails_the_check(
+    capfd: pytest.CaptureFixture[str],
+    monkeypatch: pytest.MonkeyPatch,
+    fault: str | None,
+    options: dict[str, t.Any],
+    fails: bool,
+) -> None:
+    url = "http://etcd2.example:2380"
+    monkeypatch.setattr(Probe, "url", lambda _probe, _url: fault and ObservedLink("", url, fault, "why"))
+    with patch_module_args({"host": "etcd1", "peers": {"etcd2": url}, **options}), pytest.raises(SystemExit):
+        peer_ports.main()
+    answer = json.loads(capfd.readouterr().out)
+    assert answer.get("closed") == ({"etcd2": "why"} if fails else None)
+    assert not fails or mentions(answer["msg"], "etcd1", url)
+
+
+def test_the_check_waits_for_a_new_name(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    faults = [UNRESOLVED, UNRESOLVED, ""]
+    monkeypatch.setattr(Probe, "url", lambda _probe, url: ObservedLink("", url, faults.pop(0)))
+    monkeypatch.setattr("time.sleep", lambda _seconds: None)
+    options = {"host": "etcd1", "peers": {"etcd2": "http://etcd2:2380"}, "resolves": True, "resolve_timeout": 30}
+    with patch_module_args(options), pytest.raises(SystemExit):
+        peer_ports.main()
+    assert not json.loads(capfd.readouterr().out).get("failed")
+    assert faults == []

@@ -66,7 +66,7 @@ CALLS: dict[str, t.Callable[[Client], t.Any]] = {
 }
 # They tell of the server alone, or are no calls of etcd's.
 OWN = {
-    *("close", "endpoint", "healthy", "metrics", "server_id", "silent_peers", "space", "status"),
+    *("close", "endpoint", "healthy", "metrics", "peer_activity", "server_id", "silent_peers", "space", "status"),
     *("verify_cluster", "versions"),
 }
 

@@ -150,6 +150,7 @@ class Host:
         self.login_time = 0.0
         self.keeper: Supervisor | None = None
         self.idle_keeper: Supervisor | None = None
+        self.activity: dict[str, dict[str, bool]] = {}
         self.former_data = "data"
         for version in ("3.5.35", "3.6.14", "3.6.16", "3.7.3"):
             (root / "opt" / version).mkdir(parents=True)
@@ -412,6 +413,11 @@ class Client:
         if self.host.learner and self.id == ME:
             raise Rejected("rpc not supported for learner")
         return self.host.members()
+
+    def peer_activity(self, *, timeout: float | None = None) -> dict[str, bool]:
+        self._up()
+        running = {ME, *self.host.healthy_peers} - {self.id}
+        return self.host.activity.get(self.id, dict.fromkeys(running, True))
 
     def lease_grant(self, ttl: int, *, timeout: float | None = None) -> int:
         self._log_in(timeout)

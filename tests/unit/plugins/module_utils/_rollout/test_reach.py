@@ -4,13 +4,9 @@
 
 from __future__ import annotations
 
-import errno
 import socket
-import typing as t
 
-import pytest
-
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import find_blocked_urls, find_reachable_urls
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import find_reachable_urls
 
 
 def test_only_a_url_whose_connection_fails_is_unreachable() -> None:
@@ -22,19 +18,3 @@ def test_only_a_url_whose_connection_fails_is_unreachable() -> None:
         odd = {"http://a..b:2380", "http://[::1:2380", "http://a:99999"}
         assert find_reachable_urls([there, gone, unknown, there, *odd], 5.0) == {there, unknown, *odd}
     assert find_reachable_urls([], 5.0) == frozenset()
-
-
-def test_a_refused_connection_is_not_blocked(monkeypatch: pytest.MonkeyPatch) -> None:
-    errors = {
-        "refused": ConnectionRefusedError(errno.ECONNREFUSED, "Connection refused"),
-        "filtered": OSError(errno.EHOSTUNREACH, "No route to host"),
-        "dropped": socket.timeout("timed out"),
-        "unknown": socket.gaierror(socket.EAI_NONAME, "Name or service not known"),
-    }
-
-    def connect(address: tuple[str, int], _timeout: float) -> t.NoReturn:
-        raise errors[address[0]]
-
-    monkeypatch.setattr(socket, "create_connection", connect)
-    found = find_blocked_urls([f"https://{name}:2380" for name in errors], 5.0)
-    assert found == {"https://filtered:2380": "No route to host", "https://dropped:2380": "timed out"}

@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Collect the evidence of whether a running server and its peers can open connections to each other."""
+
+from __future__ import annotations
+
+import dataclasses
+import time
+import typing as t
+
+from ..._cluster.connectivity import Survey
+from ..._core.address import url_host
+from ..._core.model import Member, ObservedProcess
+from ..._core.settings.listen_addresses import listen_addresses
+from ..._machine.connections import Socket, read_sockets
+from ..._machine.process import open_files
+from ..._machine.waiting import map_in_parallel
+from .probe import PEER_PORT, Probe
+
+# A peer that is rejected connects again at once, but each of its connections only lasts for a handshake.
+_MIN_CONNECTION_SECONDS = 0.1
+
+
+def survey_peers(
+    probe: Probe, process: ObservedProcess, others: t.Sequence[Member], wanted: t.Container[str]
+) -> Survey:
+    """Connect to the members with the IDs in ``wanted``, and list the server's lasting incoming connections.
+
+    :param others: all other members, whose addresses tell their connections from the connections of unknown hosts.
+    """
+    began, earlier = time.monotonic(), _read_incoming_sockets(process)
+    links = probe.members(member for member in others if member.id in wanted)
+    addresses = map_in_parallel(lambda member: _resolve_member(probe, member), others)
+    time.sleep(max(began + _MIN_CONNECTION_SECONDS - time.monotonic(), 0))
+    later = _read_incoming_sockets(process)
+    survey = Survey(links, {member.id: found for member, found in zip(others, addresses)})
+    if earlier is None or later is None:
+        return survey
+    return dataclasses.replace(survey, sources=tuple(sorted(socket.remote[0] for socket in earlier & later)))
+
+
+def _resolve_member(probe: Probe, member: Member) -> tuple[str, ...]:
+    """Return the known addresses of a member's peer URLs."""
+    answers = (probe.viewpoint.resolve(url_host(url), probe.timeout_seconds) for url in member.peer_urls)
+    return tuple(address for answer in answers for address in answer or ())
+
+
+def _read_incoming_sockets(process: ObservedProcess) -> set[Socket] | None:
+    """Return the connections that a server has accepted at its peer ports, or ``None`` if they cannot be seen."""
+    urls = process.environment.get("ETCD_LISTEN_PEER_URLS", f"http://localhost:{PEER_PORT}")
+    own = set(open_files(process.pid))
+    if not own or "unix" in urls.partition(":")[0]:
+        return None
+    ports = {port for _address, port in listen_addresses("", {"ETCD_LISTEN_PEER_URLS": urls})}
+    return {socket for socket in read_sockets(process.pid, ports) if socket.local[1] in ports and socket.link in own}

@@ -1168,6 +1168,8 @@ class Run:
                 raise Failed("another member's data")
             yield from self._decommission(host)
             return {}
+        if options["phase"] == "check":
+            return {}
         step = Step(
             host.name,
             options["action"],

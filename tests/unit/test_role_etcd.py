@@ -489,7 +489,7 @@ def test_files_are_included_by_paths_that_need_no_results() -> None:
 
 
 def test_each_file_that_a_plan_names_exists() -> None:
-    planned = {*_TASKS, "turn_together", "find", "install_client", "plan", "take_part"}
+    planned = {*_TASKS, "turn_together", "find", "install_client", "plan", "take_part", "prove_peer_urls"}
     assert {path.stem for path in (ROLE / "tasks" / "carry_out").iterdir()} == planned
 
 

@@ -52,10 +52,36 @@ def test_ports_are_verified_unless_a_variable_prevents_it(verifies: t.Any, expec
         "etcd",
         "carry_out/verify_ports.yml",
         "Verify that the members reach each other, and test the disk",
-        __etcd_plan={**roles.plan_of(etcd_verify_ports=verifies), "new_peers": peers, "new_log_dir": ""},
+        __etcd_plan={
+            **roles.plan_of(etcd_verify_ports=verifies),
+            "new_peers": peers,
+            "new_log_dir": "",
+            "peer_proof": {},
+        },
         ansible_check_mode=False,
+        ansible_play_hosts=["etcd1"],
     )
     assert options["peers"] == (peers if expected else {})
+
+
+@pytest.mark.parametrize(
+    ("check_mode", "dns_hosts", "resolves", "listening"),
+    [(False, ["dns1"], True, ["etcd1"]), (True, [], True, []), (True, ["dns1"], False, [])],
+)
+def test_a_dry_run_does_not_expect_the_listeners_or_records_of_a_real_run(
+    check_mode: bool, dns_hosts: list[str], resolves: bool, listening: list[str]
+) -> None:
+    plan = roles.plan_of(etcd_dns_hosts=dns_hosts)
+    proof = {"resolves": True, "listening": ["etcd1", "failed"]}
+    options = roles.options_of(
+        "etcd",
+        "carry_out/verify_ports.yml",
+        "Verify that the members reach each other, and test the disk",
+        __etcd_plan={**plan, "new_peers": {"etcd1": "http://etcd1:2380"}, "new_log_dir": "", "peer_proof": proof},
+        ansible_check_mode=check_mode,
+        ansible_play_hosts=["etcd1"],
+    )
+    assert (options["resolves"], options["listening"]) == (resolves, listening)
 
 
 def test_each_source_of_an_image_has_the_timeout_of_the_variable() -> None:

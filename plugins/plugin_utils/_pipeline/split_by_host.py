@@ -40,6 +40,7 @@ from .._planner.plan import (
     Step,
 )
 from .._planner.step_options import StartAfterReconnecting
+from .peer_proof import PeerProof, introduces_peer_url
 
 # A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
 _LAST_ROUND = 7
@@ -148,6 +149,7 @@ def build_host_plan(
     first_member = next((spec.host for spec in staying), "")  # a member that is not removed
     replaces = _has_wrong_version(desired, cluster_plan)
     unfinished = bool(cluster.later) or secured.unfinished or secured.needed.unfinished
+    proof = PeerProof(cluster_plan, cluster.specs, cluster.observed, members.desired, members.listed)
     return HostPlan(
         members=tuple(everyone),
         cluster=cluster.name,
@@ -161,7 +163,9 @@ def build_host_plan(
         # The settings are in the desired environment.
         spec={name: value for name, value in encode(spec).items() if name != "settings"},
         closed_ports=closed_ports(spec, cluster, cluster_plan),
-        new_peers=list_new_peer_urls(spec, cluster, cluster_plan, members),
+        new_peers=proof.urls_to_test(spec),
+        peer_proof=proof.module_options(spec),
+        listen_at=proof.listen_at(spec),
         new_log_dir=find_new_wal_dir(spec, desired, cluster_plan),
         desired=desired,
         etcdctl=etcdctl_environment(desired, login, others),
@@ -169,6 +173,7 @@ def build_host_plan(
         server={
             **server_options(spec, desired),
             "cluster_id": cluster_plan.cluster_id,
+            "verify_ports": spec.verify_ports,
             **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
             "keep_certificates": runs_proxy
             or any(own.step.action not in ("remove", DESTROY, CERTIFY) for own in steps if own is not None),
@@ -315,25 +320,6 @@ def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict
     return {"firewall": firewall.name, "ports": ports, **({"zone": zone.name} if zone else {})} if ports else {}
 
 
-def list_new_peer_urls(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: Members) -> dict[str, str]:
-    """Return the peer URLs, by host, to which this member is going to connect for the first time.
-
-    A member that starts for the first time connects to all others, and they connect to it. Members on the same machine
-    are left out, because no firewall is between them.
-    """
-    new = {step.host for turn in cluster_plan.turns for step in turn.steps if step.starts_new_member}
-    if spec.host in cluster_plan.proxies or spec.name in spec.remove:
-        return {}
-    return {
-        other.host: members.peer_url(other.host)
-        for other in cluster.specs
-        if other.machine != spec.machine
-        and (other.host in new or spec.host in new)
-        and other.host not in cluster_plan.proxies
-        and other.name not in spec.remove
-    }
-
-
 def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
     """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``."""
     steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
@@ -411,6 +397,7 @@ def without_turns(plan: HostPlan) -> HostPlan:
         proxy=False,
         closed_ports={},
         new_peers={},
+        listen_at=(),
         new_log_dir="",
     )
 
@@ -438,6 +425,8 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
         if file == "turn":
             turns = max((part["length"] for part in parts), default=0)
             yield from ({"tasks": _choose_turn_task_file(parts, number), "turn": number} for number in range(turns))
+        elif file == "verify_ports" and any(part.get("listen_at") for part in parts):
+            yield {"tasks": "prove_peer_urls"}
         elif any(part.get(field) for part in parts for field in fields):
             yield {"tasks": file}
 
@@ -508,8 +497,9 @@ def _find_required_hosts(own: Step, cluster_plan: Plan, number: int, everyone: t
         # A failed installation must prevent every turn. In an upgrade in steps, all hosts install later releases.
         required = {step.host for turn in turns for step in turn.steps}
         required |= set(everyone if cluster_plan.later else ())
-    if own.starts_new_member:
-        # Each host has verified that it reaches the new member.
+    steps = [step for turn in turns for step in turn.steps]
+    if own.starts_new_member or cluster_plan.kind == SWITCHOVER or any(map(introduces_peer_url, steps)):
+        # Each host has verified that it reaches the new peer URLs.
         required |= {*everyone, *(step.host for step in turns[number].steps)}
     return required
 

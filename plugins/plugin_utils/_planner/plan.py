@@ -11,6 +11,7 @@ import typing as t
 
 from ...module_utils._cluster.quorum import initial_cluster
 from ...module_utils._core.branches import Position
+from ...module_utils._core.choices import NO_PEER_CHECK
 from ...module_utils._core.identity import Identity
 from ...module_utils._core.lineage import Restore, Trace, WantedCluster
 from ...module_utils._core.model import (
@@ -231,6 +232,10 @@ class Step:
     :ivar snapshot: the raft index that a snapshot of the previous release must cover before the desired release starts;
         0 if no snapshot is needed.
     :ivar disarm: whether to disarm the NOSPACE alarm once the server is healthy.
+    :ivar peer_check: what happens if the started server is not connected with the other voters in both directions.
+    :ivar excused_peers: the IDs of the members whose connections with this member a later step repairs.
+    :ivar repairs_connections: whether the step may repair connections that fail now.
+    :ivar former_peer_urls: the peer URLs that the member list gets again if the step fails.
     :ivar options: what only this action needs. ``_OPTION_TYPES`` has the dataclass for each action.
     """
 
@@ -256,6 +261,10 @@ class Step:
     downgrade: str = ""
     snapshot: int = 0
     disarm: bool = False
+    peer_check: str = NO_PEER_CHECK
+    excused_peers: tuple[str, ...] = ()
+    repairs_connections: bool = False
+    former_peer_urls: tuple[str, ...] = ()
     options: StepOptions = None
 
     def __post_init__(self) -> None:
@@ -355,6 +364,8 @@ class HostPlan:
     :ivar releases: the releases that the host lacks and must install.
     :ivar closed_ports: the ports to open in the firewall.
     :ivar new_peers: the peer URLs, by host, whose reachability must be verified.
+    :ivar peer_proof: the further options of the module ``peer_ports`` for these URLs.
+    :ivar listen_at: the addresses and ports, as ``HOST:PORT``, at which the other hosts test this member's peer URL.
     :ivar new_log_dir: the directory that will hold the WAL of a new member.
     :ivar proxy: whether the host is to run a proxy.
     :ivar has_proxy: whether the host runs a proxy now, which must stop before a member starts there.
@@ -386,6 +397,8 @@ class HostPlan:
     releases: tuple[dict[str, t.Any], ...] = ()
     closed_ports: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     new_peers: dict[str, str] = dataclasses.field(default_factory=dict)
+    peer_proof: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    listen_at: tuple[str, ...] = ()
     new_log_dir: str = ""
     proxy: bool = False
     has_proxy: bool = False

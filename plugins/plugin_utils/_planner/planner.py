@@ -18,6 +18,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.model import Desired, Member, ObservedHost
+from .changes.connections import check_links, with_peer_checks
 from .changes.member_changes import find_member_changes
 from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
@@ -203,7 +204,9 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
     # Put the changes into turns.
     turns, found = order_changes(view, listed, changes)
     messages += found
+    messages += check_links(view, turns, listed)
     raise_if_refused(view, messages)
+    turns = with_peer_checks(view, turns, listed)
     turns, found = plan_alarm_disarming(view, turns, listed)
     messages += found
     turns, found = plan_downgrade_cancellation(view, turns, staying, listed)

@@ -848,6 +848,12 @@ Members that join, move or leave:
         Rotate a CA in three runs: first install a file with both CAs, then the new certificates, then the new CA alone.
         Restore the previous certificates until the first run is done.
 
+  peer-unreachable:
+    page: |
+      A running member cannot open a new connection to another member. Their open connections hide the fault, but would
+      end with a restart. See [Connections between members](plan.md#connections-between-members).
+    reason: "{problem}, so a restart would end connections that cannot be opened again"
+    remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
   member-cannot-be-spared:
     page: |
       The cluster would [lose its quorum](plan.md#safety-rules) while a member restarts. A reboot even requires that all

@@ -237,8 +237,8 @@ argument_specs:
         default: false
       etcd_verify_ports:
         description:
-          - Whether to verify, before a member starts for the first time, that all members reach each other's
-            O(etcd_peer_port).
+          - Whether to verify that the members resolve and reach each other's peer URLs, before a first start, a change
+            of a URL, a restart or a reboot, and afterwards. The quorum gate applies in any case.
         type: bool
         default: true
       etcd_listen_address:

@@ -11,10 +11,12 @@ integration tests therefore run the same code.
 from __future__ import annotations
 
 import dataclasses
+import functools
 import posixpath
 import typing as t
 
 from ....module_utils._core.address import bracketed
+from ....module_utils._core.choices import NO_PEER_CHECK
 from ....module_utils._core.errors import Refused
 from ..._desired.errors import make_fatal_error
 from ..._planner.plan import CERTIFY, DESTROY, RESTORE, HostPlan, Step
@@ -52,12 +54,14 @@ class Call:
     :ivar upload: files on the controller to copy to the host, by the option that receives the path on the host.
     :ivar fetch: directories on the controller, by option. The option receives a directory on the host, and the files
         that the module leaves there are copied to the controller.
+    :ivar undo: takes the result of this call if it has failed, and returns a call that reverts an earlier call, if any.
     """
 
     module: str
     options: dict[str, t.Any]
     upload: dict[str, str] = dataclasses.field(default_factory=dict)
     fetch: dict[str, str] = dataclasses.field(default_factory=dict)
+    undo: t.Callable[[Result], Call | None] | None = dataclasses.field(default=None, compare=False)
 
 
 # The options of the modules ``member`` and ``server`` that the module ``reconnect`` also accepts.
@@ -145,24 +149,57 @@ def _change_server(
             return
     joined: Result = {}
     if timing.phase != "wait":
+        if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
+            yield _make_lost_backup_call(plan)
+        yield from _generate_removal_calls(plan, step, check_mode=check_mode)
+        if step.starts and (step.add or step.move) and step.peer_check != NO_PEER_CHECK and not check_mode:
+            unlisted = _server_options(plan, step, timing, {}, discovery, secrets, check_mode=False)
+            yield Call("server", {**unlisted, "phase": "check"})
         joined = yield from _generate_calls_before_start(plan, step, check_mode=check_mode)
     if step.action in ("remove", DESTROY):
         return
     options = _server_options(plan, step, timing, joined, discovery, secrets, check_mode=check_mode)
-    started = yield from _generate_server_calls(options, timing)
+    call = Call("server", options, undo=None if check_mode else functools.partial(_make_return_call, plan, step))
+    started = yield from _generate_server_calls(call, timing)
     if step.promote and timing.phase != "start" and not started.get("waiting") and not check_mode:
         yield _make_member_call(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
 
 
-def _generate_server_calls(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
+def _generate_server_calls(call: Call, timing: Timing) -> t.Generator[Call, Result, Result]:
     """Yield a call of the module ``server``, and further calls until it has finished. Return the last result."""
-    started = yield Call("server", options)
+
+    def repeat(**options: t.Any) -> Call:
+        """Return the call with further options."""
+        return dataclasses.replace(call, options={**call.options, **options})
+
+    started = yield call
     while started.get("job"):  # its data is being copied to another disk
-        started = yield Call("server", {**options, "return_after": _PROGRESS_INTERVAL_SECONDS, "job": started["job"]})
+        started = yield repeat(return_after=_PROGRESS_INTERVAL_SECONDS, job=started["job"])
     while started.get("waiting") and not timing.return_after:
-        again = _PROGRESS_INTERVAL_SECONDS if started.get("progress") else 0.0
-        started = yield Call("server", {**options, "phase": "wait", "return_after": again})
+        started = yield repeat(
+            phase="wait", return_after=_PROGRESS_INTERVAL_SECONDS if started.get("progress") else 0.0
+        )
     return started
+
+
+def _make_return_call(plan: HostPlan, step: Step, failure: Result) -> Call | None:
+    """Return the call that lists a member at its previous peer URLs, unless the failed update has left the new URLs."""
+    configured = failure.get("peer_urls") or ()
+    if set(configured) == set(plan.desired.peer_urls):
+        return None
+    # After an interrupted run, only the files that the rollback has restored know the previous URLs.
+    completes_move = step.action == "sync_files" and not step.move and failure.get("rolled_back")
+    urls = step.former_peer_urls or (configured if completes_move else ())
+    if not urls:
+        return None
+    # The server listens at these URLs again, so the change causes no downtime.
+    return _make_member_call(plan, **_move_options(plan, step, urls), allow_downtime=True)
+
+
+def _move_options(plan: HostPlan, step: Step, peer_urls: t.Iterable[str]) -> dict[str, t.Any]:
+    """Return the options of the module ``member`` that change a member's peer URLs, and do not promote the member."""
+    is_learner = step.promote or plan.desired.stands_by
+    return {"id": step.member_id, "peer_urls": list(peer_urls), "state": "learner" if is_learner else "voter"}
 
 
 def _generate_operation_calls(plan: HostPlan, options: OperationOptions) -> Calls:
@@ -268,16 +305,9 @@ def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Cal
     return Call("reconnect", {**common, **server, "endpoints": list(plan.peers), **encode_options(options)})
 
 
-def _generate_calls_before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
-    """Yield the calls that precede the start of a server, such as membership changes.
-
-    Return the result of the call that adds the member, or an empty dictionary if no member is added.
-    """
-    if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
-        yield _make_lost_backup_call(plan)
-    joined: Result = {}
+def _generate_removal_calls(plan: HostPlan, step: Step, *, check_mode: bool) -> Calls:
+    """Yield the calls that remove a member and decommission the host."""
     options: dict[str, t.Any]
-    peer_urls = list(plan.desired.peer_urls)
     if step.remove and not check_mode:
         options = {"unless_healthy": True} if step.unless_healthy else {}
         if step.action == "remove" and not step.decommission:
@@ -287,13 +317,23 @@ def _generate_calls_before_start(plan: HostPlan, step: Step, *, check_mode: bool
         only_if = {"last_index": step.last_index, "member_id": step.data_id, "unused": step.unused}
         options = encode_options(step.options) if isinstance(step.options, DestroyOptions) else {}
         yield Call("server", {**plan.server, "state": "absent", **only_if, **options})
+
+
+def _generate_calls_before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
+    """Yield the calls that list the member at its peer URLs, and that free its ports.
+
+    Return the result of the call that adds the member, or an empty dictionary if no member is added.
+    """
+    joined: Result = {}
+    options: dict[str, t.Any]
+    peer_urls = list(plan.desired.peer_urls)
     if step.add and not check_mode:
         options = (
             {"wait_timeout": min(plan.member["wait_timeout"], _UNKNOWN_MEMBER_WAIT_SECONDS)} if step.strangers else {}
         )
         joined = yield _make_member_call(plan, peer_urls=peer_urls, state=step.add, **options)
     if step.move and not check_mode:
-        options = {"id": step.member_id, "peer_urls": peer_urls, "state": "learner" if step.promote else "voter"}
+        options = _move_options(plan, step, peer_urls)
         # A server that needs no restart already listens at the new URLs, so the change causes no downtime.
         yield _make_member_call(plan, **options, **({"allow_downtime": True} if step.action == "sync_files" else {}))
     if plan.has_proxy and (step.starts_new_member or step.action == DESTROY):
@@ -338,6 +378,9 @@ def _server_options(
         "snapshot_index": step.snapshot,
         "disarm": step.disarm,
         "peers": list(plan.peers),
+        "peer_check": step.peer_check,
+        "excused_peers": list(step.excused_peers),
+        "repairs_connections": step.repairs_connections,
         "return_after": timing.return_after or _PROGRESS_INTERVAL_SECONDS,
         "failed_peers": list(timing.failed_peers),
         "reason": step_text(dataclasses.replace(step, reason=step.reason.partition("; ")[0])),

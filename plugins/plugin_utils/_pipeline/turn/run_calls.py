@@ -60,6 +60,7 @@ def run_calls(
             if result.get("progress"):
                 show_progress(result["progress"])
             if result.get("failed") or result.get("unreachable"):
+                result = _undo(call, result, run_options, run_module)
                 break
             call = calls.send(result)
     except StopIteration:
@@ -68,6 +69,21 @@ def run_calls(
         result = {"failed": True, "msg": str(error), "remedy": error.remedy}
         merged.pop("snapshot", None)  # the error may be that the snapshot is not acceptable
     return {**result, **merged, **{name: values for name, values in lists.items() if values}}
+
+
+def _undo(call: Call, failure: dict[str, t.Any], run_options: RunOptions, run_module: RunModule) -> dict[str, t.Any]:
+    """Restore the member's peer URLs if a failed call asks for that, and return the failure with the outcome added."""
+    undo = call.undo(failure) if call.undo is not None and not failure.get("unreachable") else None
+    if undo is None:
+        return failure
+    result = run_module(_add_run_options(undo, run_options))
+    urls = ", ".join(undo.options["peer_urls"])
+    outcome = f"The member is listed at {urls} again."
+    if result.get("failed") or result.get("unreachable"):
+        outcome = f"The member could not be listed at {urls} again, which the next run corrects: {result.get('msg')}"
+    remedy = failure.get("remedy", "")
+    problem = str(failure.get("msg", "")).removesuffix(remedy).rstrip()
+    return {**failure, "msg": f"{problem} {outcome} {remedy}".strip()}
 
 
 def _add_run_options(call: Call, run_options: RunOptions) -> Call:

@@ -10,6 +10,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import evaluate_quorum_gate, tolerates_restart
 from ....module_utils._core.model import Desired, Member, ObservedHost
+from ..broken_links import find_broken_links, list_cut_off_peers
 from ..draft import make_step
 from ..hosts.adoption import list_adoption_changes
 from ..messages import Message, PlanWarning
@@ -40,6 +41,7 @@ def add_healthy_member_restarts(
 ) -> Forecast:
     """Add a turn for each healthy member among the restarts: learners first, and the leader last.
 
+    Members with broken links come before all others, because the others need the links that their restarts may repair.
     That order gives way if a member moves to a peer URL that another member still has: members whose desired URLs are
     free go first.
 
@@ -48,6 +50,8 @@ def add_healthy_member_restarts(
     leader_id = view.leader_id()
     healthy = [(desired, member) for desired, member in restarts if view.is_healthy(desired.host)]
     healthy.sort(key=lambda pair: (pair[1].id == leader_id, not pair[1].is_learner))
+    broken = find_broken_links(view.observed.values())
+    healthy.sort(key=lambda pair: -len(list_cut_off_peers(broken, pair[1].id)))
     waiting = {member.id: (desired, member) for desired, member in healthy}
     stable_ids = forecast.up - {*waiting, *leaving_ids}
     successors = tuple(member.name for member in forecast.voters if member.id in stable_ids)

@@ -14,6 +14,7 @@ import typing as t
 
 from ....module_utils._cluster.health import assess_health, switchover_obstacles
 from ....module_utils._core.model import Desired, Member
+from ..changes.connections import with_peer_checks
 from ..changes.forecast import Forecast
 from ..changes.restarts import add_healthy_member_restarts
 from ..draft import Draft
@@ -62,7 +63,7 @@ def draft_switchover(view: ClusterView) -> Draft:
         ),
     )
     forecast = forecast.with_turn([step], f"{datacenter} serves from then on")
-    return Draft(view, SWITCHOVER, forecast.turns, select_refusals(forecast.messages))
+    return Draft(view, SWITCHOVER, with_peer_checks(view, forecast.turns, listed), select_refusals(forecast.messages))
 
 
 def _check_readiness(

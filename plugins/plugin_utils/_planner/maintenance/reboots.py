@@ -17,6 +17,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import evaluate_quorum_gate, listed_members
 from ....module_utils._core.model import Member, ObservedHost
+from ..broken_links import BrokenLink, find_broken_links, list_cut_off_peers
 from ..hosts.cluster_identity import refuse_several_clusters
 from ..refusals import PlanRefused, Refusals
 
@@ -87,6 +88,8 @@ class Reboot:
     :ivar peers: the client URLs of the other members.
     :ivar transfer_to: the names of the members that should take over leadership.
     :ivar stays: whether the machine does not reboot, and only runs the user's tasks.
+    :ivar excused_peers: the IDs of the members whose connections with this member their own reboots may repair.
+    :ivar repairs_connections: whether the reboot may repair connections that fail now.
     """
 
     turn: int
@@ -97,6 +100,8 @@ class Reboot:
     peers: tuple[str, ...] = ()
     transfer_to: tuple[str, ...] = ()
     stays: bool = False
+    excused_peers: tuple[str, ...] = ()
+    repairs_connections: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -137,14 +142,17 @@ class _Machine:
         """The command with which the user reboots the controller; empty for any other machine."""
         return next((place.by_hand for place in self.places if place.by_hand), "")
 
-    @property
-    def rank(self) -> int:
-        """The sort key for the reboot order, from 0 to 3.
+    def rank(self, broken: t.Sequence[BrokenLink]) -> tuple[int, ...]:
+        """Return the sort key for the reboot order.
 
-        A machine with a member that is down comes first, because the other machines would wait for it.
+        A machine with a member that is down or has broken links comes first, because the others would wait for it.
         """
-        is_down = any(place.is_down for place in self.places)
-        return 3 if self.by_hand else 0 if is_down else 1 + any(place.is_leader for place in self.places)
+        if self.by_hand:
+            return (2,)
+        if any(place.is_down for place in self.places):
+            return (0,)
+        cut_off = sum(len(list_cut_off_peers(broken, place.observed.data.member_id)) for place in self.acting)
+        return 1, -cut_off, any(place.is_leader for place in self.places)
 
     @property
     def acting(self) -> tuple[Place, ...]:
@@ -169,7 +177,8 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
     for place in places:
         on_machines.setdefault(place.machine, []).append(place)
     machines = [_Machine(tuple(each), _find_reboot_reason(each, selected)) for each in on_machines.values()]
-    order = sorted((machine for machine in machines if machine.reason), key=lambda machine: machine.rank)
+    broken = find_broken_links(place.observed for place in places if place.has_member)
+    order = sorted((machine for machine in machines if machine.reason), key=lambda machine: machine.rank(broken))
     groups = dict.fromkeys(group for place in places for group in place.groups)
     refused: dict[Group, PlanRefused] = {}
     while True:
@@ -333,6 +342,10 @@ def _make_reboot_step(
     clusters = {group for group in place.groups if group.is_cluster}
     own = [other for other in places if clusters.intersection(other.groups)]  # a learner lists no members
     others = [member for member in _list_members(own) if member.id != place.observed.data.member_id]
+    broken = find_broken_links(other.observed for other in own)
+    cut_off = list_cut_off_peers(broken, place.observed.data.member_id)
+    # Of the two ends of a broken link, the member with more broken links is the likelier cause.
+    excess = {peer: len(list_cut_off_peers(broken, peer)) - len(cut_off) for peer in cut_off}
     return Reboot(
         turn=turn,
         reason=machine.reason,
@@ -342,6 +355,8 @@ def _make_reboot_step(
         peers=tuple(url for member in others for url in member.client_urls),
         transfer_to=tuple(member.name for member in others if member.id not in later),
         stays=bool(machine.by_hand),
+        excused_peers=tuple(sorted(peer for peer in excess if peer in later and excess[peer] >= 0)),
+        repairs_connections=bool(excess) and max(excess.values()) <= 0,
     )
 
 

@@ -15,6 +15,9 @@
       start_timeout: "{{ __etcd_observed.spec.start_timeout }}"
       peers: "{{ __etcd_reboot.step.peers }}"
       transfer_to: "{{ __etcd_reboot.step.transfer_to }}"
+      verify_ports: "{{ __etcd_observed.spec.verify_ports }}"
+      excused_peers: "{{ __etcd_reboot.step.excused_peers }}"
+      repairs_connections: "{{ __etcd_reboot.step.repairs_connections }}"
       user: "{{ __etcd_observed.spec.auth_user | default(omit, true) }}"
       password: "{{ etcd_auth_password if __etcd_observed.spec.auth_user else omit }}"
   vars:
@@ -81,6 +84,7 @@
     - name: Start the member again
       quorum.etcd.server:
         state: back
+        peer_check: none
 
     - name: End the run for this cluster
       ansible.builtin.fail:

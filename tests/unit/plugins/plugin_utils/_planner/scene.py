@@ -15,6 +15,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.links import UNREACHABLE, ObservedLink
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Versions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -77,6 +78,13 @@ class Scene:
             changes = {part: dataclasses.replace(getattr(observed, part), **changes)}
         self.observed[host_name(number)] = dataclasses.replace(observed, **changes)
         return self
+
+    def cut(self, source: int, target: int, fault: str = UNREACHABLE) -> Scene:
+        """Let the server of one host fail to open a new connection to the member of another host."""
+        link = ObservedLink(
+            self.observed[host_name(target)].data.member_id, self.desired[target - 1].peer_urls[0], fault, "no way"
+        )
+        return self.change(source, links=(*self.observed[host_name(source)].links, link))
 
     def down(self, *numbers: int) -> Scene:
         for number in numbers:

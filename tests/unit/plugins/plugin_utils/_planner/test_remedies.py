@@ -1014,6 +1014,13 @@ CASES: dict[str, Case] = {
         lambda: denying(Scene()).change(2, "process", outdated=("/etc/pki/ca.pem",)),
         {"restore the previous certificates": reset},
     ),
+    "peer-unreachable": Case(
+        lambda: Scene().set_desired(0, settings=CHANGED).cut(1, 2),
+        {
+            "open the port": shows(1, links=()),
+            "set `etcd_verify_ports: false`, so that no link is observed": shows(1, links=()),
+        },
+    ),
     "member-cannot-be-spared/others-down": Case(
         lambda: Scene().set_desired(1, settings=CHANGED).down(3).change(3, "service", away=2e9),
         {

@@ -1,0 +1,122 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide which peer URLs each host tests before the first turn, and where a listener answers these tests."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._core.address import bracketed
+from ...module_utils._core.choices import NO_PEER_CHECK
+from ...module_utils._core.model import Desired, Member, ObservedHost
+from ...module_utils._core.settings.listen_addresses import listen_addresses
+from .._desired.variables import MemberSpec
+from .._planner.changes.connections import renews_resolver, uses_host_resolver
+from .._planner.plan import Plan, Step
+from .._planner.step_options import SwitchoverOptions
+
+# With more voters, the quorum holds while a member's new peer URL is taken back.
+_MAX_VOTERS_WITHOUT_SPARE = 2
+
+
+@dataclasses.dataclass(frozen=True)
+class PeerProof:
+    """The tests of the peer URLs that a plan introduces or makes a voter's.
+
+    :ivar desired: the desired members, by host.
+    :ivar listed: the members that servers with a quorum list.
+    """
+
+    plan: Plan
+    specs: t.Sequence[MemberSpec]
+    observed: t.Mapping[str, ObservedHost]
+    desired: t.Mapping[str, Desired]
+    listed: t.Sequence[Member]
+
+    def urls_to_test(self, spec: MemberSpec) -> dict[str, str]:
+        """Return the peer URLs, by host, to which a member is going to connect for the first time.
+
+        A member that starts for the first time connects to all others, and they connect to it. No firewall is between
+        members on the same machine, so they only test the URLs that enter the list of a running cluster.
+        """
+        if not self._stays(spec):
+            return {}
+        new = self._find_new_hosts()
+        proven = self._find_hosts_to_prove() if self._is_witness(spec.host) else set()
+        return {
+            other.host: self.desired[other.host].peer_urls[0]
+            for other in self.specs
+            if other.host != spec.host
+            and self._stays(other)
+            and (
+                other.host in proven or (other.machine != spec.machine and not new.isdisjoint((spec.host, other.host)))
+            )
+        }
+
+    def module_options(self, spec: MemberSpec) -> dict[str, t.Any]:
+        """Return the options with which ``peer_ports`` tests a host's URLs as the host's server would connect."""
+        urls = self.urls_to_test(spec)
+        if not urls or not self._is_witness(spec.host):
+            return {}
+        desired, observed = self.desired[spec.host], self.observed[spec.host]
+        is_as_running = observed.process is not None and not renews_resolver(desired, observed)
+        is_as_running = is_as_running and spec.host not in self._find_new_hosts()
+        to_prove = [other for other in self.specs if other.host in urls and other.host in self._find_hosts_to_prove()]
+        # A new cluster waits for its DNS records later, and says more about them.
+        waits_for_records = spec.bootstrap == "dns" and not self.listed
+        return {
+            "server_pid": observed.process.pid if observed.process is not None and is_as_running else 0,
+            "resolves": (is_as_running or uses_host_resolver(desired)) and not waits_for_records,
+            "resolve_timeout": spec.dns_timeout if spec.bootstrap == "dns" else 0,
+            "listening": [other.host for other in to_prove if self.listen_at(other)],
+            "names_only": [other.host for other in to_prove if self._is_published_by_engine(other)],
+        }
+
+    def listen_at(self, spec: MemberSpec) -> tuple[str, ...]:
+        """Return each ``HOST:PORT`` at which the member's host must answer the tests of the other hosts."""
+        if spec.host not in self._find_hosts_to_prove() or self._is_published_by_engine(spec) or len(self.specs) < 2:
+            return ()
+        desired = self.desired[spec.host]
+        setting = {"ETCD_LISTEN_PEER_URLS": desired.environment.get("ETCD_LISTEN_PEER_URLS", "")}
+        ports = {port for _host, port in listen_addresses("", setting)}
+        places = listen_addresses(desired.unit, setting)
+        return tuple(f"{bracketed(host)}:{port}" for host, port in places if port in ports and spec.verify_ports)
+
+    def _find_new_hosts(self) -> set[str]:
+        """Return the hosts whose members start for the first time."""
+        return {step.host for turn in self.plan.turns for step in turn.steps if step.starts_new_member}
+
+    def _find_hosts_to_prove(self) -> set[str]:
+        """Return the hosts whose members join a serving cluster, get a new peer URL in it, or become its voters."""
+        steps = [step for turn in self.plan.turns for step in turn.steps]
+        coming = {one for step in steps if isinstance(step.options, SwitchoverOptions) for one in step.options.coming}
+        return {
+            *(host for host, observed in self.observed.items() if observed.data.member_id in coming),
+            *(step.host for step in steps if introduces_peer_url(step)),
+        }
+
+    def _is_witness(self, host: str) -> bool:
+        """Return whether a host's failure to connect proves anything, unlike that of a member that is cut off."""
+        local = self.observed[host].local
+        return (local is not None and local.healthy) or host in self._find_new_hosts()
+
+    def _is_published_by_engine(self, spec: MemberSpec) -> bool:
+        """Return whether a member moves to a port that its container engine publishes, and can be rolled back.
+
+        The engine bypasses the host's firewall, so a listener on the host would not show what the other members get.
+        """
+        voters = sum(not member.is_learner for member in self.listed)
+        is_bridged = spec.runs_in_container and spec.container_network != "host"
+        return is_bridged and spec.host not in self._find_new_hosts() and voters > _MAX_VOTERS_WITHOUT_SPARE
+
+    def _stays(self, spec: MemberSpec) -> bool:
+        """Return whether a host has a member after the plan."""
+        return spec.host not in self.plan.proxies and spec.name not in spec.remove
+
+
+def introduces_peer_url(step: Step) -> bool:
+    """Return whether a step adds a peer URL to a serving cluster, or makes the member at that URL a voter."""
+    return step.peer_check != NO_PEER_CHECK and bool(step.add or step.move or step.promote or step.former_peer_urls)

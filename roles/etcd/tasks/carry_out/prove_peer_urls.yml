@@ -1,0 +1,24 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# A refused connection can also come from a firewall, so a listener stands in for each server that has not started yet.
+- name: Prove the new peer URLs
+  vars:
+    __etcd_listens: "{{ __etcd_plan.listen_at | length > 0 and not ansible_check_mode }}"
+  block:
+    - name: Listen at the new peer port
+      quorum.etcd.peer_listener:
+        addresses: "{{ __etcd_plan.listen_at }}"
+        lifetime: "{{ 120 + __etcd_plan.spec.dns_timeout }}"
+      register: __etcd_listener
+      when: __etcd_listens | bool
+
+    - name: Verify that the members reach each other
+      ansible.builtin.import_tasks: verify_ports.yml
+  always:
+    - name: Stop listening at the new peer port
+      quorum.etcd.peer_listener:
+        addresses: "{{ __etcd_plan.listen_at }}"
+        state: stopped
+      when: __etcd_listener.pid | default(0) > 0

@@ -15,11 +15,14 @@ import errno
 import grp
 import os
 import pwd
+import re
 import stat
 import sys
 import typing as t
 
 from .._core.errors import Refused
+
+_WAL_FILE = re.compile(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal")
 
 _MAX_SYMLINKS = 40  # the limit of Linux
 # Debian gives /usr/local to its local group staff, and documents that the members are equivalent to root. Any other
@@ -150,17 +153,28 @@ def reclaim_directory(path: str, service_user: str) -> None:
 
     The directory is only changed if it belongs to root or to ``service_user``. The service user keeps read access.
 
-    :raises Refused: another user can still change the directory or a directory above it.
+    :raises Refused: the directory holds etcd's data, or another user can still change it or a directory above it.
     :raises OSError: the directory cannot be changed.
     """
     untrusted = find_untrusted(path)
     is_own = untrusted is not None and untrusted.owner in (service_user, user_name(os.geteuid()))
     if untrusted is not None and is_own and untrusted.path == os.path.realpath(path):
+        if _holds_etcd_data(untrusted.path):
+            raise Refused(
+                f"{path} holds the data of an etcd server, which could not start again if root owned the directory.",
+                remedy="Choose another directory.",
+            )
         # A sticky directory, such as /tmp, is shared on purpose.
         is_shared = os.stat(untrusted.path).st_mode & stat.S_ISVTX
         if not is_shared:
             give_to_root(untrusted.path)
     require_trusted(path)
+
+
+def _holds_etcd_data(directory: str) -> bool:
+    """Return whether a directory is a data directory or a WAL directory."""
+    names = os.listdir(directory)
+    return os.path.isdir(os.path.join(directory, "member", "snap")) or any(_WAL_FILE.fullmatch(name) for name in names)
 
 
 def give_to_root(path: str) -> None:

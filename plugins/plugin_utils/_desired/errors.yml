@@ -71,6 +71,9 @@ dir:
     remedy: Use a directory elsewhere, such as one in /var/backups.
 
 directory:
+  data:
+    problem: "{path} holds the member's data, so it cannot belong to root."
+    remedy: Use separate directories.
   container:
     problem: "{path!r} cannot be mounted into a container."
     remedy: Use only letters from a to z, digits, dots, dashes, underscores and slashes.

@@ -256,6 +256,17 @@ def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
                 yield make_validation_error("directory/hidden", variable, path=path, hidden=hidden)
     if is_inside(spec.config_dir, effective_data_dir(spec)):
         yield make_validation_error("etcd_config_dir", config_dir=spec.config_dir, data_dir=effective_data_dir(spec))
+    yield from _check_directories_of_root(spec)
+
+
+def _check_directories_of_root(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield an error for each directory that must belong to root, but is the data directory or the WAL directory."""
+    if spec.deployment == "procfile":
+        return
+    written = {as_directory(path) for path in (effective_data_dir(spec), str(spec.settings.get("wal-dir") or ""))}
+    for variable, path in (("etcd_backup_dir", spec.backup_dir), ("etcd_release_dir", spec.release_dir)):
+        if path and as_directory(path) in written:
+            yield make_validation_error("directory/data", variable, path=path)
 
 
 def _writable_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:

@@ -90,6 +90,20 @@ def test_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -> Non
     assert (status.st_uid, status.st_gid, status.st_mode & 0o777) == (0, NOBODY.pw_gid, 0o750)
 
 
+@needs_root
+@pytest.mark.parametrize("content", ["member/snap", "0000000000000000-0000000000000000.wal"])
+def test_a_directory_with_the_data_of_a_server_keeps_its_owner(tmp_path: Path, content: str) -> None:
+    (tmp_path / "data" / content).mkdir(parents=True)
+    os.chown(tmp_path / "data", NOBODY.pw_uid, NOBODY.pw_gid)
+    (tmp_path / "link").symlink_to("data")
+    tried(
+        "module_utils/_machine/trust.py",
+        lambda: reclaim_directory(str(tmp_path / "link"), "nobody"),
+        lambda: reclaim_directory(str(tmp_path / "other"), "nobody"),
+    )
+    assert (tmp_path / "data").stat().st_uid == NOBODY.pw_uid
+
+
 def test_the_remedy_makes_a_path_trusted(tmp_path: Path) -> None:
     (tmp_path / "open").mkdir()
     (tmp_path / "open").chmod(0o777)

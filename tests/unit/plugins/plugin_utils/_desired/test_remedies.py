@@ -518,6 +518,9 @@ CASES: dict[str, Case] = {
             "make the host available": {"raw": UNSET, "everyone": UNSET},
         },
     ),
+    "directory/data": Case(
+        host, {"backup_dir": "/var/lib/etcd/"}, {"Use separate directories": {"backup_dir": "/var/backups/etcd"}}
+    ),
     "etcd_config_dir": Case(
         host, {"config_dir": "/var/lib/etcd/conf"}, {"Use separate directories": {"config_dir": "/etc/etcd"}}
     ),

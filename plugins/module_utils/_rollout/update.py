@@ -293,7 +293,8 @@ class ServerUpdate:
         if conflicts:
             raise Refused(
                 f"{host.service.name} cannot start: {', and '.join(conflicts)}.",
-                remedy="Stop and disable the process that uses the port, or set etcd_client_port and etcd_peer_port.",
+                remedy="If the process is this member, set etcd_service to its unit. Otherwise, stop and disable the "
+                "process, or set etcd_client_port and etcd_peer_port.",
             )
 
     def _validate_binary(self, host: _HostState) -> None:

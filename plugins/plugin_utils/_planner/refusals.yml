@@ -200,8 +200,8 @@ Variables:
       Another process on the host uses a port that etcd needs.
     reason: "{subject}: {conflict}"
     remedy: >-
-      Stop and disable the process that uses the port (systemctl disable --now UNIT), or set {settings}. If the process
-      is this member, set etcd_service to its unit.
+      If the process is this member, set etcd_service to its unit: a service cannot be renamed. Otherwise, stop and
+      disable the process that uses the port (systemctl disable --now UNIT), or set {settings}.
 
   address-without-interface:
     page: |
@@ -680,6 +680,13 @@ Adopting a cluster:
       its host has a new IP address.
     reason: "{subject} {state} and cannot be adopted: {reason}"
     remedy: "{remedy}"
+
+  config-dir-changed:
+    page: |
+      The collection has set up the member with another `etcd_config_dir`. That directory also holds the member's keys,
+      and a run does not move it.
+    reason: "{subject} runs with the configuration in {current}, not in {config_dir}"
+    remedy: Set etcd_config_dir to {current}.
 
   config-dir-taken:
     page: |

@@ -232,7 +232,7 @@ def test_port_conflict_is_refused_before_first_start(host: Host) -> None:
         start,
         lambda: start(2390),
         stop,
-        mentions=["etcd_client_port", "etcd_peer_port"],
+        mentions=["etcd_service", "etcd_client_port", "etcd_peer_port"],
     )
 
 

@@ -882,6 +882,15 @@ CASES: dict[str, Case] = {
     "adoption-differs": Case(
         lambda: unmanaged(Scene()).set_desired(2, name="other"), {"set `etcd_name` to `etcd2`": desired(2)}
     ),
+    "config-dir-changed": Case(
+        lambda: (
+            Scene()
+            .set_desired(2, name="other")
+            .run_with({"QUORUM_CONFIG_DIGEST": "1"}, 2)
+            .change(2, "files", environment=None, unit="EnvironmentFile=/etc/former/etcd.env\n")
+        ),
+        {"set `etcd_config_dir` to `/etc/former`": reset},
+    ),
     "clients-would-be-cut-off/containers": Case(
         lambda: with_container_client("172.18.0.2"),
         {

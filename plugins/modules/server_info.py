@@ -468,6 +468,11 @@ server:
           type: bool
           version_added: 1.1.0
           sample: true
+        client_files:
+          description: The certificate files in C(etcdctl.env), keyed by variable. V(null) if the file does not exist.
+          type: dict
+          version_added: 1.3.0
+          sample: {"ETCDCTL_CACERT": "/etc/pki/etcd/ca.crt"}
     data:
       description: The data directory.
       type: dict

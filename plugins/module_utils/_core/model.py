@@ -296,6 +296,7 @@ class ObservedFiles:
     guarded: bool = True
     package: str = ""
     away: bool = True
+    client_files: t.Optional[t.Dict[str, str]] = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -692,6 +693,7 @@ class Desired:
     :param stands_by: whether this is a standby member, which stays a learner.
     :param fence_record: ``None`` if the run leaves fencing unchanged.
     :param first_start: the variables that etcd reads only at its first start.
+    :param connect_files: the paths in the variables ``etcd_connect_*`` that are set, by module option.
     """
 
     host: str
@@ -715,6 +717,7 @@ class Desired:
     stands_by: bool = False
     fence_record: t.Optional[FenceRecord] = None
     first_start: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+    connect_files: t.Dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 # --- serialisation ------------------------------------------------------------------------------------------------

@@ -271,6 +271,7 @@ class Files:
         if not is_untrusted_record(self.path(BOOTSTRAP)):
             bootstrap = self.read(BOOTSTRAP)
         guard = self.guard if environment is not None else None
+        etcdctl = None if environment is None else self.read(ETCDCTL)
         return ObservedFiles(
             environment=None if environment is None else _environment.redact(self.parse(environment)),
             bootstrap=None if bootstrap is None else _environment.redact(self.parse(bootstrap)),
@@ -281,6 +282,7 @@ class Files:
             guarded=guard is None or not self._lacks_guard(guard),
             package=guard.find_harmful_package() if guard is not None else "",
             away=environment is None or self.away is None or not self.away.is_outdated(),
+            client_files=None if etcdctl is None else _etcdctl_wrapper.parse_client_files(etcdctl),
         )
 
     def write_environment(self, environment: t.Mapping[str, str], dialect: _environment.Dialect | None = None) -> bool:

@@ -13,7 +13,7 @@ import typing as t
 from ...module_utils._core.address import is_loopback, parse_ip, parse_url
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, dataclass_from_mapping
-from ...module_utils._core.settings.unit import DIGEST, digest
+from ...module_utils._core.settings.unit import DIGEST, digest, path_on_host
 from ...module_utils._core.version import Version
 from .datacenters import STANDS_BY
 from .settings import settings
@@ -21,7 +21,7 @@ from .settings.settings import environment_variable
 from .settings.settings_table import NEWEST
 from .tls import server_environment
 from .unit import render_unit
-from .variables import READS_NEWER_DATA, MemberSpec, member_settings, peer_url, str_list
+from .variables import READS_NEWER_DATA, MemberSpec, connect_options, member_settings, peer_url, str_list
 
 # --- Defaults of ``etcd_version`` and ``etcd_address``, which must not change a running member ---
 
@@ -149,8 +149,25 @@ def desired_member(spec: MemberSpec) -> Desired:
         discovery=spec.protocol if spec.bootstrap == "discovery" else "",
         registry=bool(spec.discovery_endpoints),
         managed_release=spec.managed_release,
+        connect_files=connect_options(vars(spec)),
         first_start=_dns_bootstrap_environment(spec),
     )
+
+
+def client_tls_options(desired: Desired) -> dict[str, str]:
+    """Return the module options ``ca_path``, ``client_cert`` and ``client_key`` for connecting to the cluster.
+
+    The result is empty if the server has no trusted CA file or no HTTPS client URL. A server without a client
+    certificate uses its server certificate, which usually works as a client certificate.
+    """
+    settings = desired.environment
+    authority = settings.get("ETCD_TRUSTED_CA_FILE", "")
+    if not authority or not any(url.startswith("https:") for url in desired.client_urls):
+        return {}
+    kind = "ETCD_CLIENT_" if settings.get("ETCD_CLIENT_CERT_FILE") else "ETCD_"
+    files = (authority, settings.get(f"{kind}CERT_FILE", ""), settings.get(f"{kind}KEY_FILE", ""))
+    paths = [path_on_host(desired.unit, path) for path in files]
+    return dict(zip(("ca_path", "client_cert", "client_key"), paths))
 
 
 def desired_release(spec: MemberSpec) -> str:

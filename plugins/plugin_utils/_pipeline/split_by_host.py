@@ -13,7 +13,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import parse_url, unreachable_reason, url_host
 from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
-from ...module_utils._core.settings.unit import path_on_host
+from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
@@ -21,7 +21,7 @@ from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
 from .._desired.backup import timer_options
 from .._desired.datacenters import STANDS_BY
-from .._desired.member import desired_release
+from .._desired.member import client_tls_options, desired_release
 from .._desired.variables import MemberSpec, connect_options, listen_address
 from .._planner.plan import (
     BACKUP,
@@ -504,22 +504,6 @@ def _find_required_hosts(own: Step, cluster_plan: Plan, number: int, everyone: t
     return required
 
 
-def client_tls_options(desired: Desired) -> dict[str, str]:
-    """Return the module options ``ca_path``, ``client_cert`` and ``client_key`` for connecting to the cluster.
-
-    The result is empty if the server has no trusted CA file or no HTTPS client URL. A server without a client
-    certificate uses its server certificate, which usually works as a client certificate.
-    """
-    settings = desired.environment
-    authority = settings.get("ETCD_TRUSTED_CA_FILE", "")
-    if not authority or not any(url.startswith("https:") for url in desired.client_urls):
-        return {}
-    kind = "ETCD_CLIENT_" if settings.get("ETCD_CLIENT_CERT_FILE") else "ETCD_"
-    files = (authority, settings.get(f"{kind}CERT_FILE", ""), settings.get(f"{kind}KEY_FILE", ""))
-    paths = [path_on_host(desired.unit, path) for path in files]
-    return dict(zip(("ca_path", "client_cert", "client_key"), paths))
-
-
 def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.Sequence[str]) -> dict[str, str]:
     """Return the environment variables for etcdctl on the host: its endpoints, its certificates and ``NO_PROXY``.
 
@@ -531,13 +515,12 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
     """
     stands_by = STANDS_BY in desired.environment
     own = desired.environment["ETCD_LISTEN_CLIENT_URLS"] if stands_by else ",".join(desired.client_urls)
-    names = {"ca_path": "ETCDCTL_CACERT", "client_cert": "ETCDCTL_CERT", "client_key": "ETCDCTL_KEY"}
     hosts = {parse_url(url).host for url in (*desired.client_urls, *others)}
     variables = {"ETCDCTL_ENDPOINTS": own, "NO_PROXY": ",".join(sorted(hosts))}
     if desired.environment.get("ETCD_AUTO_TLS") == "true" and "ca_path" not in login:
         # The server's certificate is self-signed.
         variables.update(ETCDCTL_INSECURE_TRANSPORT="false", ETCDCTL_INSECURE_SKIP_TLS_VERIFY="true")
-    return {**variables, **{names[option]: path for option, path in login.items()}}
+    return {**variables, **{FILE_VARIABLES[option]: path for option, path in login.items()}}
 
 
 def list_other_voters_client_urls(

@@ -24,11 +24,14 @@ from ...module_utils._core.model import (
     ObservedHost,
     ObservedService,
     UnsafePath,
+    is_masked,
 )
 from ...module_utils._core.settings.environment import diff_environments as environment_changes
+from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.flags import flag_changes
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
+from .._desired.member import client_tls_options
 from .datacenters.lost_members import fencing_drift
 from .step_options import (
     BackupOptions,
@@ -516,10 +519,21 @@ def find_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change,
         changes.append(Change("package managers and needrestart", "may restart the server", "prevented"))
     if not observed.files.away:
         changes.append(Change("command etcd-away", "missing or outdated", "written"))
+    changes += _find_client_file_changes(desired, observed)
     changes += fencing_drift(desired, observed)
     if observed.service.keeper is not None:
         changes.append(Change(str(observed.service.keeper), "starts another server with the same data", "stopped"))
     return tuple(changes)
+
+
+def _find_client_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
+    """Return the differences in the certificates with which etcdctl and the host's backups connect."""
+    if observed.files.client_files is None:
+        return ()
+    files = {**client_tls_options(desired), **desired.connect_files}
+    wanted = {FILE_VARIABLES[option]: path for option, path in files.items()}
+    pairs = ((name, observed.files.client_files.get(name), wanted.get(name)) for name in FILE_VARIABLES.values())
+    return tuple(Change(*pair) for pair in pairs if (pair[1] or "") != (pair[2] or "") and not is_masked(pair[1] or ""))
 
 
 # --- Certificates, which members receive before any other turn ---

@@ -11,10 +11,14 @@ options to variables.
 
 from __future__ import annotations
 
+import re
 import shlex
 import typing as t
 
-from .envfile import render_quoted
+from .envfile import parse, render_quoted
+
+FILE_VARIABLES = {"ca_path": "ETCDCTL_CACERT", "client_cert": "ETCDCTL_CERT", "client_key": "ETCDCTL_KEY"}
+"""The variable of etcdctl for each module option that names a certificate or a key."""
 
 _OPTIONS = ("endpoints", "cacert", "cert", "key", "user", "password")
 # The members' addresses are prepended to the shell's own value.
@@ -49,6 +53,12 @@ def render_environment(environment: t.Mapping[str, str]) -> str:
     return "".join(
         f"export {line}" + (f'",{_NO_PROXY}"' if line.startswith("NO_PROXY=") else "") + "\n" for line in lines
     )
+
+
+def parse_client_files(text: str) -> dict[str, str]:
+    """Return the variables that name a certificate or a key in the result of ``render_environment``."""
+    variables = parse(re.sub(r"(?m)^export ", "", text))
+    return {name: variables[name] for name in FILE_VARIABLES.values() if name in variables}
 
 
 def render_command(command: Command, environment: t.Mapping[str, str]) -> str:

@@ -43,7 +43,7 @@ from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import known_hosts, play_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import client_tls_options, desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters, plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
@@ -53,7 +53,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
     Cluster,
     Members,
     build_host_plan,
-    client_tls_options,
     collect_members,
     etcdctl_environment,
     is_idle,

@@ -10,6 +10,7 @@ import re
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    Change,
     Member,
     ObservedEndpoint,
     ObservedPath,
@@ -56,6 +57,14 @@ def test_a_restart_that_depends_on_an_unreachable_host_gets_a_warning() -> None:
     assert option not in warned(Scene(5).set_desired(0, settings=CHANGED).leave_out(3).plan())
     excluded = Scene().set_desired(0, settings=CHANGED).leave_out(3, "was excluded from this run")
     assert option not in warned(excluded.plan())
+
+
+def test_new_client_certificates_are_written_without_a_restart() -> None:
+    scene = Scene().change_all("files", client_files={"ETCDCTL_CACERT": "/old/ca.crt"})
+    assert not scene.set_desired(0, connect_files={"ca_path": "/old/ca.crt"}).plan().turns
+    for files, path in (({"ca_path": "/new/ca.crt"}, "/new/ca.crt"), ({}, None)):
+        step = step_of(scene.set_desired(2, connect_files=files).plan(), "etcd2")
+        assert (step.action, step.changes) == ("sync_files", (Change("ETCDCTL_CACERT", "/old/ca.crt", path),))
 
 
 def test_the_latest_term_decides_who_leads() -> None:

@@ -64,7 +64,16 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
 )
 
 # These files start first, so that no worker is left alone with a long file at the end.
-_LONGEST_SYSTEM_TESTS = ("life_cycle", "ansible", "reboot", "disks", "upgrade", "adopt_manual_setup", "destroy")
+_LONGEST_SYSTEM_TESTS = (
+    "life_cycle",
+    "mistakes",
+    "ansible",
+    "reboot",
+    "disks",
+    "upgrade",
+    "adopt_manual_setup",
+    "destroy",
+)
 
 # The stage "unit" runs these tests. Their results do not depend on the version of ansible-core.
 _UNIT_TESTS_WITHOUT_ANSIBLE = (
@@ -74,6 +83,7 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
         if path.name != "_module_support"
     ),
     "tests/unit/life_cycle",
+    "tests/unit/mistakes",
     "tests/unit/plugins/plugin_utils/_controller_state/tls",
     "tests/unit/plugins/plugin_utils/_desired",
     "tests/unit/plugins/plugin_utils/_planner",

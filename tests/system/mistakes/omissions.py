@@ -1,0 +1,101 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""State why a variable or setting has no row in the table of mistakes."""
+
+from __future__ import annotations
+
+# reason: names, in which * stands for any text
+OMISSIONS: dict[str, tuple[str, ...]] = {
+    "It is no address, port, name, certificate or path of a member.": (
+        "dnsmasq_ttl",
+        "etcd_auth",
+        "etcd_auth_password",
+        "etcd_auth_user",
+        "etcd_backup_every",
+        "etcd_backup_keep",
+        "etcd_backup_log_every",
+        "etcd_datacenter",
+        "etcd_deployment",
+        "etcd_dns_timeout",
+        "etcd_gate_timeout",
+        "etcd_install",
+        "etcd_python_client",
+        "etcd_python_requirements",
+        "etcd_replace_lost",
+        "etcd_shutdown_wait",
+        "etcd_start_timeout",
+        "etcd_upgrade_through",
+        "etcd_users",
+        "etcd_version",
+        "auto-compaction-retention",
+        "experimental-enable-v2v3",
+        "log-package-levels",
+        "log-rotation-config-json",
+        "self-signed-cert-validity",
+        "socket-reuse-address",
+        "socket-reuse-port",
+        "tls-max-version",
+        "tls-min-version",
+    ),
+    "It requests an operation for one run, or belongs to another playbook than site.": (
+        "etcd_allow_*",
+        "etcd_auth_new_password",
+        "etcd_backup_fetch_dir",
+        "etcd_destroy*",
+        "etcd_failover_to",
+        "etcd_history_*",
+        "etcd_inventory_file",
+        "etcd_reboot*",
+        "etcd_remove_members",
+        "etcd_replace_members",
+        "etcd_restore*",
+        "etcd_status_file",
+        "etcd_stop",
+        "etcd_switchover_to",
+        "etcd_usage_snapshot",
+    ),
+    "It is only used to create or adopt a cluster.": (
+        "etcd_bootstrap_token",
+        "etcd_discovery_*",
+        "etcd_former_data_dir",
+        "etcd_proxy_kind",
+    ),
+    "It is only used to download a release that a host lacks.": (
+        "etcd_release_cache",
+        "etcd_release_checksums",
+        "etcd_release_sources",
+    ),
+    "It has no effect on members that run directly under systemd, as the members of this test do.": (
+        "etcd_container_*",
+        "etcd_image*",
+        "etcd_procfile_*",
+    ),
+    "It names something that members neither need to start nor to reach each other.": (
+        "dnsmasq_etcd_domains",
+        "dnsmasq_fallback",
+        "dnsmasq_prove",
+        "dnsmasq_upstream",
+        "etcd_backup_restic",
+        "*distributed-tracing-*",
+        "cors",
+    ),
+    "The playbook site derives it from the groups of the inventory.": ("etcd_dns_hosts", "etcd_hosts"),
+    "It only opens ports in a firewall, and never closes a port.": ("etcd_firewall",),
+    "It only turns checks off, which does no harm without a second mistake.": ("etcd_verify_ports",),
+    "The row for dnsmasq_hosts_file changes it.": ("dnsmasq_addresses",),
+    "The row etcd_bootstrap-dns_without_resolver forgets it, and then sets it.": ("dnsmasq_manage_resolv_conf",),
+    "Its settings have their own rows.": ("etcd_settings",),
+    "The collection refuses any value, as in the row for initial-advertise-peer-urls.": (
+        "config-file",
+        "discovery*",
+        "initial-cluster",
+        "initial-cluster-token",
+        "name",
+    ),
+    "It is the previous name of a setting that has a row.": (
+        "experimental-peer-skip-client-san-verification",
+        "log-output",
+    ),
+}

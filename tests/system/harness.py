@@ -65,8 +65,8 @@ VERSION = "3.6.16"
 APT = "export DEBIAN_FRONTEND=noninteractive; apt-get -qq update; apt-get -qq install --yes --no-install-recommends"
 """A shell command that installs Debian packages."""
 
-BAD_SETTINGS = {"auth-token": "jwt,pub-key=/nowhere/token.pub,priv-key=/nowhere/token.key,sign-method=RS256"}
-"""Settings that pass validation, but make etcd exit at startup."""
+BAD_SETTINGS = {"auth-token": "jwt,sign-method=RS256"}
+"""Settings that pass validation and the checks before a stop, but make etcd exit at startup: the JWT has no key."""
 
 # These timeouts are only reached if something hangs.
 PLAY_TIMEOUT_SECONDS = 600.0

@@ -189,11 +189,31 @@ class Engine:
 
         If etcd does not run on this machine, the version is empty. Otherwise the error output is empty.
         """
-        code, out, problem = self.call(
-            *("run", "--rm", "--network=none", "--read-only", "--log-driver=none", "--entrypoint=etcd"),
+        code, out, problem = self._run_version_command(image, "--network=none")
+        return (_parse_version_output(out), "") if code == 0 else ("", problem or out)
+
+    def find_daemon_error(self) -> str:
+        """Return the error with which the engine fails to list containers, or an empty string if the engine works."""
+        return _error_output(*self.call("ps", "--quiet"))
+
+    def has_image(self, image: str) -> bool:
+        """Return whether the engine reports a local image with this ID."""
+        return bool(self._inspect_image(image)[0])
+
+    def try_container(self, image: str, network: str) -> str:
+        """Run ``etcd --version`` in a temporary container on a network, and return the error, or an empty string.
+
+        Except on the host's network, the container publishes a port, at a free port of the loopback interface.
+        """
+        publish = () if network == "host" else ("--publish=127.0.0.1::2379",)
+        return _error_output(*self._run_version_command(image, f"--network={network}", *publish))
+
+    def _run_version_command(self, image: str, *options: str) -> tuple[int, str, str]:
+        """Run ``etcd --version`` in a temporary container, and return the exit code, stdout and stderr."""
+        return self.call(
+            *("run", "--rm", *options, "--read-only", "--log-driver=none", "--entrypoint=etcd"),
             *(f"--env={_ALLOW_ARM64}", image, "--version"),
         )
-        return (_parse_version_output(out), "") if code == 0 else ("", problem or out)
 
     def stop(self, service: str) -> None:
         """Stop the managed container of a service, if there is such a container. It is killed after a grace period.
@@ -256,7 +276,7 @@ class ReleaseBinaries:
 
         This is the resolved path of the binary, or ``IMAGE_ID/etcd`` for an image (``/etcd`` if the image is missing).
         """
-        image = self._image(release)
+        image = self.image_id(release)
         return os.path.realpath(os.path.join(release, "etcd")) if image is None else f"{image}/etcd"
 
     def exist(self, release: str) -> bool:
@@ -264,7 +284,7 @@ class ReleaseBinaries:
 
         A release that includes an image ID counts as existing, without asking the engine.
         """
-        image = self._image(release)
+        image = self.image_id(release)
         return os.path.exists(os.path.join(release, "etcd")) if image is None else bool(image)
 
     def version(self, release: str) -> str:
@@ -272,7 +292,7 @@ class ReleaseBinaries:
 
         A binary that another user can change does not run as root.
         """
-        image = self._image(release)
+        image = self.image_id(release)
         if image is not None:
             return self._engine.read_etcd_version(image)[0] if self._engine and image else ""
         # With a shell in between, a binary that cannot be executed causes an exit code instead of an exception.
@@ -281,7 +301,7 @@ class ReleaseBinaries:
         code, out, _problem = self._run([*privilege_drop_prefix(binary), *command])
         return _parse_version_output(out) if code == 0 else ""
 
-    def _image(self, release: str) -> str | None:
+    def image_id(self, release: str) -> str | None:
         """Return the image ID of a release, or ``None`` if the release is not an image.
 
         The result is an empty string if the image is missing.
@@ -290,6 +310,11 @@ class ReleaseBinaries:
         if written is not None:
             return written.group(1)
         return self._engine.image_id(release) if self._engine and not release.startswith("/") else None
+
+
+def _error_output(code: int, out: str, problem: str) -> str:
+    """Return the output of a failed command on one line, or an empty string if the command has succeeded."""
+    return (" ".join((problem or out).split()).rstrip(".") or f"exit code {code}") if code else ""
 
 
 def _parse_version_output(out: str) -> str:

@@ -21,10 +21,9 @@ from ..._machine.pinned_paths import descriptor_path, open_pinned
 from ..._machine.service_user import Owner
 from ..._machine.trust import find_untrusted
 
-# --- Whether the user of a server can read a file ---
+# --- Whether the user of a server can access a file ---
 
-_ACL_ATTRIBUTE = "system.posix_acl_access"
-_SEARCH, _READ = 0o1, 0o4
+_ACL_ATTRIBUTES = frozenset({"system.posix_acl_access", "system.nfs4_acl"})
 
 
 class Reader(t.NamedTuple):
@@ -48,20 +47,30 @@ NOBODY = Reader(-1, frozenset())
 
 
 def find_read_obstacle(path: str, reader: Reader) -> str:
-    """Return the file or directory that prevents a user from reading ``path``, such as ``/etc/x (0700 of root:root)``.
+    """Return what prevents a user from reading the file or entering the directory ``path``, or an empty string."""
+    return find_access_obstacle(path, reader, os.X_OK if os.path.isdir(path) else os.R_OK)
+
+
+def find_access_obstacle(path: str, reader: Reader, access: int, *, mount_source: str = "/") -> str:
+    """Return the file or directory that denies a user access to ``path``, such as ``/etc/x (0700 of root:root)``.
 
     Return an empty string if there is no obstacle, if the user is root, or if the path cannot be examined. A component
     with an ACL does not count as an obstacle, because the ACL may grant more than the mode shows.
+
+    :param access: a combination of ``os.R_OK``, ``os.W_OK`` and ``os.X_OK``.
+    :param mount_source: the source of the bind mount through which the user reaches ``path``. The directories above
+        that source do not matter.
     """
     if reader.uid == 0:
         return ""
     resolved = os.path.realpath(path)
-    for part in dict.fromkeys([*_ancestors(path), *_ancestors(resolved), resolved]):
+    bypassed = {*_ancestors(mount_source), *_ancestors(os.path.realpath(mount_source))}
+    directories = [directory for directory in (*_ancestors(path), *_ancestors(resolved)) if directory not in bypassed]
+    for part, needed in {**dict.fromkeys(directories, os.X_OK), resolved: access}.items():
         try:
             status = os.stat(part)
         except OSError:
             return ""
-        needed = _SEARCH if stat.S_ISDIR(status.st_mode) else _READ
         if not _permits(status, reader, needed) and not _has_acl(part):
             owner = Owner.of(status)
             return f"{part} ({stat.S_IMODE(status.st_mode):04o} of {owner.user}:{owner.group})"
@@ -75,18 +84,15 @@ def _ancestors(path: str) -> list[str]:
 
 
 def _permits(status: os.stat_result, reader: Reader, needed: int) -> bool:
-    """Return whether a file's mode grants ``reader`` the permission ``needed``: 4 to read, or 1 to search."""
-    if status.st_uid == reader.uid:
-        return bool(status.st_mode & needed << 6)
-    if status.st_gid in reader.gids:
-        return bool(status.st_mode & needed << 3)
-    return bool(status.st_mode & needed)
+    """Return whether a file's mode grants ``reader`` all permissions in ``needed``, such as ``os.R_OK``."""
+    shift = 6 if status.st_uid == reader.uid else 3 if status.st_gid in reader.gids else 0
+    return status.st_mode >> shift & needed == needed
 
 
 def _has_acl(path: str) -> bool:
-    """Return whether a path has a POSIX access ACL."""
+    """Return whether a path has a POSIX or NFSv4 ACL."""
     try:
-        return _ACL_ATTRIBUTE in os.listxattr(path)
+        return not _ACL_ATTRIBUTES.isdisjoint(os.listxattr(path))
     except OSError:
         return False
 

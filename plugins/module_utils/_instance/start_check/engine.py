@@ -1,0 +1,115 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check that Docker or Podman can start a new container. Running containers survive many faults of their engine."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import typing as t
+
+from ..._core.errors import ServiceError
+from ..._core.model import RunCommand
+from ..._core.settings.certificate_names import TLS
+from ..._deployment.containers import Engine, ReleaseBinaries, engine_in_command
+from ..._machine.files import read_text
+from ..._machine.mounts import is_below
+from ..._machine.systemd.properties import show_unit
+from .launch import Launch
+from .next_start import StartObstacle
+from .paths import is_missing, is_prepared_by_update, list_volumes, may_change_at_boot, next_data_directories
+
+_NETWORK = re.compile(r"--network=(\S+)")
+_DOCKER_CONFIGURATION = "etc/docker/daemon.json"
+
+
+def find_engine_obstacles(launch: Launch, run: RunCommand, *, root: str = "/") -> t.Iterator[StartObstacle]:
+    """Yield the reasons why the engine would not start the server's container. ``root`` is for tests."""
+    start = launch.start
+    engine = engine_in_command(start.unit, run) if launch.in_container else None
+    if engine is None:
+        return
+    if engine.name == "podman":  # Docker creates a missing source
+        yield from _check_mount_sources(launch)
+    elif start.after_reboot:
+        yield from _check_docker_configuration(os.path.join(root, _DOCKER_CONFIGURATION), run)
+    if start.is_dry_run and not start.after_reboot:
+        return  # the run would install and start the engine, and get the image
+    if not engine.present:
+        yield StartObstacle(f"{engine.name} is not installed", f"Install {engine.name} again.")
+        return
+    try:
+        yield from _check_container_start(launch, engine, run)
+    except ServiceError as timeout:
+        if not start.after_reboot:
+            yield _engine_obstacle(engine, timeout.message.rstrip("."))
+
+
+def _check_mount_sources(launch: Launch) -> t.Iterator[StartObstacle]:
+    """Yield the missing sources of volumes, except for the directories that the unit or the update creates."""
+    if launch.may_prepare_host:
+        return
+    data_directories = [] if launch.start.after_reboot else [*filter(None, next_data_directories(launch))]
+    for source in list_volumes(launch.start.unit).values():
+        is_created = (
+            source == os.path.join(launch.instance.config_dir, TLS)
+            or is_prepared_by_update(launch, source)
+            or any(is_below(directory, source) for directory in data_directories)
+        )
+        if not is_created and is_missing(source) and not may_change_at_boot(launch, source):
+            yield StartObstacle(
+                f"podman cannot mount {source}, which does not exist",
+                f"Restore {source}, or remove it from etcd_container_mounts.",
+            )
+
+
+def _check_docker_configuration(path: str, run: RunCommand) -> t.Iterator[StartObstacle]:
+    """Yield Docker's configuration file if it is not JSON. The daemon reads the file when it starts."""
+    text = read_text(path).lstrip("\ufeff").strip()
+    try:
+        json.JSONDecoder().raw_decode(text or "{}")  # like Docker, ignore what follows the first value
+    except ValueError as error:
+        if "--config-file" not in show_unit("docker.service", ["ExecStart"], run).get("ExecStart", ""):
+            yield StartObstacle(f"docker cannot start, because {path} is not valid JSON: {error}", f"Correct {path}.")
+
+
+def _check_container_start(launch: Launch, engine: Engine, run: RunCommand) -> t.Iterator[StartObstacle]:
+    """Yield the first fault among the engine, the image and a test container. A reboot may repair the engine.
+
+    :raises ServiceError: a call of the engine has timed out.
+    """
+    start = launch.start
+    image = ReleaseBinaries(engine, run).image_id(start.release) if start.release else None
+    if image is None:
+        return
+    if not image or not engine.has_image(image):
+        error = engine.find_daemon_error()
+        if not error:
+            yield StartObstacle(
+                f"{engine.name} does not have the image {' '.join(start.release.split()[:2])}",
+                "Run quorum.etcd.site, which gets the image again.",
+            )
+        elif not start.after_reboot:
+            yield _engine_obstacle(engine, f"{engine.name} does not work: {error}")
+    elif not start.after_reboot:
+        for network in _NETWORK.findall(start.unit)[:1]:
+            error = engine.try_container(image, network)
+            if error:
+                yield _engine_obstacle(engine, f"{engine.name} cannot start a test container: {error}")
+
+
+def _engine_obstacle(engine: Engine, problem: str) -> StartObstacle:
+    """Return the obstacle for a fault of the engine itself."""
+    if engine.name == "docker":
+        return StartObstacle(
+            problem,
+            "Run `systemctl restart docker`, which also restarts the member. Do that on one host at a time, and only "
+            "while the other members are healthy. If the error remains, see `journalctl -u docker`.",
+        )
+    return StartObstacle(
+        problem,
+        "Fix the cause that podman reports. Alternatively, reset podman's state with quorum.etcd.reboot.",
+    )

@@ -1,0 +1,70 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check that the other members can still accept the server's peer certificate on a new connection."""
+
+from __future__ import annotations
+
+import contextlib
+import struct
+import typing as t
+
+from ..._core.address import url_host
+from ..._core.errors import DataError
+from ..._data_directory.datadir import read_members
+from ..._machine.process import data_directories
+from .handshake import EXPIRED, NAME_MISMATCHES, load_server_context, verify_certificate
+from .input_files import InputFile, find_input_file, setting_value
+from .launch import Launch
+from .next_start import StartObstacle
+from .paths import read_content
+from .pem import parse_blocks
+
+
+def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+    """Yield the peer certificate if it has expired, or is valid for none of the member's peer URLs.
+
+    The only member of a cluster has no peers that could reject its certificate.
+    """
+    certificate, key = find_input_file(launch, "peer-cert-file"), find_input_file(launch, "peer-key-file")
+    urls = setting_value(launch, "initial-advertise-peer-urls").split(",")
+    if certificate is None or key is None or not _find_fault(certificate, key, urls):
+        return
+    members = _read_members(launch)
+    if len(members) == 1:
+        return
+    if not launch.is_managed:
+        # etcd ignores the setting after its first start, so the setting of an unmanaged server may be outdated.
+        name = setting_value(launch, "name")
+        urls = [url for member in members if member.get("name") == name for url in member.get("peerURLs", ())]
+    fault = _find_fault(certificate, key, urls)
+    if fault:
+        yield certificate.obstacle(f"{fault}, so the other members would reject it")
+
+
+def _find_fault(certificate: InputFile, key: InputFile, urls: t.Sequence[str]) -> str:
+    """Return why a certificate works for none of these peer URLs, or an empty string."""
+    blocks = [block for block in parse_blocks(read_content(certificate.file) or b"") if block.label == "CERTIFICATE"]
+    if not blocks or not urls or not all(url.strip().startswith("https:") for url in urls):
+        return ""
+    try:
+        context = load_server_context(certificate.file.path, key.file.path)
+    except OSError:
+        return ""
+    leaf, hosts = blocks[0].der, [url_host(url.strip()).rstrip(".") for url in urls]
+    codes = [verify_certificate(context, leaf, host) for host in hosts]
+    if EXPIRED in codes:
+        return "has expired"
+    # Go accepts wildcards that OpenSSL rejects, such as *.internal.
+    has_wildcard = any(f"*.{host.partition('.')[2]}".lower().encode() in leaf.lower() for host in hosts if "." in host)
+    if all(code in NAME_MISMATCHES for code in codes) and not has_wildcard:
+        return f"is not valid for {' or '.join(hosts)}"
+    return ""
+
+
+def _read_members(launch: Launch) -> list[dict[str, t.Any]]:
+    """Return etcd's records of the members from the running server's database, or an empty list if that fails."""
+    with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):  # the database is changing
+        return list(read_members(data_directories(launch.start.process)[0]).values())
+    return []

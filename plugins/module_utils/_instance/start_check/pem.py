@@ -1,0 +1,91 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Recognize the certificates and keys that etcd certainly cannot parse. This module does no I/O.
+
+OpenSSL cannot decide this, because it rejects files that Go accepts, such as short keys or a damaged second block.
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import re
+import typing as t
+
+_BLOCK = re.compile(rb"^-----BEGIN ([^\n]*?)-----[ \t\r]*\n((?:(?!-----).*\n)*)-----END \1-----", re.MULTILINE)
+_HEADER = re.compile(rb"^.*:.*\n", re.MULTILINE)
+_PUBLIC_LABELS = ("CERTIFICATE", "PUBLIC KEY")
+_SEQUENCE_TAG = b"\x30"
+_LONG_LENGTH_FLAG = 0x80
+# In the DER encoding of a private key, RSA's modulus follows the version, and an EC key ends with its public point.
+_RSA_MODULUS = re.compile(rb"\x02\x01\x00\x02(?:\x81.|\x82..)(.{64})", re.DOTALL)
+_EC_POINT = re.compile(rb"\xa1\x81?.\x03\x81?.\x00(\x04.{64,132})\Z", re.DOTALL)
+
+
+class Block(t.NamedTuple):
+    """A PEM block with its ``label``, such as ``CERTIFICATE``, and its decoded content."""
+
+    label: str
+    der: bytes
+
+
+def parse_blocks(content: bytes) -> list[Block]:
+    """Return the PEM blocks of a file. Like Go, skip everything else, including blocks that are not valid Base64."""
+    blocks = []
+    for label, body in _BLOCK.findall(content):
+        try:
+            der = base64.b64decode(b"".join(_HEADER.sub(b"", body).split()), validate=True)
+        except binascii.Error:
+            continue
+        blocks.append(Block(label.decode("latin-1"), der))
+    return blocks
+
+
+def is_complete(der: bytes) -> bool:
+    """Return whether data starts with a DER sequence, and has all the bytes that the sequence announces."""
+    if len(der) < 2 or not der.startswith(_SEQUENCE_TAG):
+        return False
+    if der[1] < _LONG_LENGTH_FLAG:
+        return len(der) >= 2 + der[1]
+    header_bytes = 2 + der[1] - _LONG_LENGTH_FLAG
+    return len(der) >= header_bytes + int.from_bytes(der[2:header_bytes], "big")
+
+
+def find_certificate_fault(content: bytes) -> str:
+    """Return why a file is not usable as a certificate, or an empty string."""
+    certificates = [block for block in parse_blocks(content) if block.label == "CERTIFICATE"]
+    return "" if certificates and is_complete(certificates[0].der) else "has no valid certificate in PEM format"
+
+
+def find_key_fault(content: bytes) -> str:
+    """Return why a file is not usable as a private key, or an empty string."""
+    keys = [block for block in parse_blocks(content) if block.label.endswith("PRIVATE KEY")]
+    is_usable = bool(keys) and is_complete(keys[0].der) and not keys[0].label.startswith("ENCRYPTED")
+    return "" if is_usable else "has no valid, unencrypted private key in PEM format"
+
+
+def find_ca_fault(content: bytes, *, may_be_empty: bool) -> str:
+    """Return why a file is not usable as a list of trusted CAs, or an empty string."""
+    blocks = parse_blocks(content)
+    if not all("CERTIFICATE" in block.label and is_complete(block.der) for block in blocks):
+        return "has a PEM block that is not a valid certificate"
+    return "" if blocks or may_be_empty else "has no certificate in PEM format"
+
+
+def find_revocation_list_fault(content: bytes) -> str:
+    """Return why a file is not usable as a certificate revocation list, or an empty string."""
+    encodings = [content, *(block.der for block in parse_blocks(content))]
+    return "" if any(map(is_complete, encodings)) else "has no valid certificate revocation list"
+
+
+def are_different_keys(private_key: bytes, public_key: bytes) -> bool:
+    """Return whether a public key or certificate certainly does not belong to an RSA or EC private key.
+
+    Both arguments are the content of PEM files.
+    """
+    private = next((block.der for block in parse_blocks(private_key) if block.label.endswith("PRIVATE KEY")), b"")
+    public = next((block.der for block in parse_blocks(public_key) if block.label.endswith(_PUBLIC_LABELS)), b"")
+    public_part = _RSA_MODULUS.search(private) or _EC_POINT.search(private)
+    return public_part is not None and is_complete(public) and public_part.group(1) not in public

@@ -10,11 +10,12 @@ import os
 import typing as t
 
 from ..._core.settings.unit import split_words
+from ..._deployment.files import RELEASE
 from ..._machine.files import read_text
 from ..._machine.mounts import is_below, unescape_mount_path
 from .launch import Launch, command_prefix
 from .next_start import StartObstacle
-from .paths import HostFile, find_denial, has_mount_flag, is_missing, locate
+from .paths import HostFile, find_closed_directories, find_denial, has_mount_flag, is_missing, locate
 
 
 def find_binary_obstacles(launch: Launch, *, root: str = "/") -> t.Iterator[StartObstacle]:
@@ -27,15 +28,13 @@ def find_binary_obstacles(launch: Launch, *, root: str = "/") -> t.Iterator[Star
     if is_missing(path) and not start.is_dry_run:
         yield StartObstacle(f"{path} does not exist", f"Install {path} again.")
         return
-    needed = [HostFile(os.path.dirname(path)) if start.is_dry_run else file]
-    if launch.is_managed:
-        needed.append(HostFile(launch.instance.config_dir))  # has the link to the release
-    denial = next(filter(None, (find_denial(launch, each, os.X_OK) for each in needed)), "")
-    if denial:
-        yield StartObstacle(
-            f"the server's user may not execute {path}, because of {denial}",
-            "Give the server's user or group the permission x there, with chmod.",
-        )
+    link = [HostFile(os.path.join(launch.instance.config_dir, RELEASE))] if launch.is_managed else []
+    closed = find_closed_directories(launch, [file, *link])
+    denial = "" if start.is_dry_run else find_denial(launch, file, os.X_OK)
+    if closed:
+        yield from closed
+    elif denial:
+        yield StartObstacle(f"the server's user may not execute {denial}", f"Run `chmod a+rx {path}`.")
     elif has_mount_flag(path, os.ST_NOEXEC) and (not start.after_reboot or _has_noexec_in_fstab(path, root)):
         yield StartObstacle(
             f"{path} is on a file system that is mounted with noexec",

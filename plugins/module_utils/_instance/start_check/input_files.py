@@ -12,7 +12,7 @@ import typing as t
 from ..._core.settings.certificate_names import TLS, is_managed
 from .launch import Launch
 from .next_start import StartObstacle
-from .paths import HostFile, find_denial, is_missing, locate, read_content
+from .paths import HostFile, find_closed_directories, find_denial, is_missing, locate, read_content
 
 
 class InputFile(t.NamedTuple):
@@ -64,14 +64,13 @@ def find_input_obstacles(
         return [needed.obstacle("does not exist")]
     if os.path.isdir(path):
         return [needed.obstacle("is a directory")]
+    closed = find_closed_directories(launch, [needed.file])
+    if closed:
+        return closed
     denial = find_denial(launch, needed.file, os.R_OK)
     if denial:
-        return [
-            StartObstacle(
-                f"the server's user may not read {path} ({needed.setting}), because of {denial}",
-                f"Give the server's user or group read access to {path}.",
-            )
-        ]
+        problem = f"the server's user may not read the {needed.setting} {denial}"
+        return [StartObstacle(problem, f"Give the server's user or group read access to {path}.")]
     content = read_content(needed.file)
     fault = "" if content is None else find_fault(content)
     return [needed.obstacle(fault)] if fault else []

@@ -9,12 +9,14 @@ from __future__ import annotations
 import dataclasses
 import os
 import re
+import typing as t
 
 from ..._machine.mounts import is_below, missing_mounts
 from ..._machine.pinned_paths import open_pinned
 from ..._machine.process import absolute_directories
 from ..tls.certificates import find_access_obstacle
 from .launch import Launch
+from .next_start import StartObstacle
 
 _VOLUME = re.compile(r"--volume=(/[^:\s%$'\\]*):(/[^:\s%$'\\]*)(?=[:\s])")
 _VOLATILE_DIRECTORIES = ("/dev", "/proc", "/run", "/sys", "/tmp", "/var/tmp")  # noqa: S108 - only compared
@@ -124,6 +126,20 @@ def find_denial(launch: Launch, file: HostFile, access: int) -> str:
     if launch.user is None:
         return ""
     return find_access_obstacle(file.path, launch.user, access, mount_source=file.mount_source)
+
+
+def find_closed_directories(launch: Launch, files: t.Iterable[HostFile]) -> list[StartObstacle]:
+    """Return the directories above these files that the next process may not enter.
+
+    The obstacles do not name the files, so that one directory is reported only once.
+    """
+    return [
+        StartObstacle(
+            f"the server's user may not enter the directory {denial}",
+            "Let the server's user or group enter that directory, with chmod or chgrp.",
+        )
+        for denial in filter(None, (find_denial(launch, file, os.F_OK) for file in files))
+    ]
 
 
 def has_mount_flag(path: str, flag: int) -> bool:

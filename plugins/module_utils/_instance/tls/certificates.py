@@ -57,7 +57,8 @@ def find_access_obstacle(path: str, reader: Reader, access: int, *, mount_source
     Return an empty string if there is no obstacle, if the user is root, or if the path cannot be examined. A component
     with an ACL does not count as an obstacle, because the ACL may grant more than the mode shows.
 
-    :param access: a combination of ``os.R_OK``, ``os.W_OK`` and ``os.X_OK``.
+    :param access: a combination of ``os.R_OK``, ``os.W_OK`` and ``os.X_OK``, or ``os.F_OK`` to check only the
+        directories above ``path``.
     :param mount_source: the source of the bind mount through which the user reaches ``path``. The directories above
         that source do not matter.
     """

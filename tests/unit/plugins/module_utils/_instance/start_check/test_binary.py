@@ -34,7 +34,8 @@ def test_the_user_must_be_allowed_to_execute_the_binary(member: RunningMember, n
     path.chmod(0o644)
     assert "0644" in member.problems(after_reboot=True)
     assert bool(member.problems(is_dry_run=True)) == path.is_dir(), "the run replaces only the binary"
-    tried(FILE, member.check, member.after(lambda: path.chmod(0o755)), mentions=["chmod"])
+    file = f"{PACKAGE}/paths.py" if path.is_dir() else FILE
+    tried(file, member.check, member.after(lambda: path.chmod(0o755)), mentions=["chmod"])
 
 
 def test_noexec_survives_a_reboot_only_in_fstab(member: RunningMember, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -83,6 +83,13 @@ def test_an_unreadable_key_is_an_obstacle(member: RunningMember) -> None:
     tried(FILE, member.check, member.after(lambda: key.chmod(0o644)), mentions=[str(key)])
 
 
+def test_a_closed_directory_is_reported_once(member: RunningMember) -> None:
+    directory = member.use_certificate("PEER_")[0].parent
+    directory.chmod(0o600)
+    assert member.problems().count(str(directory)) == 1
+    directory.chmod(0o755)
+
+
 def test_without_tls_etcd_loads_only_the_files_for_peers(member: RunningMember) -> None:
     missing = str(member.root / "missing")
     member.environment.update(ETCD_CERT_FILE=missing, ETCD_TRUSTED_CA_FILE=missing, ETCD_PEER_CRL_FILE=missing)

@@ -360,17 +360,26 @@ _PATH_ROWS = (
         mistake="/root/etcd",
         correct=Correct("/opt/etcd-current", readers.executable_directory),
     ),
+)
+
+# Only the server's first user can write to this log file.
+_ACCOUNTS = Setup("accounts", {"log-outputs": ["stderr", "/var/log/etcd/etcd.log"]})
+_ACCOUNT_ROWS = (
     Row(
         "etcd_user",
-        "shared_account",
-        _PATHS,
+        "cannot_write_log",
+        _ACCOUNTS,
         mistake="nobody",
-        correct=Correct("etcd-server", readers.process_property("user")),
+        correct=Correct(
+            "etcd-server",
+            readers.process_property("user"),
+            together_with={"log-outputs": ["stderr", "/var/log/etcd-server/etcd.log"]},
+        ),
     ),
     Row(
         "etcd_group",
         "misspelled",
-        _PATHS,
+        _ACCOUNTS,
         mistake="ectd",
         correct=Correct("etcd-keys", readers.process_property("group")),
     ),
@@ -677,6 +686,7 @@ ROWS = (
     *_URL_ROWS,
     *_TLS_ROWS,
     *_PATH_ROWS,
+    *_ACCOUNT_ROWS,
     *_BACKUP_ROWS,
     *_INSTANCE_ROWS,
     *_OWN_CERTIFICATE_ROWS,

@@ -32,7 +32,10 @@ class ObservedLink:
 def link_remedy(fault: str) -> str:
     """Return the sentence that says how to repair a link with this fault."""
     if fault == UNRESOLVED:
-        return "Add the name to DNS or to /etc/hosts so that all members resolve it, or correct etcd_address."
+        return (
+            "Add the name to DNS or to /etc/hosts so that all members resolve it, or correct etcd_address, "
+            "etcd_bootstrap or etcd_dns_domain."
+        )
     if fault == TLS:
         return (
             "Replace the peer certificates in place, so that each is valid for its member's peer URL and source "

@@ -78,6 +78,7 @@ class Context(ClusterAccess):
     :param start_obstacles: returns what on this host would keep a running server from starting again.
     :param survey_peers: examines a server's connections. It takes the process, the environment and unit that name its
         certificates, the other members, and the IDs of the members to connect to.
+    :param leads_elsewhere: returns whether another server than this process accepts the connections to a URL.
     """
 
     service: Service
@@ -96,6 +97,7 @@ class Context(ClusterAccess):
     dependents: Dependents | None = None
     start_obstacles: t.Callable[[NextStart], tuple[StartObstacle, ...]] = lambda _start: ()
     survey_peers: SurveyPeers = lambda *_arguments: Survey()
+    leads_elsewhere: t.Callable[[ObservedProcess, str], bool] = lambda _process, _url: False
 
 
 @dataclasses.dataclass(frozen=True)

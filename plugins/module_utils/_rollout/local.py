@@ -33,7 +33,7 @@ from .._instance.instance import (
     process_observer,
 )
 from .._instance.peers.probe import probe_as_server
-from .._instance.peers.survey import survey_peers
+from .._instance.peers.survey import leads_elsewhere, survey_peers
 from .._instance.start_check.obstacles import find_start_obstacles
 from .._machine import process
 from .._unmanaged.adoptable import AdoptableService
@@ -65,6 +65,11 @@ def build_context(
         probe = probe_as_server(server, environment, host_path_mapper(instance, unit), run)
         return Survey() if probe is None else survey_peers(probe, server, others, wanted)
 
+    def is_of_another_server(server: ObservedProcess, url: str) -> bool:
+        """Return whether a URL is known to lead to another process than ``server``."""
+        probe = probe_as_server(server, {}, str, run)
+        return probe is not None and leads_elsewhere(probe, server, url)
+
     return Context(
         service=service,
         files=build_files(instance, run, owner=owner, dry=check_mode),
@@ -85,6 +90,7 @@ def build_context(
         lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
         start_obstacles=lambda start: find_start_obstacles(instance, owner, run, start),
         survey_peers=survey,
+        leads_elsewhere=is_of_another_server,
     )
 
 

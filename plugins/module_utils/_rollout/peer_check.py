@@ -12,7 +12,7 @@ import typing as t
 from .._client.transport import local_url
 from .._cluster.connectivity import Faults, Survey, find_faults, find_separated_voters, parse_logged_sources
 from .._cluster.quorum import quorum
-from .._core.errors import ClientError, InvalidInput
+from .._core.errors import ClientError, InvalidInput, Refused
 from .._core.links import TLS, UNREACHABLE, link_remedy
 from .._core.model import Member, ObservedProcess
 from .._instance.start_check.obstacles import StartObstacle
@@ -72,6 +72,19 @@ class PeerCheck:
             faults = dataclasses.replace(faults, outgoing=_rejected_certificates(faults).outgoing)
         faults = self._without_repairable(Faults(incoming=faults.incoming) if is_stopping else faults, members, healthy)
         return _describe(faults, members, member_id, process) or self._find_separation(members, member_id, healthy)
+
+    def require_own_urls(self, process: ObservedProcess) -> None:
+        """Raise ``Refused`` if a desired peer URL leads to another server, for a member that gets it without a restart.
+
+        The member's open connections would hide that until its next restart.
+        """
+        urls = self.request.environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(",")
+        for url in filter(None, urls if self.request.verify_ports else ()):
+            if self.context.leads_elsewhere(process, url):
+                raise Refused(
+                    f"{url} leads to another server than {self.request.gate.name}. The member list was not changed.",
+                    remedy="Correct etcd_address, or the DNS record of that name.",
+                )
 
     def after_start(self, process: ObservedProcess, member_id: str, timeout_seconds: float) -> StartObstacle | None:
         """Wait until a new process is connected in both directions with all running voters, or return what fails."""

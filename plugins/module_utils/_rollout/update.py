@@ -117,9 +117,7 @@ class ServerUpdate:
         with self._context.lock:
             host = self._observe_when_startable()
             if self._phase == "check":
-                self._validate(host)
-                if self._needs_restart(host):
-                    self._pass_gate(host)
+                self._check(host)
                 return self._result
             if self._phase != "wait":
                 self._validate(host)
@@ -209,6 +207,14 @@ class ServerUpdate:
     def _needs_restart(self, host: _HostState) -> bool:
         """Return whether the server is running and has changes that need a restart."""
         return host.process is not None and bool(host.pending)
+
+    def _check(self, host: _HostState) -> None:
+        """Run the checks that precede a change of the member list."""
+        self._validate(host)
+        if self._needs_restart(host):
+            self._pass_gate(host)
+        elif host.process is not None:
+            self._peers.require_own_urls(host.process)
 
     def _validate(self, host: _HostState) -> None:
         """Check that the update is safe, before anything is changed."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import errno
 import socket
 import ssl
 import typing as t
@@ -47,19 +48,31 @@ class Probe:
         fault, problem = UNRESOLVED, "no such host"
         for address in addresses:
             try:
-                connection = self.viewpoint.open_socket(address)
+                connection = self.connect(address, parts.port or PEER_PORT)
                 if connection is None:
                     return None
                 with connection:
-                    connection.settimeout(self.timeout_seconds)
-                    connection.connect((address, parts.port or PEER_PORT))
                     rejection = self._request(connection, parts.hostname or "") if parts.scheme == "https" else ""
                 return ObservedLink("", url, TLS if rejection else "", rejection)
             except OSError as error:
                 fault = CLOSED if isinstance(error, ConnectionRefusedError) else UNREACHABLE
-                problem = "timed out" if isinstance(error, socket.timeout) else error.strerror or str(error)
-                problem += "" if address == parts.hostname else f" at {address}"
+                problem = _describe_error(error) + ("" if address == parts.hostname else f" at {address}")
         return ObservedLink("", url, fault, problem)
+
+    def connect(self, address: str, port: int) -> socket.socket | None:
+        """Return a connected socket, or ``None`` if the server's network cannot be entered.
+
+        :raises OSError: the connection fails.
+        """
+        connection = self.viewpoint.open_socket(address)
+        if connection is not None:
+            try:
+                connection.settimeout(self.timeout_seconds)
+                connection.connect((address, port))
+            except OSError:
+                connection.close()
+                raise
+        return connection
 
     def _member(self, member: Member) -> ObservedLink | None:
         """Return the link to a member, which works if any of its peer URLs works."""
@@ -94,6 +107,13 @@ class Probe:
                 is_rejected = "ALERT" in (error.reason or "") and ("CERT" in error.reason or "_CA" in error.reason)
                 return f"it rejects the certificate: {error.reason}" if is_rejected else ""
         return ""
+
+
+def _describe_error(error: OSError) -> str:
+    """Return why a connection has failed. The kernel reports a blackhole route as an invalid argument."""
+    if isinstance(error, socket.timeout):
+        return "timed out"
+    return "no usable route" if error.errno == errno.EINVAL else error.strerror or str(error)
 
 
 def _is_answered(secured: ssl.SSLSocket) -> bool:

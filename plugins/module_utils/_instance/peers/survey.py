@@ -11,16 +11,17 @@ import time
 import typing as t
 
 from ..._cluster.connectivity import Survey
-from ..._core.address import url_host
+from ..._core.address import split_http_url, url_host
 from ..._core.model import Member, ObservedProcess
 from ..._core.settings.listen_addresses import listen_addresses
 from ..._machine.connections import Socket, read_sockets
 from ..._machine.process import open_files
-from ..._machine.waiting import map_in_parallel
+from ..._machine.waiting import map_in_parallel, poll_until
 from .probe import PEER_PORT, Probe
 
 # A peer that is rejected connects again at once, but each of its connections only lasts for a handshake.
 _MIN_CONNECTION_SECONDS = 0.1
+_PAUSE_SECONDS = 0.02
 
 
 def survey_peers(
@@ -39,6 +40,28 @@ def survey_peers(
     if earlier is None or later is None:
         return survey
     return dataclasses.replace(survey, sources=tuple(sorted(socket.remote[0] for socket in earlier & later)))
+
+
+def leads_elsewhere(probe: Probe, process: ObservedProcess, url: str) -> bool:
+    """Return whether a URL accepts a connection that does not arrive at this server.
+
+    A connection that fails proves nothing, because a host behind NAT may not reach its own address.
+    """
+    parts, earlier = split_http_url(url), _read_incoming_sockets(process)
+    addresses = probe.viewpoint.resolve(parts.hostname or "", probe.timeout_seconds) if parts else None
+    if parts is None or earlier is None or not addresses:
+        return False
+    try:
+        connection = probe.connect(addresses[0], parts.port or PEER_PORT)
+    except OSError:
+        return False
+    if connection is None:
+        return False
+    with connection:
+        arrived = poll_until(
+            lambda: (_read_incoming_sockets(process) or set()) - earlier, bool, probe.timeout_seconds, _PAUSE_SECONDS
+        )
+    return not arrived
 
 
 def _resolve_member(probe: Probe, member: Member) -> tuple[str, ...]:

@@ -152,7 +152,7 @@ def _change_server(
         if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
             yield _make_lost_backup_call(plan)
         yield from _generate_removal_calls(plan, step, check_mode=check_mode)
-        if step.starts and (step.add or step.move) and step.peer_check != NO_PEER_CHECK and not check_mode:
+        if (step.add or step.move) and step.peer_check != NO_PEER_CHECK and not check_mode:
             unlisted = _server_options(plan, step, timing, {}, discovery, secrets, check_mode=False)
             yield Call("server", {**unlisted, "phase": "check"})
         joined = yield from _generate_calls_before_start(plan, step, check_mode=check_mode)

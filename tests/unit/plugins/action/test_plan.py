@@ -628,6 +628,36 @@ def test_new_members_and_all_others_reach_each_other() -> None:
     assert planned(observe(world(formed=True)))[1]["etcd1"]["new_peers"] == {}
 
 
+def moving(observed: t.Mapping[str, ObservedHost], **specs: dict[str, t.Any]) -> dict[str, dict[str, t.Any]]:
+    """Return the hosts' parts of a plan that gives etcd3 another peer port."""
+    specs["etcd3"] = {**specs.get("etcd3", {}), "peer_port": 2390}
+    cluster = gather("etcd1", HOSTS, variables(hostvars(observed, **specs)))
+    step = Step("etcd3", "restart", "x", move=True, peer_check="roll_back")
+    move = Plan("etcd", "converge", (Turn((step,), "one at a time"),))
+    return {spec.host: host_part(desired_member(spec), move, cluster, at_once=True) for spec in cluster.specs}
+
+
+def test_the_healthy_members_prove_a_new_peer_url_against_a_listener() -> None:
+    made = world(formed=True)
+    made.stop(made.hosts[1])
+    observed = observe(made)
+    parts = moving(observed)
+    assert [parts[host]["new_peers"] for host in HOSTS] == [{"etcd3": "http://10.0.0.3:2390"}, {}, {}]
+    assert [parts[host]["listen_at"] for host in HOSTS] == [[], [], ["10.0.0.3:2390"]]
+    process = observed["etcd1"].process
+    assert process is not None
+    expected = {"server_pid": process.pid, "resolves": True, "listening": ["etcd3"], "names_only": []}
+    assert parts["etcd1"]["peer_proof"].items() >= expected.items()
+    assert parts["etcd3"]["steps"][0]["needs"] == ["etcd1", "etcd2"]
+    assert moving(observed, etcd3={"verify_ports": False})["etcd3"]["listen_at"] == []
+
+
+def test_a_port_that_a_container_engine_will_publish_has_no_listener() -> None:
+    bridged = {"deployment": "docker", "container_network": "bridge", "release": "example.com/etcd:v3.6.16"}
+    parts = moving(observe(world(formed=True)), etcd3=bridged)
+    assert (parts["etcd3"]["listen_at"], parts["etcd1"]["peer_proof"]["names_only"]) == ([], ["etcd3"])
+
+
 def test_ports_that_a_firewall_closes_are_in_the_host_plan() -> None:
     observed = observe(world())
     for host, closed in {"etcd1": (2380, 2379), "etcd2": ()}.items():

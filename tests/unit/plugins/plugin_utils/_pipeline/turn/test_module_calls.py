@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_
     Timing,
     generate_step_calls,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.run_calls import RunOptions, run_calls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE_KEYS, HostPlan, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     ProvideOptions,
@@ -34,6 +35,8 @@ PLAN = HostPlan(
     member={"endpoints": ["http://a"], "name": "etcd1", "wait_timeout": 60.0},
     server={"service": "etcd"},
 )
+FORMER_URL = "http://10.0.0.1:2370"
+MOVE = Step("etcd1", "restart", "x", move=True, member_id="f", peer_check="roll_back", former_peer_urls=(FORMER_URL,))
 
 
 def calls_of(step: Step, phase: str = "turn", plan: HostPlan = PLAN, **how: t.Any) -> list[Call]:
@@ -65,6 +68,12 @@ def summary(calls: t.Sequence[Call]) -> list[str]:
             Step("etcd1", "join", "x", remove="f", decommission=True, add="learner", promote=True),
             ["member absent", "server absent", "member learner", "server turn", "member voter"],
         ),
+        (MOVE, ["server check", "member voter", "server turn"]),
+        (
+            Step("etcd1", "join", "x", decommission=True, add="voter", peer_check="fail"),
+            ["server absent", "server check", "member voter", "server turn"],
+        ),
+        (Step("etcd1", "restart", "x", peer_check="roll_back"), ["server turn"]),
         (Step("etcd1", "start", "x", options=StartWithoutWaiting()), ["server start"]),
         (Step("etcd1", "start", "x", options=StartAfterReconnecting({"f": (URL,)})), ["reconnect None", "server turn"]),
     ],
@@ -214,3 +223,44 @@ def test_a_backup_in_another_format_is_uploaded_to_the_host_that_converts_it() -
         assert calls_of(step)[0].upload == {"snapshot": "/srv/etcd.tgz"}
     on_host = Step("etcd1", "provide", "x", options=dataclasses.replace(provide, kind="file"))
     assert not calls_of(on_host)[0].upload
+
+
+@pytest.mark.parametrize(
+    ("step", "phase", "failure", "listed"),
+    [
+        (MOVE, "check", {}, []),
+        (MOVE, "turn", {}, [URL, FORMER_URL]),
+        (MOVE, "wait", {"peer_urls": [FORMER_URL], "rolled_back": True}, [URL, FORMER_URL]),
+        (MOVE, "turn", {"peer_urls": [URL]}, [URL]),
+        (MOVE, "turn", {"unreachable": True}, [URL]),
+        (
+            dataclasses.replace(MOVE, former_peer_urls=()),
+            "turn",
+            {"peer_urls": [FORMER_URL], "rolled_back": True},
+            [URL],
+        ),
+        (Step("etcd1", "sync_files", "x"), "turn", {"peer_urls": [FORMER_URL], "rolled_back": True}, [FORMER_URL]),
+    ],
+)
+def test_a_failed_move_lists_the_member_where_its_server_listens(
+    step: Step, phase: str, failure: dict[str, t.Any], listed: list[str]
+) -> None:
+    urls = []
+
+    def run_module(call: Call) -> dict[str, t.Any]:
+        if call.module == "member":
+            urls.extend(call.options["peer_urls"])
+        elif call.options["phase"] == phase:
+            return {"failed": True, "msg": "It failed. Repair it.", "remedy": "Repair it.", **failure}
+        return {"waiting": True}
+
+    result = run_calls(generate_step_calls(PLAN, step, Timing()), RunOptions({}, {}, None, 0.0), run_module, print)
+    assert urls == listed
+    assert result["failed"]
+    assert result["msg"].endswith(result["remedy"])
+    assert (FORMER_URL in result["msg"]) == (FORMER_URL in listed)
+
+
+def test_a_new_peer_url_does_not_promote_a_standby() -> None:
+    plan = dataclasses.replace(PLAN, desired=make_desired(1, stands_by=True))
+    assert summary(calls_of(MOVE, plan=plan)) == ["server check", "member learner", "server turn"]

@@ -12,6 +12,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.links import UNRESOLVED, ObservedLink
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Member,
     ObservedData,
@@ -46,6 +47,7 @@ class Inventory:
         self.away: set[str] = set()
         self.need = dict.fromkeys(hosts, KERNEL)
         self.dns: set[str] = set()
+        self.cut: set[tuple[str, str]] = set()
         self.strangers: dict[str, str] = {}
 
     def places(self) -> list[Place]:
@@ -77,6 +79,7 @@ class Inventory:
                 data=ObservedData("/d", "/w", "initialised", f"id-{name}", group.title),
                 process=ObservedProcess(7, "/etcd", {}, 1.0) if runs else None,
                 local=ObservedEndpoint("u", quorate, "", None, status, members if quorate else None) if runs else None,
+                links=tuple(ObservedLink(f"id-{end}", "u", UNRESOLVED) for start, end in self.cut if start == name),
             ),
         )
 
@@ -464,3 +467,19 @@ def test_a_machine_only_waits_for_the_machines_of_its_own_clusters() -> None:
         for number in (1, 2, 3)
     }
     assert Inventory(**hosts).plan().steps["green1"].after == ("green2", "green3")
+
+
+def test_the_likeliest_cause_of_broken_links_reboots_first_and_must_prove_them() -> None:
+    inventory = cluster()
+    inventory.cut = {("etcd1", "etcd2"), ("etcd1", "etcd3")}
+    steps = inventory.plan().steps
+    found = {host: (step.turn, step.repairs_connections, step.excused_peers) for host, step in steps.items()}
+    assert found == {"etcd1": (1, True, ()), "etcd2": (2, False, ()), "etcd3": (3, False, ())}
+
+
+def test_either_end_of_a_single_broken_link_may_repair_it() -> None:
+    inventory = cluster()
+    inventory.cut = {("etcd3", "etcd2")}
+    steps = inventory.plan().steps
+    found = {host: (step.turn, step.repairs_connections, step.excused_peers) for host, step in steps.items()}
+    assert found == {"etcd2": (1, True, ("id-etcd3",)), "etcd3": (2, True, ()), "etcd1": (3, False, ())}

@@ -1,0 +1,194 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test new connections, the temporary listener and the survey with real sockets on loopback."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import socket
+import ssl
+import threading
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedProcess
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.listen_addresses import (
+    TEMPORARY_LISTENER,
+    port_conflicts,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers import viewpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.listener import start_listener, stop_listeners
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.probe import Probe, probe_as_server
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.survey import leads_elsewhere, survey_peers
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.viewpoint import Viewpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import listeners
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import start_in_thread
+from ansible_collections.quorum.etcd.tests.unit.peer_pki import EXPIRED, KINDS, PeerCa, as_environment
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
+    raise AssertionError(args)
+
+
+PROBE = Probe(Viewpoint(no_command))
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return int(server.getsockname()[1])
+
+
+def fault_at(port: int, address: str = "127.0.0.1") -> str:
+    link = PROBE.url(f"http://{address}:{port}")
+    assert link is not None
+    return link.fault
+
+
+def own_process(**environment: str) -> ObservedProcess:
+    return ObservedProcess(os.getpid(), "/etcd", {"ETCD_NAME": "a", **environment}, 0.0)
+
+
+@contextlib.contextmanager
+def tls_peer(files: t.Mapping[str, str], *, answers: bool = True) -> t.Iterator[str]:
+    """Yield the URL of a peer that requires a client certificate, and accepts one connection."""
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=files["peer-trusted-ca-file"])
+    context.verify_mode = ssl.CERT_REQUIRED
+    context.verify_flags = t.cast("ssl.VerifyFlags", 0x80000)  # trusts an intermediate CA, as etcd does
+    context.load_cert_chain(files["peer-cert-file"], files["peer-key-file"])
+
+    def serve() -> None:
+        with contextlib.suppress(OSError), context.wrap_socket(server.accept()[0], server_side=True) as connection:
+            connection.recv(100)
+            connection.sendall(b"HTTP/1.0 200 OK" * answers)
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        thread = threading.Thread(target=serve, daemon=True)
+        thread.start()
+        yield f"https://127.0.0.1:{server.getsockname()[1]}"
+        thread.join()
+
+
+def tls_fault(own: t.Mapping[str, str], peer: t.Mapping[str, str], *, answers: bool = True) -> str:
+    probe = probe_as_server(own_process(), as_environment(own), str, no_command)
+    assert probe is not None
+    with tls_peer(peer, answers=answers) as url:
+        (link,) = probe.members([Member("b", "b", (url,))])
+    return link.fault
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_the_certificates_that_etcd_accepts_are_no_fault(tmp_path: Path, kind: str) -> None:
+    authority = PeerCa(tmp_path, "ca", kind)
+    assert tls_fault(authority.issue("a"), authority.issue("b")) == ""
+
+
+def test_a_certificate_that_either_side_rejects_is_a_fault(tmp_path: Path) -> None:
+    authority = PeerCa(tmp_path, "ca")
+    own, peer = authority.issue("a"), authority.issue("b")
+    assert tls_fault(own, authority.issue("copied", "127.0.0.9")) == TLS
+    assert tls_fault(own, authority.issue("expired", validity=EXPIRED)) == TLS
+    assert tls_fault(authority.issue("old", validity=EXPIRED), peer) == TLS
+    assert tls_fault(PeerCa(tmp_path, "other").issue("a"), peer) == TLS
+    assert tls_fault(own, peer, answers=False) == TLS
+
+
+def test_a_refused_peer_port_is_only_blocked_if_the_server_accepts_clients() -> None:
+    closed = f"http://127.0.0.1:{free_port()}"
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        listening = f"http://127.0.0.1:{server.getsockname()[1]}"
+        members = [
+            Member("blocked", "", (closed,), (listening,)),
+            Member("down", "", (closed,), (closed,)),
+            Member("second-url", "", (closed, listening)),
+            Member("socket", "", ("unix://etcd:2380",)),
+        ]
+        faults = {link.member_id: link.fault for link in PROBE.members(members)}
+    assert faults == {"blocked": UNREACHABLE, "down": CLOSED, "second-url": ""}
+
+
+def test_nothing_is_probed_for_a_server_with_a_proxy() -> None:
+    process = ObservedProcess(os.getpid(), "/etcd", {"ETCD_NAME": "a"}, 0.0, proxy="http://proxy:3128")
+    assert probe_as_server(process, process.environment, str, no_command) is None
+
+
+@pytest.mark.parametrize(
+    ("answer", "fault"),
+    [((2, ""), UNRESOLVED), ((0, "127.0.0.1 STREAM b\n127.0.0.1 DGRAM\n"), CLOSED), ((124, ""), None)],
+)
+def test_a_static_server_resolves_names_only_with_files_and_dns(
+    monkeypatch: pytest.MonkeyPatch, answer: tuple[int, str], fault: str | None
+) -> None:
+    def getent(args: list[str], **_options: t.Any) -> tuple[int, str, str]:
+        assert args[-3:] == ["--service=hosts:files dns", "ahosts", "b.local"]
+        return (*answer, "")
+
+    monkeypatch.setattr(viewpoint, "_uses_c_library", lambda _pid: False)
+    link = Probe(Viewpoint(getent, os.getpid())).url(f"http://b.local:{free_port()}")
+    assert (link and link.fault) == fault
+
+
+def test_the_survey_lists_the_sources_of_the_servers_incoming_connections() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        address = server.getsockname()
+        process = own_process(ETCD_LISTEN_PEER_URLS=f"http://127.0.0.1:{address[1]}")
+        others = [
+            Member(name, name, (f"http://127.0.0.{number}:{free_port()}",)) for name, number in (("b", 2), ("c", 3))
+        ]
+        with socket.create_connection(address, source_address=("127.0.0.2", 0)), server.accept()[0]:
+            survey = survey_peers(PROBE, process, others, {"c"})
+    assert (survey.sources, survey.is_source("b"), survey.is_source("c")) == (("127.0.0.2",), True, False)
+    assert [(link.member_id, link.fault) for link in survey.links] == [("c", CLOSED)]
+
+
+def test_a_url_leads_elsewhere_if_its_connection_does_not_arrive() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as own, socket.create_server(("127.0.0.1", 0)) as other:
+        own_url, other_url = (f"http://127.0.0.1:{server.getsockname()[1]}" for server in (own, other))
+        process, impatient = own_process(ETCD_LISTEN_PEER_URLS=own_url), Probe(PROBE.viewpoint, timeout_seconds=0.05)
+        accepted = start_in_thread(own.accept)
+        assert not leads_elsewhere(Probe(PROBE.viewpoint, timeout_seconds=60), process, own_url)
+        accepted.result()[0].close()
+        assert leads_elsewhere(impatient, process, other_url)
+        assert not leads_elsewhere(impatient, process, f"http://127.0.0.1:{free_port()}")
+
+
+def test_a_temporary_listener_answers_until_it_is_stopped_and_is_no_port_conflict() -> None:
+    port = free_port()
+    pid = start_listener([("127.0.0.1", port)], (), 60)
+    try:
+        with socket.create_connection(("127.0.0.1", port)) as connection:
+            assert connection.recv(1) == b""
+        found = [listener for listener in listeners() if listener.port == port]
+        assert [(listener.pid, listener.program) for listener in found] == [(pid, TEMPORARY_LISTENER)]
+        assert port_conflicts([("127.0.0.1", port)], found, service="etcd") == ()
+        stop_listeners(found, {port + 1})
+        assert fault_at(port) == ""
+    finally:
+        stop_listeners(listeners(), {port})
+    os.waitpid(pid, 0)
+    assert fault_at(port) == CLOSED
+
+
+def test_a_temporary_listener_leaves_addresses_to_a_running_server_and_ends_by_itself() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        port = server.getsockname()[1]
+        assert start_listener([("127.0.0.1", port)], (), 60) == 0
+        stop_listeners(listeners(), {port})
+        pid = start_listener([("0.0.0.0", port)], ("127.0.0.1", "127.0.0.2"), 0.0)
+        assert pid
+        assert os.waitpid(pid, 0)[1] == 0
+
+
+def test_no_listener_starts_at_an_address_of_another_host() -> None:
+    tried(
+        "module_utils/_instance/peers/listener.py",
+        lambda: start_listener([("192.0.2.1", 2380)], (), 0.0),
+        lambda: os.waitpid(start_listener([("127.0.0.1", free_port())], (), 0.0), 0),
+        mentions=["etcd_listen_address"],
+    )

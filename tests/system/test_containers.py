@@ -116,6 +116,29 @@ def test_a_new_image_is_rolled_out_and_a_bad_setting_is_rolled_back(cluster: Clu
     assert restarted(after, cluster.servers()) == run.failed_on
 
 
+def test_a_container_keeps_running_while_docker_cannot_start_another(cluster: Cluster) -> None:
+    host, before = cluster.hosts["etcd1"], cluster.servers()
+    # The rules stay in effect under the new name, so the running container remains reachable.
+    host.run("iptables --table nat --rename-chain DOCKER RENAMED")
+    cluster.members["etcd1"]["etcd_settings"] = {"snapshot-count": 30000}
+    run = cluster.site(fails=True)
+    del cluster.members["etcd1"]["etcd_settings"]
+    assert "No chain" in run.messages, "the error of Docker"
+    assert "systemctl restart docker" in run.messages
+    assert restarted(before, cluster.servers()) == []
+    assert host.run("docker ps --all --format={{.Names}}").split() == ["etcd"]
+    host.run("iptables --table nat --flush; iptables --table nat --delete-chain; systemctl restart docker")
+
+
+@soak
+def test_a_container_is_not_drained_while_the_source_of_its_mount_is_missing(cluster: Cluster) -> None:
+    host, before = cluster.hosts["etcd2"], cluster.servers()
+    host.run("mv /srv/audit /srv/moved")
+    assert "/srv/audit" in host.run("etcd-away 2>&1 || true")
+    assert restarted(before, cluster.servers()) == []
+    host.run("mv /srv/moved /srv/audit; etcd-away && etcd-away --back")
+
+
 def test_a_changed_image_with_the_same_tag_restarts_its_member(cluster: Cluster, writer: Writer) -> None:
     cluster.variables["etcd_version"] = NEW
     cluster.site()

@@ -89,6 +89,41 @@ def test_a_setting_that_etcd_exits_on_is_rolled_back(cluster: Cluster, writer: W
     assert configuration(cluster) == files
 
 
+def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> None:
+    before, drop_in = cluster.servers(), "/etc/systemd/system/etcd.service.d/own.conf"
+    for host in cluster.hosts.values():
+        host.write(drop_in, "[Service]\nEnvironmentFile=/etc/default/removed\n")
+        host.run("chmod 400 /var/lib/etcd/member/snap/db")
+    run = cluster.site(fails=True, etcd_settings={"snapshot-count": 30000})
+    assert drop_in in run.messages
+    assert "/var/lib/etcd/member/snap/db" in run.messages
+    assert restarted(before, cluster.servers()) == []
+    for host in cluster.hosts.values():
+        host.run(f"rm {drop_in}; systemctl daemon-reload; chmod 600 /var/lib/etcd/member/snap/db")
+
+
+@soak
+def test_a_restart_repairs_a_masked_unit_and_the_owner_of_the_data(cluster: Cluster, writer: Writer) -> None:
+    host = cluster.hosts[cluster.followers[0]]
+    host.run("ln -sf /dev/null /etc/systemd/system/etcd.service; chown root /var/lib/etcd/member/snap/db")
+    refusal = host.run("etcd-away 2>&1 || true")
+    assert "systemctl unmask" in refusal
+    assert "/var/lib/etcd/member/snap/db" in refusal
+    cluster.site(etcd_settings={"snapshot-count": 30000})
+    cluster.site()
+    host.run("etcd-away && etcd-away --back")
+
+
+@soak
+def test_a_member_with_a_deleted_wal_is_replaced_instead_of_restarted(cluster: Cluster, writer: Writer) -> None:
+    name, before = cluster.followers[0], cluster.servers()
+    cluster.hosts[name].run("cd /var/lib/etcd/member; cp -a wal copy; rm wal/*.wal; mv copy/*.wal wal; rmdir copy")
+    assert f"etcd_replace_members={name}" in cluster.hosts[name].run("etcd-away 2>&1 || true")
+    assert restarted(before, cluster.servers()) == []
+    cluster.site(etcd_replace_members=name)
+    cluster.hosts[name].run("etcd-away && etcd-away --back")
+
+
 @soak
 def test_no_member_changes_if_a_host_has_no_space_for_the_release(cluster: Cluster, writer: Writer) -> None:
     before, last = cluster.servers(), cluster.leader

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, restarted, soak
 
 CERTIFICATES = {
     "peer-cert-file": "/etc/ssl/etcd/own.pem",
@@ -71,6 +71,25 @@ def test_peers_go_to_http_and_back_to_https(cluster: Cluster, writer: Writer) ->
     for settings, scheme in ((CERTIFICATES, "http"), (PEERS, "https")):
         cluster.site(etcd_settings=settings)
         assert {url.partition(":")[0] for url in peer_urls(cluster)} == {scheme}
+
+
+@soak
+@pytest.mark.parametrize("fault", ["copied", "unreadable"])
+def test_no_member_stops_while_its_peer_certificate_is_unusable(cluster: Cluster, fault: str) -> None:
+    """The files change in place, while the members keep their open connections."""
+    hosts, before = [cluster.hosts[name] for name in cluster.members], cluster.servers()
+    spare = {name: cluster.hosts["etcd4"].run(f"cat /etc/ssl/etcd/{name}") for name in ("own.pem", "own.key")}
+    for host in hosts:
+        host.run("cp -a /etc/ssl/etcd /root/certificates")
+        if fault == "unreadable":
+            host.run("chmod 600 /etc/ssl/etcd/own.key")
+        for name, content in spare.items() if fault == "copied" else ():
+            host.write(f"/etc/ssl/etcd/{name}", content)
+    run = cluster.site(fails=True, etcd_settings={**PEERS, "snapshot-count": 30000})
+    assert "/etc/ssl/etcd/own." in run.messages
+    assert restarted(before, cluster.servers()) == []
+    for host in hosts:
+        host.run("cp -a /root/certificates/. /etc/ssl/etcd; rm -r /root/certificates")
 
 
 def test_clients_get_tls_and_a_member_joins(cluster: Cluster) -> None:

@@ -81,7 +81,7 @@ def test_a_setting_that_etcd_exits_on_is_rolled_back(cluster: Cluster, writer: W
     assert len(run.failed_on) == 1
     assert run.failed_on[0] in followers
     assert run.rolled_back
-    assert "invalid auth options" in run.messages, "the error that etcd logged"
+    assert "missing key data" in run.messages, "the error that etcd logged"
     after = cluster.servers()
     assert restarted(before, after) == run.failed_on
     running = {host: (server.executable, server.environment) for host, server in before.items()}

@@ -128,6 +128,7 @@ EXTRACTED_BINARIES = "programs"  # binaries that were copied out of a container 
 _CONTAINER_KEYS = ("QUORUM_IMAGE", "QUORUM_IMAGE_ID", "QUORUM_USER")
 _IMAGE_ID_PREFIX = "sha256:"
 UNIT, VERSION, UNMANAGED, SUPERVISOR, LISTENERS = "unit", "version", "unmanaged", "keeper", "listeners.env"
+OWNER = "owner"
 # The connection settings of an unmanaged server, with etcd's defaults. An adopted server can return to its previous
 # unit only if it still communicates in the same way.
 _CONNECTION_DEFAULTS = {
@@ -151,6 +152,7 @@ class PreviousFiles:
     * ``unmanaged`` is true if the update adopts an unmanaged server.
     * ``keeper`` is the supervisor of that server, if it was not the instance's own unit.
     * ``listeners`` are the connection settings of that server, and are empty if they are unknown.
+    * ``owner`` is ``USER:GROUP`` of the previous process if the update gives the data to another owner.
     """
 
     environment: str | None = None
@@ -161,6 +163,7 @@ class PreviousFiles:
     unmanaged: bool = False
     keeper: Supervisor | None = None
     listeners: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    owner: str = ""
 
     @property
     def dialect(self) -> _environment.Dialect:
@@ -399,6 +402,7 @@ class Files:
         unmanaged: bool = False,
         keeper: Supervisor | None = None,
         settings: t.Mapping[str, str] | None = None,
+        owner: str = "",
     ) -> None:
         """Save the current environment, release and ``unit`` in ``previous/`` for a rollback.
 
@@ -412,6 +416,7 @@ class Files:
             no other file has.
         :param version: the etcd version before the update.
         :param unmanaged: mark the update as an adoption.
+        :param owner: ``USER:GROUP`` of the running server, if the update gives its data to another owner.
         """
         previous = self.path(PREVIOUS)
         with reporting_os_errors(previous, "written", DataError):
@@ -427,6 +432,7 @@ class Files:
                     UNMANAGED: "" if unmanaged else None,
                     SUPERVISOR: json.dumps(encode(keeper)) if keeper is not None else None,
                     LISTENERS: render_quoted(_connection_settings(settings)) if settings else None,
+                    OWNER: owner or None,
                 }
                 for name, text in saved.items():
                     if text is not None:
@@ -480,6 +486,7 @@ class Files:
                 unmanaged=os.path.exists(_current_or_legacy_path(previous, UNMANAGED)),
                 keeper=_read_supervisor(os.path.join(previous, SUPERVISOR)),
                 listeners=parse(_read(os.path.join(previous, LISTENERS)) or ""),
+                owner=_read(os.path.join(previous, OWNER)) or "",
             )
 
     def roll_back(self) -> PreviousFiles:

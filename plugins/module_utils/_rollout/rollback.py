@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import os
 import typing as t
 
 from .._client.transport import local_url
@@ -19,6 +20,7 @@ from .._core.version import Version
 from .._data_directory.datadir import find_damage_message
 from .._deployment import files as _instance
 from .._deployment.releases.archive import reports_full_disk
+from .._machine.service_user import Owner, ensure_private_directory
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotConnected, NotHealthy, RejectsLeader, StartQueued, Wait, read_log_since
@@ -60,8 +62,7 @@ class Rollback:
         if not runs:
             return self.recover_from_unhealthy(NotHealthy(error.message.rstrip("."), alive=False), remedy=error.remedy)
         try:
-            context.files.roll_back()
-            context.service.write_unit(previous.unit)
+            self._restore_files(previous)
             context.files.drop_previous()
             outcome = "The previous files were restored; the server was not stopped."
         except QuorumError as second:
@@ -169,8 +170,7 @@ class Rollback:
         """
         context = self.context
         self.relocation.move_back(previous.variables)
-        context.files.roll_back()
-        context.service.write_unit(previous.unit)
+        self._restore_files(previous)
         self._start_previous_server(previous)
         expected = ExpectedProcess(
             environment=self.request.environment if previous.unmanaged else previous.variables,
@@ -190,6 +190,16 @@ class Rollback:
         self.relocation.finish()
         context.files.drop_previous()
         return f"Rolled back: the previous configuration is running and healthy (process {process.pid}).", True
+
+    def _restore_files(self, previous: _instance.PreviousFiles) -> None:
+        """Restore the previous configuration and unit, and give the data back to the user of the previous server."""
+        self.context.files.roll_back()
+        self.context.service.write_unit(previous.unit)
+        user, _colon, group = previous.owner.partition(":")
+        if user and not Owner(user, group).is_missing():
+            settings = previous.variables or {"ETCD_DATA_DIR": self.request.data_dir, **self.request.environment}
+            for path in filter(os.path.isdir, (settings.get(name, "") for name in ("ETCD_DATA_DIR", "ETCD_WAL_DIR"))):
+                ensure_private_directory(path, Owner(user, group), owns_parent=False)
 
     def _start_previous_server(self, previous: _instance.PreviousFiles | None) -> None:
         """Return the server to its previous supervisor if it had one, otherwise restart the service."""

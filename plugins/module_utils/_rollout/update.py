@@ -352,6 +352,7 @@ class ServerUpdate:
                 unmanaged=unmanaged,
                 keeper=host.keeper if unmanaged else None,
                 settings=host.process.environment if unmanaged and host.process is not None else None,
+                owner=self._find_other_owner(host),
             )
         try:
             if (host.data.snapshot_index or 0) < self._request.snapshot_index:
@@ -366,6 +367,17 @@ class ServerUpdate:
         except QuorumError as error:
             raise self._rollback.recover_from_error(host.process, error) from error
         return host
+
+    def _find_other_owner(self, host: _HostState) -> str:
+        """Return ``USER:GROUP`` of the running server if they own its data and are not the desired owner."""
+        desired = self._context.owner
+        if host.process is None or desired.unprivileged:
+            return ""
+        try:
+            running, data = (_owner.Owner.of(os.stat(path)) for path in (f"/proc/{host.process.pid}", host.data.path))
+        except OSError:
+            return ""
+        return f"{data.user}:{data.group}" if data.user == running.user and data != desired else ""
 
     def _is_unmanaged(self, host: _HostState) -> bool:
         """Return whether another tool has run this server with its data, and could run it again after a rollback."""

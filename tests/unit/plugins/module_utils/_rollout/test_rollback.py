@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import os
 import typing as t
 from unittest import mock
 
@@ -18,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
@@ -436,3 +438,17 @@ def test_remedy_for_damaged_data_needs_the_name_of_the_member(formed: Host) -> N
     with pytest.raises(ServerFailed) as caught:
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "exit", "ETCD_NAME": ""}))
     assert "etcd_replace_members" not in caught.value.remedy
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
+def test_a_rollback_gives_the_data_back_to_the_previous_user(formed: Host) -> None:
+    data = formed.root / "data"
+    update(formed, request_for(formed, settings={"ETCD_DATA_DIR": str(data)}))
+    (data / "member").mkdir()
+    running(formed).pid = os.getpid()
+    owners = []
+    formed.on_sleep = lambda: owners.append((data / "member").owner())
+    context = dataclasses.replace(formed.context(), owner=Owner.named("nobody"))
+    with expect_rollback():
+        ServerUpdate(context, request_for(formed, settings={"ETCD_DATA_DIR": str(data), "ETCD_BEHAVE": "sick"})).run()
+    assert (owners[0], data.owner(), (data / "member").owner()) == ("nobody", "root", "root")

@@ -43,7 +43,10 @@ class Kind(t.NamedTuple):
 KINDS = {
     "peer-name-unresolved": Kind("the name of a peer has no address", link_remedy(UNRESOLVED)),
     "peer-unreachable": Kind("new connections to a peer fail", link_remedy(UNREACHABLE)),
-    "peer-tls-failed": Kind("new TLS connections to a peer fail", link_remedy(TLS)),
+    "peer-tls-failed": Kind(
+        "new TLS connections to a peer fail",
+        f"{link_remedy(TLS)} If the collection manages them, run quorum.etcd.site.",
+    ),
     "start-blocked": Kind(
         "the server would not start again", "Until then, do not restart the server or reboot its machine."
     ),

@@ -92,19 +92,7 @@ def _should_reach_absent_member(link: ObservedLink, target: Peer, peers: t.Seque
     links = [other for peer in peers for other in peer.links if other.member_id == target.id]
     if any(other.fault in ("", TLS) for other in links):
         return True
-    is_connected = _is_connected_to_leader(target, peers)
-    if is_connected is not None:
-        return is_connected
-    # A name outlasts its server, unless a standby data center was lost with its nameservers.
-    return link.fault == UNRESOLVED and not target.is_learner
-
-
-def _is_connected_to_leader(target: Peer, peers: t.Sequence[Peer]) -> bool | None:
-    """Return whether the leader has an open connection to a member, or ``None`` if no healthy leader was observed."""
-    for peer in peers:
-        local = peer.observed.local if peer.observed is not None else None
-        if local is None or local.status is None:
-            continue
-        if local.healthy and local.members and local.status.leader_id == local.status.member_id:
-            return target.id not in local.silent_peers
-    return None
+    answers = [peer.observed.local for peer in peers if peer.observed is not None]
+    is_silent = any(local is not None and target.id in local.silent_peers for local in answers)
+    # A name usually outlasts its server, but a standby data center may have been lost with its nameservers.
+    return link.fault == UNRESOLVED and not is_silent and not target.is_learner

@@ -90,7 +90,6 @@ def test_a_server_that_is_still_starting_may_refuse_connections() -> None:
 def test_a_link_to_an_absent_member_is_blamed_only_if_the_member_is_running(fault: str) -> None:
     source, expected = linked(host(2), {3: fault}), [(CODES[fault], "etcd2")]
     assert codes(status_of({"etcd1": leader("3a"), "etcd2": source}, ABSENT)) == []
-    assert codes(status_of({"etcd1": leader(), "etcd2": source}, ABSENT)) == expected
     assert codes(status_of({"etcd1": linked(leader("3a"), {3: ""}), "etcd2": source}, ABSENT)) == expected
 
 
@@ -102,6 +101,13 @@ def test_a_single_follower_reports_only_what_it_can_prove(fault: str, is_learner
     members = (*MEMBERS[:2], dataclasses.replace(MEMBERS[2], is_learner=is_learner))
     status = status_of({"etcd2": linked(host(2, members=members), {3: fault})}, ABSENT)
     assert bool(status.findings) is is_reported
+
+
+@pytest.mark.parametrize("fault", [UNRESOLVED, UNREACHABLE, CLOSED])
+def test_a_lost_standby_member_is_no_finding_even_if_the_leader_does_not_miss_it(fault: str) -> None:
+    members = (*MEMBERS[:2], dataclasses.replace(MEMBERS[2], is_learner=True))
+    observed = {f"etcd{number}": linked(host(number, members=members), {3: fault}) for number in (1, 2)}
+    assert codes(status_of(observed, ABSENT)) == []
 
 
 def test_a_link_to_a_removed_member_is_ignored() -> None:
@@ -135,4 +141,4 @@ def test_the_remedy_of_a_link_clears_its_finding(fault: str) -> None:
         for finding in status_of({"etcd1": linked(host(1), {2: present_fault}), "etcd2": host(2)}).findings:
             raise QuorumError(finding.reason, remedy=finding.remedy)
 
-    tried("module_utils/_core/links.py", lambda: check(fault), lambda: check(""))
+    tried(f"module_utils/_core/{'finding' if fault == TLS else 'links'}.py", lambda: check(fault), lambda: check(""))

@@ -109,7 +109,8 @@ options:
   check_start:
     description:
       - Whether to check that the running server could start again with its present configuration, see
-        RV(server.obstacles). The check changes nothing.
+        RV(server.obstacles).
+      - For a server in a container, the module runs a test container, which is removed when it exits.
     type: bool
     version_added: 1.3.0
     default: false
@@ -990,7 +991,8 @@ server:
       description:
         - With O(verify_ports=true), the result of a new connection to each other member. The module resolves names and
           connects as the running server does, with the peer certificates that are on disk now.
-        - A member is left out if the result is unknown. A healthy learner has no member list, and so no entries.
+        - A member is left out if the result is unknown. A healthy learner has no member list, and so has entries only
+          with O(check_start=true).
       type: list
       elements: dict
       version_added: 1.3.0
@@ -1610,6 +1612,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         last_entry=params["last_entry"],
         ports=params["ports"],
         verify_ports=params["verify_ports"],
+        verify_stored_peers=params["check_start"],
         backup=backup if backup.directory else None,
     )
     if observed.process is None and len(servers) == 1 and servers[0].keeper is not None:

@@ -128,6 +128,7 @@ def observe(
     ports: t.Sequence[int] = (),
     wal_dir: str = "",
     verify_ports: bool = False,
+    verify_stored_peers: bool = False,
 ) -> ObservedHost:
     """Return the observed state of an instance and its host, without changing either.
 
@@ -148,6 +149,8 @@ def observe(
     :param ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
     :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
     :param verify_ports: open a new connection from a running server to each of its peers.
+    :param verify_stored_peers: with ``verify_ports``, read the peers from the WAL if a healthy server returns no member
+        list, as a learner does.
     :raises DataError: a server's configuration file needs PyYAML, see ``config_file_exchange``.
     """
     service = build_service(instance, run)
@@ -175,6 +178,7 @@ def observe(
     untrusted = _find_peer_tls_failures(process, local, tls_files or {}, on_host) if process and local else {}
     running = server_version(local, process, files, releases)
     unhealthy = local is None or not local.healthy
+    needs_stored_peers = verify_stored_peers and verify_ports and local is not None and local.members is None
     data = _observe_data(
         instance,
         service,
@@ -182,7 +186,7 @@ def observe(
         process,
         v2_requests=_may_upgrade_minor(running, Version.parse_or_none(version)),
         v2_keys=running is None or running[:2] < (3, 6),
-        reads_log=last_entry or files.bootstrap is not None or unhealthy,
+        reads_log=last_entry or files.bootstrap is not None or unhealthy or needs_stored_peers,
         finds_prepared=last_entry,
         desired=DataDirectories.of(instance.data_dir, wal_dir) if wal_dir else None,
     )

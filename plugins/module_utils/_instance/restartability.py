@@ -6,19 +6,29 @@
 
 from __future__ import annotations
 
+import dataclasses
+
+from .._core.errors import DataError
 from .._core.model import ObservedHost, ObservedObstacle, RunCommand
+from .._core.settings.unit import in_container
 from .._machine.service_user import Owner
-from .instance import Instance
+from .instance import Instance, build_files
 from .start_check.obstacles import NextStart, find_start_obstacles
 
 
 def observe_obstacles(instance: Instance, observed: ObservedHost, run: RunCommand) -> tuple[ObservedObstacle, ...]:
-    """Return why a running server would not start again if no run changed its files, as after a reboot."""
-    process = observed.process
+    """Return why a running server would not start again if no run changed its files, as after a crash or a reboot."""
+    process, unit = observed.process, observed.files.unit or ""
     if process is None or not process.environment:
         return ()
-    release = observed.files.release or process.release
-    start = NextStart(process.environment, observed.files.unit or "", release, process, after_reboot=True)
+    try:
+        release = build_files(instance, run).release() or process.release
+    except DataError:  # only root may read the instance's files
+        return ()
+    starts = [NextStart(process.environment, unit, release, process, after_reboot=True)]
+    if in_container(unit) and observed.files.environment is not None:
+        # A reboot may repair the container engine, but a restart after a crash needs the engine as it is now.
+        starts.append(dataclasses.replace(starts[0], after_reboot=False))
     owner = Owner.current() if instance.deployment == "procfile" else Owner.named(instance.owner)
-    obstacles = find_start_obstacles(instance, owner, run, start)
-    return tuple(ObservedObstacle(obstacle.problem, obstacle.remedy) for obstacle in obstacles)
+    obstacles = [obstacle for start in starts for obstacle in find_start_obstacles(instance, owner, run, start)]
+    return tuple(ObservedObstacle(obstacle.problem, obstacle.remedy) for obstacle in dict.fromkeys(obstacles))

@@ -166,6 +166,7 @@ def test_a_status_needs_neither_other_variables_nor_their_facts() -> None:
     assert calls.evaluated.keys().isdisjoint({"etcd_gate_timeout", "etcd_listen_address", "etcd_tls_dir", "etcd_users"})
     ((module, options),) = (call.args for call in play.module.call_args_list)
     assert (module, options["verify_backup"], options["performance"]) == ("quorum.etcd.server_info", True, True)
+    assert options["check_start"]
 
 
 @pytest.mark.long

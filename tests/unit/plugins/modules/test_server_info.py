@@ -17,11 +17,13 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import ObservedPerformance
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
+    ObservedObstacle,
     ObservedProcess,
     ObservedService,
     decode,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import restartability
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import unresponsive
 from ansible_collections.quorum.etcd.plugins.modules import server_info
@@ -80,6 +82,16 @@ def test_a_process_that_may_not_be_seen_is_a_warning(
     answer = call(capfd, **options(tmp_path))
     assert answer["server"]["process"]["executable"] == ""
     assert "Process 7 belongs to another user" in str(reported)
+
+
+@pytest.mark.parametrize("check_start", [False, True])
+def test_obstacles_are_only_sought_on_request(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, check_start: bool
+) -> None:
+    obstacles = (ObservedObstacle("a key is missing", "Restore the key."),)
+    monkeypatch.setattr(restartability, "observe_obstacles", lambda *_arguments: obstacles)
+    observed = decode(ObservedHost, call(capfd, check_start=check_start, **options(tmp_path))["server"])
+    assert observed.obstacles == (obstacles if check_start else ())
 
 
 def test_wrong_options_say_what_to_do(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:

@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     encode,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
@@ -273,6 +274,25 @@ def test_executable_is_a_symbolic_link(tmp_path: Path) -> None:
         found = _observe._with_release_path(releases, runs, linked)
         assert found is not None
         assert found.executable == f"{expected.path}/etcd"
+
+
+@pytest.mark.parametrize(("stored", "verify_ports"), [(True, True), (True, False), (False, True)])
+def test_a_learner_connects_to_the_peers_in_its_data_only_on_request(
+    instance: Instance, monkeypatch: pytest.MonkeyPatch, stored: bool, verify_ports: bool
+) -> None:
+    def read_data(path: str, *, last_index: bool, **_options: t.Any) -> ObservedData:
+        peer_urls: dict[str, tuple[str, ...]] = {"2a": ("http://127.0.0.1:1",)} if last_index else {}
+        return ObservedData(path, f"{path}/member/wal", "initialised", "1a", peer_urls=peer_urls)
+
+    runs = dataclasses.replace(process({"ETCD_DATA_DIR": instance.data_dir}), pid=os.getpid())
+    monkeypatch.setattr(ProcfileService, "observed", lambda _self: ObservedService("m1", exists=True, main_pid=7))
+    monkeypatch.setattr(_process, "observe", lambda _pid: runs)
+    monkeypatch.setattr(_observe, "_observe_local", lambda *_arguments: ObservedEndpoint("u", True))
+    monkeypatch.setattr(datadir, "observe", read_data)
+    observed = observe(
+        instance, run=no_command, connect=no_server, verify_stored_peers=stored, verify_ports=verify_ports
+    )
+    assert [link.member_id for link in observed.links] == (["2a"] if stored and verify_ports else [])
 
 
 def test_healthy_server_is_never_observed_without_data(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,53 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import restartability
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import (
+    NextStart,
+    StartObstacle,
+)
+from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import server
+
+RUNNING = server(settings={"ETCD_NAME": "etcd1"}).host
+CONTAINER_UNIT = "[Service]\nExecStart=/usr/bin/podman run --env-file=etcd.env image\n"
+
+
+@pytest.fixture(autouse=True)
+def _obstacles(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let every start fail for a key, and a start without a reboot also for the container engine."""
+
+    def find(_instance: Instance, _owner: t.Any, _run: t.Any, start: NextStart) -> list[StartObstacle]:
+        assert start.environment == RUNNING.running
+        return [StartObstacle(name, "Repair it.") for name in (["key"] if start.after_reboot else ["key", "engine"])]
+
+    monkeypatch.setattr(restartability, "find_start_obstacles", find)
+
+
+@pytest.mark.parametrize(
+    ("observed", "expected"),
+    [
+        (RUNNING, ["key"]),
+        (dataclasses.replace(RUNNING, files=ObservedFiles({}, unit=CONTAINER_UNIT)), ["key", "engine"]),
+        (dataclasses.replace(RUNNING, files=ObservedFiles(unit=CONTAINER_UNIT)), ["key"]),
+        (dataclasses.replace(RUNNING, process=None), []),
+        (server().host, []),
+    ],
+    ids=["binary", "container", "unmanaged container", "stopped", "unreadable settings"],
+)
+def test_the_running_configuration_is_checked(tmp_path: Path, observed: ObservedHost, expected: list[str]) -> None:
+    instance = Instance("etcd", "systemd", str(tmp_path), str(tmp_path / "data"), str(tmp_path / "releases"))
+    assert [
+        obstacle.problem for obstacle in restartability.observe_obstacles(instance, observed, no_command)
+    ] == expected

@@ -65,11 +65,11 @@ class PeerProof:
         is_as_running = observed.process is not None and not renews_resolver(desired, observed)
         is_as_running = is_as_running and spec.host not in self._find_new_hosts()
         to_prove = [other for other in self.specs if other.host in urls and other.host in self._find_hosts_to_prove()]
-        # A new cluster waits for its DNS records later, and says more about them.
-        waits_for_records = spec.bootstrap == "dns" and not self.listed
+        # A new cluster waits for its DNS records later, and a cold start may not need every member.
+        needs_names = self.plan.kind != "cold-start" and (spec.bootstrap != "dns" or bool(self.listed))
         return {
             "server_pid": observed.process.pid if observed.process is not None and is_as_running else 0,
-            "resolves": (is_as_running or uses_host_resolver(desired)) and not waits_for_records,
+            "resolves": (is_as_running or uses_host_resolver(desired)) and needs_names,
             "resolve_timeout": spec.dns_timeout if spec.bootstrap == "dns" else 0,
             "listening": [other.host for other in to_prove if self.listen_at(other)],
             "names_only": [other.host for other in to_prove if self._is_published_by_engine(other)],

@@ -859,8 +859,12 @@ Members that join, move or leave:
     page: |
       A running member cannot open a new connection to another member. Their open connections hide the fault, but would
       end with a restart. See [Connections between members](plan.md#connections-between-members).
-    reason: "{problem}, so a restart would end connections that cannot be opened again"
-    remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
+    restart:
+      reason: "{problem}, so a restart would end connections that cannot be opened again"
+      remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
+    move:
+      reason: "{problem}, so {subject} keeps the peer URL at which that member reaches it"
+      remedy: "{repair} To change the URLs of several members, include all hosts in the run."
   member-cannot-be-spared:
     page: |
       The cluster would [lose its quorum](plan.md#safety-rules) while a member restarts. A reboot even requires that all

@@ -45,9 +45,11 @@ def check_links(view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[st
         # A member only has to prove its connections with voters.
         is_needed = any(end in restarted and set(voters) - {end} for end in link.ends)
         if is_needed and repairing.isdisjoint(link.ends) and not _is_repaired_first(view, link, source, target):
-            yield Refusal.of("peer-unreachable", source, problem=problem, repair=remedy)
+            yield Refusal.of("peer-unreachable/restart", source, problem=problem, repair=remedy)
         else:
             yield PlanWarning(problem)
+    for step in steps:
+        yield from _check_untested_move(view, step, hosts)
 
 
 def with_peer_checks(view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[str, Member]) -> list[Turn]:
@@ -77,6 +79,28 @@ def renews_resolver(desired: Desired, observed: ObservedHost) -> bool:
 def uses_host_resolver(desired: Desired) -> bool:
     """Return whether a new process of the member resolves names with the files of its host."""
     return not in_container(desired.unit) or _RESOLVER_OPTION.findall(desired.unit) == ["--network=host"]
+
+
+def _check_untested_move(view: ClusterView, step: Step, observed_ids: t.Container[str]) -> t.Iterator[Message]:
+    """Warn of a new peer URL that neither a restart nor all other hosts test, and refuse a second such move.
+
+    The open connections hide a wrong URL. One member can do without a working URL, but two members cannot.
+
+    :param observed_ids: the IDs of the members whose hosts take part in the run.
+    """
+    if not (step.move and step.action == "sync_files" and view.absent):
+        return
+    observed, urls = view.observed[step.host], view.get_desired(step.host).peer_urls
+    if observed.running.get("ETCD_INITIAL_ADVERTISE_PEER_URLS") == ",".join(urls):
+        return  # the server has started with these URLs
+    yield PlanWarning(f"{', '.join(missing.host for missing in view.absent)} cannot test {urls[0]} in this run")
+    silent = {peer for host in view.observed.values() if host.local for peer in host.local.silent_peers}
+    voters = {member.id: member.label for member in view.known_members if not member.is_learner}
+    for link in observed.links:
+        is_down = link.member_id in silent and link.fault != UNRESOLVED
+        if link.fault and link.member_id in voters and link.member_id not in observed_ids and not is_down:
+            problem = link.describe(step.host, voters[link.member_id])
+            yield Refusal.of("peer-unreachable/move", step.host, problem=problem, repair=link_remedy(link.fault))
 
 
 def _with_peer_check(view: ClusterView, step: Step, member: Member | None, remaining: t.Sequence[Step]) -> Step:

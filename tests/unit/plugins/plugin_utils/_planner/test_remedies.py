@@ -1023,7 +1023,11 @@ CASES: dict[str, Case] = {
         lambda: denying(Scene()).change(2, "process", outdated=("/etc/pki/ca.pem",)),
         {"restore the previous certificates": reset},
     ),
-    "peer-unreachable": Case(
+    "peer-unreachable/move": Case(
+        lambda: Scene().set_desired(1, peer_urls=("http://new:2380",)).cut(1, 2).leave_out(2),
+        {"open the port": shows(1, links=()), "include all hosts in the run": lambda scene: scene.absent.clear()},
+    ),
+    "peer-unreachable/restart": Case(
         lambda: Scene().set_desired(0, settings=CHANGED).cut(1, 2),
         {
             "open the port": shows(1, links=()),

@@ -127,3 +127,11 @@ def test_the_previous_url_is_known_after_a_run_that_only_changed_the_member_list
         Scene().set_desired(2, settings=LISTENS, peer_urls=(NEW_PORT,)).relist(2, peer_urls=(NEW_PORT,)).plan(), "etcd2"
     )
     assert (step.move, step.former_peer_urls) == (False, (peer_url(2),))
+
+
+def test_batches_do_not_give_one_member_after_another_an_untested_url() -> None:
+    scene = Scene().set_desired(2, peer_urls=(NEW_PORT,)).leave_out(1)
+    assert any(NEW_PORT in warning for warning in scene.plan().warnings)
+    assert scene.cut(2, 1, UNRESOLVED).refusal() == {"peer-unreachable": ["etcd2"]}
+    returning = Scene().relist(2, peer_urls=(NEW_PORT,)).cut(2, 1, UNRESOLVED).leave_out(1)
+    assert step_of(returning.plan(), "etcd2").move

@@ -404,8 +404,7 @@ _BACKUP_ROWS = (
     ),
 )
 
-# With etcd_tls set, a run wants TLS even for a server whose files it does not find.
-_INSTANCE = Setup("instance", {"etcd_tls": True})
+_INSTANCE = Setup("instance")
 _IDENTIFIES_THE_INSTANCE = NoCorrectValue("A run finds the member's unit by this name, and cannot rename a unit.")
 _INSTANCE_ROWS = (
     Row("etcd_service", "renamed", _INSTANCE, mistake="etcd-main", correct=_IDENTIFIES_THE_INSTANCE),
@@ -422,7 +421,7 @@ _INSTANCE_ROWS = (
         "misspelled",
         _INSTANCE,
         mistake="/etc/ectd",
-        correct=Correct("/etc/etcd-main", readers.unit_file_line("^EnvironmentFile=\\K.*(?=/etcd.env)")),
+        correct=NoCorrectValue("The directory holds the member's keys, and a run does not move the directory."),
     ),
 )
 

@@ -146,7 +146,15 @@ PARTS = (
     _system_part(
         "hosts",
         "containers, disks and addresses",
-        ["changed_addresses", "containers", "database_size", "disks", "findings", "neighbouring_inventories"],
+        [
+            "changed_addresses",
+            "connections",
+            "containers",
+            "database_size",
+            "disks",
+            "findings",
+            "neighbouring_inventories",
+        ],
     ),
     _system_part("tutorial", "the commands of the tutorial", ["tutorial"]),
     _system_part("clients", "applications that use the cluster", ["clients", "operations", "patroni"]),

@@ -45,6 +45,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "client_certificate",
     "clusters",
     "concurrent",
+    "connections",
     "containers",
     "database_size",
     "datacenters",

@@ -1,6 +1,8 @@
 ---
 minor_changes:
-  - peer_ports - add the options ``resolves``, ``resolve_timeout``, ``server_pid``, ``listening`` and ``names_only``.
+  - >-
+    peer_ports - add the options ``resolves``, ``resolve_timeout``, ``server_pid``, ``listening``, ``names_only`` and
+    ``client_urls``.
   - >-
     server - add the options ``verify_ports``, ``peer_check``, ``excused_peers`` and ``repairs_connections``, the phase
     ``check``, and the return value ``peer_urls``.
@@ -15,6 +17,7 @@ bugfixes:
   - >-
     etcd, reboot - a member is not stopped if it could not reconnect to its peers, for example after their certificates
     were replaced with unusable files. The same applies to ``etcd-away``.
+  - etcd - a voter is no longer left at a new client URL that cannot be reached.
   - etcd - do not advise downtime if a running member only seems to be down because its client URL cannot be reached.
   - etcd - a new peer URL no longer promotes a standby member.
   - etcd - a rollback after a change of ``etcd_user`` gives the data back to the previous user.

@@ -62,6 +62,13 @@ options:
     elements: str
     default: []
     version_added: 1.3.0
+  client_urls:
+    description:
+      - The client URLs that are going to change, keyed by host. Each value has the lists C(before) and C(after).
+      - The module fails if this host reaches a URL in C(before), but no URL in C(after).
+    type: dict
+    default: {}
+    version_added: 1.3.0
   log_dir:
     description:
       - The directory that will hold the WAL. It does not have to exist yet.
@@ -168,6 +175,7 @@ def main() -> None:
         "server_pid": {"type": "int", "default": 0},
         "listening": {"type": "list", "elements": "str", "default": []},
         "names_only": {"type": "list", "elements": "str", "default": []},
+        "client_urls": {"type": "dict", "default": {}},
         "log_dir": {"type": "path"},
     }
     run_module(act, ArgumentSpec(own))

@@ -79,6 +79,7 @@ class Context(ClusterAccess):
     :param survey_peers: examines a server's connections. It takes the process, the environment and unit that name its
         certificates, the other members, and the IDs of the members to connect to.
     :param leads_elsewhere: returns whether another server than this process accepts the connections to a URL.
+    :param is_closed_here: returns whether a URL leads to this host, but nothing listens there.
     """
 
     service: Service
@@ -98,6 +99,7 @@ class Context(ClusterAccess):
     start_obstacles: t.Callable[[NextStart], tuple[StartObstacle, ...]] = lambda _start: ()
     survey_peers: SurveyPeers = lambda *_arguments: Survey()
     leads_elsewhere: t.Callable[[ObservedProcess, str], bool] = lambda _process, _url: False
+    is_closed_here: t.Callable[[str], bool] = lambda _url: False
 
 
 @dataclasses.dataclass(frozen=True)

@@ -32,7 +32,7 @@ from .._instance.instance import (
     owner_from_params,
     process_observer,
 )
-from .._instance.peers.probe import probe_as_server
+from .._instance.peers.probe import is_closed_on_this_host, probe_as_server
 from .._instance.peers.survey import leads_elsewhere, survey_peers
 from .._instance.start_check.obstacles import find_start_obstacles
 from .._machine import process
@@ -91,6 +91,7 @@ def build_context(
         start_obstacles=lambda start: find_start_obstacles(instance, owner, run, start),
         survey_peers=survey,
         leads_elsewhere=is_of_another_server,
+        is_closed_here=lambda url: is_closed_on_this_host(url, run),
     )
 
 

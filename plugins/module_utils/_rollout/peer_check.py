@@ -15,6 +15,7 @@ from .._cluster.quorum import quorum
 from .._core.errors import ClientError, InvalidInput, Refused
 from .._core.links import TLS, UNREACHABLE, link_remedy
 from .._core.model import Member, ObservedProcess
+from .._core.settings.environment import STANDS_BY
 from .._instance.start_check.obstacles import StartObstacle
 from .._machine.waiting import attempts
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
@@ -110,6 +111,27 @@ class PeerCheck:
         healthy = self._find_healthy(voter for voter in voters if voter.id in peers)
         peers = [peer for peer in peers if peer in healthy or _may_be_source(survey, peer)]
         return _describe(self._find_faults_since_start(process, survey, peers), members, member_id, process)
+
+    def find_lost_client_urls(self, previous: t.Mapping[str, str]) -> StartObstacle | None:
+        """Return the obstacle that a voter's new settings have closed all client URLs that it advertises, or ``None``.
+
+        :param previous: the settings before the update.
+        """
+        settings = self.request.environment
+        names = ("ETCD_ADVERTISE_CLIENT_URLS", "ETCD_LISTEN_CLIENT_URLS")
+        advertised, listened = (settings.get(name, "") for name in names)
+        is_changed = all(name in previous for name in names) and any(
+            previous[name] != settings.get(name) for name in names
+        )
+        # A standby member does not serve at the URLs that it advertises.
+        if not (self.request.verify_ports and is_changed and advertised) or STANDS_BY in settings:
+            return None
+        if not all(map(self.context.is_closed_here, advertised.split(","))):
+            return None
+        return StartObstacle(
+            f"clients and other members cannot reach it at {advertised} (its server listens at {listened})",
+            "Correct etcd_listen_address, or listen-client-urls and advertise-client-urls in etcd_settings.",
+        )
 
     def _survey(
         self,

@@ -21,7 +21,7 @@ from .._module_support.argspec import check_timeout
 _PAUSE_SECONDS = 1.0
 _CLOSED_REMEDY = (
     "Open the port for all members, for example with etcd_firewall: true, or correct etcd_address, "
-    "etcd_listen_address or etcd_peer_port."
+    "etcd_listen_address, etcd_peer_port or etcd_client_port."
 )
 
 
@@ -37,6 +37,7 @@ class PortCheck:
     resolve_timeout: float = 0.0
     listening: tuple[str, ...] = ()
     names_only: tuple[str, ...] = ()
+    client_urls: t.Mapping[str, t.Mapping[str, t.Sequence[str]]] = dataclasses.field(default_factory=dict)
 
     def is_proof(self, name: str, link: ObservedLink) -> bool:
         """Return whether an attempt proves that the member of this host could not connect to the host ``name``."""
@@ -48,7 +49,7 @@ class PortCheck:
 
 
 def verify_ports(check: PortCheck, run: RunCommand) -> None:
-    """Check that this host can resolve and reach each peer URL.
+    """Check that this host can resolve and reach each peer URL, and loses no member's client URLs.
 
     :raises Refused: a name has no address, or a port is blocked.
     """
@@ -62,6 +63,9 @@ def verify_ports(check: PortCheck, run: RunCommand) -> None:
     names = sorted(check.peers)
     attempts = map_in_parallel(lambda name: _try_until_resolved(check, probe, check.peers[name]), names)
     failed = {name: link for name, link in zip(names, attempts) if link is not None and check.is_proof(name, link)}
+    changed = [name for name in sorted(check.client_urls) if name not in failed]
+    losses = map_in_parallel(lambda name: _find_lost_client_url(check, probe, name), changed)
+    failed.update((name, link) for name, link in zip(changed, losses) if link is not None)
     if failed:
         problems = "; ".join(link.describe(check.host, name) for name, link in failed.items())
         remedies = (link_remedy(UNRESOLVED) if link.fault == UNRESOLVED else _CLOSED_REMEDY for link in failed.values())
@@ -71,6 +75,16 @@ def verify_ports(check: PortCheck, run: RunCommand) -> None:
             "etcd_verify_ports: false.",
             closed={name: link.problem for name, link in failed.items()},
         )
+
+
+def _find_lost_client_url(check: PortCheck, probe: Probe, name: str) -> ObservedLink | None:
+    """Return a failed attempt if this host reaches a member at a current client URL, but at none of the new URLs."""
+    urls = check.client_urls[name]
+    attempts = [_try_until_resolved(check, probe, url) for url in urls.get("after", ())]
+    if not attempts or not all(link is not None and check.is_proof(name, link) for link in attempts):
+        return None
+    is_reached = any(link is not None and not link.fault for link in map(probe.url, urls.get("before", ())))
+    return attempts[0] if is_reached else None
 
 
 def _try_until_resolved(check: PortCheck, probe: Probe, url: str) -> ObservedLink | None:

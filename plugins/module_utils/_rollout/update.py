@@ -660,7 +660,9 @@ class ServerUpdate:
         rolls_back = request.peer_check == ROLL_BACK_UNLESS_CONNECTED and previous is not None
         if not rolls_back and request.peer_check != FAIL_UNLESS_CONNECTED:
             return
-        obstacle = self._peers.after_start(process, member_id, min(request.start_timeout, _CONNECT_TIMEOUT_SECONDS))
+        obstacle = self._peers.find_lost_client_urls(previous.variables) if previous is not None else None
+        timeout_seconds = min(request.start_timeout, _CONNECT_TIMEOUT_SECONDS)
+        obstacle = self._peers.after_start(process, member_id, timeout_seconds) or obstacle
         if obstacle is None:
             return
         may_stop = rolls_back and previous is not None and not previous.blank

@@ -10,7 +10,7 @@ import typing as t
 
 from ...module_utils._core.address import bracketed, parse_url, url_host
 from ...module_utils._core.model import Member, ObservedHost
-from .._desired.datacenters import STANDS_BY
+from ...module_utils._core.settings.environment import STANDS_BY
 from .._desired.variables import MAX_LEARNERS
 
 _LISTEN_CLIENTS, _QUOTA = "ETCD_LISTEN_CLIENT_URLS", "ETCD_QUOTA_BACKEND_BYTES"

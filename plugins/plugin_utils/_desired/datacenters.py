@@ -15,15 +15,10 @@ import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import ValidationError
+from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.version import Version
 from .errors import make_validation_error
 from .variables import MAX_LEARNERS, MemberSpec, ObservedHosts, Specs
-
-STANDS_BY = "QUORUM_STANDS_BY"
-"""The environment variable that marks a standby member.
-
-Its value is the member's data center. The marker decides the roles while no member list can be read.
-"""
 
 _MIN_STANDBY_VERSION = Version(3, 6, 0)  # earlier releases allow a single learner
 

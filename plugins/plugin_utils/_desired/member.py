@@ -13,9 +13,9 @@ import typing as t
 from ...module_utils._core.address import is_loopback, parse_ip, parse_url
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, dataclass_from_mapping
+from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.unit import DIGEST, digest, path_on_host
 from ...module_utils._core.version import Version
-from .datacenters import STANDS_BY
 from .settings import settings
 from .settings.settings import environment_variable
 from .settings.settings_table import NEWEST

@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide which peer URLs each host tests before the first turn, and where a listener answers these tests."""
+"""Decide which URLs each host tests before the first turn, and where a listener answers these tests."""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
-from ...module_utils._core.address import bracketed
+from ...module_utils._core.address import bracketed, unreachable_reason, url_host
 from ...module_utils._core.choices import NO_PEER_CHECK
 from ...module_utils._core.model import Desired, Member, ObservedHost
 from ...module_utils._core.settings.listen_addresses import listen_addresses
@@ -20,6 +20,7 @@ from .._planner.step_options import SwitchoverOptions
 
 # With more voters, the quorum holds while a member's new peer URL is taken back.
 _MAX_VOTERS_WITHOUT_SPARE = 2
+_CLIENT_URLS = "ETCD_ADVERTISE_CLIENT_URLS"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -71,6 +72,9 @@ class PeerProof:
             "server_pid": observed.process.pid if observed.process is not None and is_as_running else 0,
             "resolves": (is_as_running or uses_host_resolver(desired)) and needs_names,
             "resolve_timeout": spec.dns_timeout if spec.bootstrap == "dns" else 0,
+            "client_urls": {
+                other.host: change for other in to_prove if (change := self._find_client_url_change(other))
+            },
             "listening": [other.host for other in to_prove if self.listen_at(other)],
             "names_only": [other.host for other in to_prove if self._is_published_by_engine(other)],
         }
@@ -80,22 +84,36 @@ class PeerProof:
         if spec.host not in self._find_hosts_to_prove() or self._is_published_by_engine(spec) or len(self.specs) < 2:
             return ()
         desired = self.desired[spec.host]
-        setting = {"ETCD_LISTEN_PEER_URLS": desired.environment.get("ETCD_LISTEN_PEER_URLS", "")}
+        names = ["ETCD_LISTEN_PEER_URLS", *(["ETCD_LISTEN_CLIENT_URLS"] if self._find_client_url_change(spec) else [])]
+        setting = {name: desired.environment.get(name, "") for name in names}
         ports = {port for _host, port in listen_addresses("", setting)}
         places = listen_addresses(desired.unit, setting)
         return tuple(f"{bracketed(host)}:{port}" for host, port in places if port in ports and spec.verify_ports)
+
+    def _find_client_url_change(self, spec: MemberSpec) -> dict[str, list[str]]:
+        """Return a voter's client URLs ``before`` and ``after`` the plan, or nothing if the URLs stay.
+
+        The quorum gates of the other members need these URLs as much as clients do.
+        """
+        member_id = self.observed[spec.host].data.member_id
+        listed = [url for one in self.listed if one.id == member_id and not one.is_learner for url in one.client_urls]
+        before, after = (
+            sorted(url for url in urls if not unreachable_reason(url_host(url)))
+            for urls in (listed, self.desired[spec.host].client_urls)
+        )
+        return {"before": before, "after": after} if before and after and before != after and not spec.stands_by else {}
 
     def _find_new_hosts(self) -> set[str]:
         """Return the hosts whose members start for the first time."""
         return {step.host for turn in self.plan.turns for step in turn.steps if step.starts_new_member}
 
     def _find_hosts_to_prove(self) -> set[str]:
-        """Return the hosts whose members join a serving cluster, get a new peer URL in it, or become its voters."""
+        """Return the hosts whose members join a serving cluster, get a new URL in it, or become its voters."""
         steps = [step for turn in self.plan.turns for step in turn.steps]
         coming = {one for step in steps if isinstance(step.options, SwitchoverOptions) for one in step.options.coming}
         return {
             *(host for host, observed in self.observed.items() if observed.data.member_id in coming),
-            *(step.host for step in steps if introduces_peer_url(step)),
+            *(step.host for step in steps if introduces_url(step)),
         }
 
     def _is_witness(self, host: str) -> bool:
@@ -117,6 +135,10 @@ class PeerProof:
         return spec.host not in self.plan.proxies and spec.name not in spec.remove
 
 
-def introduces_peer_url(step: Step) -> bool:
-    """Return whether a step adds a peer URL to a serving cluster, or makes the member at that URL a voter."""
-    return step.peer_check != NO_PEER_CHECK and bool(step.add or step.move or step.promote or step.former_peer_urls)
+def introduces_url(step: Step) -> bool:
+    """Return whether a step adds a peer URL or a client URL to a serving cluster, or makes a learner a voter."""
+    has_new_client_url = step.action == "restart" and any(
+        change.key == _CLIENT_URLS and change.before for change in step.changes
+    )
+    is_new = step.add or step.move or step.promote or step.former_peer_urls or has_new_client_url
+    return step.peer_check != NO_PEER_CHECK and bool(is_new)

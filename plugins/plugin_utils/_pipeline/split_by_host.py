@@ -13,6 +13,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import parse_url, unreachable_reason, url_host
 from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
+from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
@@ -20,7 +21,6 @@ from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
 from .._desired.backup import timer_options
-from .._desired.datacenters import STANDS_BY
 from .._desired.member import client_tls_options, desired_release
 from .._desired.variables import MemberSpec, connect_options, listen_address
 from .._planner.plan import (
@@ -40,7 +40,7 @@ from .._planner.plan import (
     Step,
 )
 from .._planner.step_options import StartAfterReconnecting
-from .peer_proof import PeerProof, introduces_peer_url
+from .peer_proof import PeerProof, introduces_url
 
 # A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
 _LAST_ROUND = 7
@@ -498,7 +498,7 @@ def _find_required_hosts(own: Step, cluster_plan: Plan, number: int, everyone: t
         required = {step.host for turn in turns for step in turn.steps}
         required |= set(everyone if cluster_plan.later else ())
     steps = [step for turn in turns for step in turn.steps]
-    if own.starts_new_member or cluster_plan.kind == SWITCHOVER or any(map(introduces_peer_url, steps)):
+    if own.starts_new_member or cluster_plan.kind == SWITCHOVER or any(map(introduces_url, steps)):
         # Each host has verified that it reaches the new peer URLs.
         required |= {*everyone, *(step.host for step in turns[number].steps)}
     return required

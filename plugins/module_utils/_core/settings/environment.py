@@ -23,6 +23,12 @@ UNMANAGED_VARIABLES = ("ETCD_UNSUPPORTED_ARCH",)
 # Prefix of the variables with digests of files, see ``startup_files``.
 FILE_DIGEST = "QUORUM_DIGEST_"
 
+STANDS_BY = "QUORUM_STANDS_BY"
+"""The environment variable that marks a standby member.
+
+Its value is the member's data center. The marker decides the roles while no member list can be read.
+"""
+
 
 class Dialect(t.NamedTuple):
     """A syntax of environment files."""

@@ -14,10 +14,11 @@ import ssl
 import typing as t
 
 from ..._client.gateway import tls_context
-from ..._core.address import split_http_url
+from ..._core.address import is_loopback, split_http_url, url_host
 from ..._core.errors import InvalidInput
 from ..._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, ObservedLink
 from ..._core.model import Member, ObservedProcess, RunCommand
+from ..._machine.system import usable_addresses
 from ..._machine.waiting import map_in_parallel
 from ..tls.peer_connection import peer_connection
 from .viewpoint import Viewpoint
@@ -141,3 +142,16 @@ def probe_as_server(
         with contextlib.suppress(InvalidInput):  # the checks of the member's own files report this
             tls = tls_context(connection)
     return Probe(Viewpoint(run, process.pid), tls)
+
+
+def is_closed_on_this_host(url: str, run: RunCommand) -> bool:
+    """Return whether a URL leads to this host's own addresses, at which nothing accepts the connection.
+
+    Loopback does not count, because many hosts resolve their own name to such an address.
+    """
+    probe = Probe(Viewpoint(run))
+    addresses = probe.viewpoint.resolve(url_host(url), TIMEOUT_SECONDS)
+    if not addresses or any(map(is_loopback, addresses)) or not set(addresses) <= set(usable_addresses("/")):
+        return False
+    link = probe.url(url)
+    return link is not None and link.fault == CLOSED

@@ -13,8 +13,8 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.model import Desired, FenceRecord, Member
+from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.text import escape_unprintable
-from ..._desired.datacenters import STANDS_BY
 from ..draft import Draft
 from ..hosts.matching import match_members
 from ..messages import Message, PlanWarning, raise_if_refused

@@ -35,9 +35,9 @@ from ....module_utils._core.finding import (
 )
 from ....module_utils._core.model import ObservedHost, format_size
 from ....module_utils._core.settings.container_mappings import containing_volume
+from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.version import Version
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
-from ..._desired.datacenters import STANDS_BY
 from ..._desired.settings.settings import effective_value, environment_variable
 
 # --- Prometheus histograms ---

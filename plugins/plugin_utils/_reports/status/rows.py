@@ -11,9 +11,9 @@ import typing as t
 
 from ....module_utils._cluster.health import ServersView, member_health
 from ....module_utils._core.model import Member, ObservedData, ObservedHost, dataclass_from_mapping, format_size
+from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._machine.systemd.jobs import describe_awaited_units
 from ..._controller_state.tls.own import first_expiry
-from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import observed_cluster_id
 from ..._planner.hosts.data_directory import describe_missing_mounts
 

@@ -7,7 +7,7 @@
   vars:
     __etcd_listens: "{{ __etcd_plan.listen_at | length > 0 and not ansible_check_mode }}"
   block:
-    - name: Listen at the new peer port
+    - name: Listen at the new ports
       quorum.etcd.peer_listener:
         addresses: "{{ __etcd_plan.listen_at }}"
         lifetime: "{{ 120 + __etcd_plan.spec.dns_timeout }}"
@@ -17,7 +17,7 @@
     - name: Verify that the members reach each other
       ansible.builtin.import_tasks: verify_ports.yml
   always:
-    - name: Stop listening at the new peer port
+    - name: Stop listening at the new ports
       quorum.etcd.peer_listener:
         addresses: "{{ __etcd_plan.listen_at }}"
         state: stopped

@@ -13,6 +13,7 @@
     resolve_timeout: "{{ __etcd_proof.resolve_timeout | default(omit) }}"
     listening: >-
       {{ __etcd_proof.listening | default([]) | intersect([] if ansible_check_mode else ansible_play_hosts) }}
+    client_urls: "{{ __etcd_proof.client_urls | default({}) if __etcd_reached else {} }}"
     names_only: "{{ __etcd_proof.names_only | default(omit) }}"
     log_dir: "{{ __etcd_plan.new_log_dir | default(omit, true) }}"
   vars:

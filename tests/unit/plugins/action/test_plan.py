@@ -652,6 +652,13 @@ def test_the_healthy_members_prove_a_new_peer_url_against_a_listener() -> None:
     assert moving(observed, etcd3={"verify_ports": False})["etcd3"]["listen_at"] == []
 
 
+def test_a_new_client_url_is_proven_too() -> None:
+    parts = moving(observe(world(formed=True)), etcd3={"client_port": 2479})
+    urls = {"before": ["http://10.0.0.3:2379"], "after": ["http://10.0.0.3:2479"]}
+    assert parts["etcd1"]["peer_proof"]["client_urls"] == {"etcd3": urls}
+    assert "10.0.0.3:2479" in parts["etcd3"]["listen_at"]
+
+
 def test_a_port_that_a_container_engine_will_publish_has_no_listener() -> None:
     bridged = {"deployment": "docker", "container_network": "bridge", "release": "example.com/etcd:v3.6.16"}
     parts = moving(observe(world(formed=True)), etcd3=bridged)

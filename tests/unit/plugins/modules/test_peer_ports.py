@@ -139,3 +139,18 @@ def test_the_check_waits_for_a_new_name(capfd: pytest.CaptureFixture[str], monke
         peer_ports.main()
     assert not json.loads(capfd.readouterr().out).get("failed")
     assert faults == []
+
+
+@pytest.mark.parametrize(
+    ("open_ports", "fails"), [((2379,), True), ((), False), ((2379, 2479), False), ((2379, 2579), False)]
+)
+def test_a_client_url_that_this_host_reaches_must_not_be_lost(
+    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, open_ports: tuple[int, ...], fails: bool
+) -> None:
+    monkeypatch.setattr(
+        Probe, "url", lambda _probe, url: ObservedLink("", url, "" if int(url[-4:]) in open_ports else UNREACHABLE)
+    )
+    urls = {"before": ["http://etcd2:2379"], "after": ["http://etcd2:2479", "http://etcd2:2579"]}
+    with patch_module_args({"host": "etcd1", "peers": {}, "client_urls": {"etcd2": urls}}), pytest.raises(SystemExit):
+        peer_ports.main()
+    assert ("http://etcd2:2479" in json.loads(capfd.readouterr().out).get("msg", "")) == fails

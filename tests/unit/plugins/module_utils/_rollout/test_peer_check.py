@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedService,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import (
     NextStart,
     StartObstacle,
@@ -88,7 +89,11 @@ class Network:
         self.host.calls.clear()
         lock = t.cast("t.Any", FakeLock())
         return dataclasses.replace(
-            self.host.context(), lock=lock, survey_peers=self.survey, start_obstacles=self.find_obstacles
+            self.host.context(),
+            lock=lock,
+            is_closed_here=lambda _url: "192.0.2.1" not in running(self.host).environment["ETCD_LISTEN_CLIENT_URLS"],
+            survey_peers=self.survey,
+            start_obstacles=self.find_obstacles,
         )
 
     def restart(self, settings: t.Mapping[str, str] | None = None, phase: str = "turn", **more: t.Any) -> UpdateResult:
@@ -240,6 +245,17 @@ def test_a_member_that_nobody_reaches_is_rolled_back(network: Network) -> None:
     assert network.host.calls == ["restart", "stop", "restart"]
     assert "ETCD_LISTEN_PEER_URLS" not in running(network.host).environment
     tried(PEER_CHECK, lambda: network.restart(WRONG), network.restart, mentions=["etcd_listen_address"])
+
+
+def test_a_voter_that_no_longer_listens_at_its_client_url_is_rolled_back(network: Network) -> None:
+    advertised = {"ETCD_ADVERTISE_CLIENT_URLS": "http://192.0.2.1:2379"}
+    loopback = {**advertised, "ETCD_LISTEN_CLIENT_URLS": URLS[ME]}
+    network.restart(advertised)
+    with expect_rollback("192.0.2.1:2379"):
+        network.restart(loopback)
+    tried(PEER_CHECK, lambda: network.restart(loopback), lambda: network.restart(advertised))
+    assert network.restart({**loopback, STANDS_BY: "ams"}).changed
+    assert network.restart({**loopback, "ETCD_X": "1"}).changed, "the update has not closed the URL"
 
 
 def test_a_failure_names_the_peer_urls_that_are_configured_afterwards(network: Network) -> None:

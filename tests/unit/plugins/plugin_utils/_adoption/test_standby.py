@@ -13,8 +13,8 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import spec

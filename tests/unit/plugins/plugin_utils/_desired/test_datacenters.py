@@ -11,9 +11,9 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
-    STANDS_BY,
     voting_datacenters,
     with_standby_roles,
 )

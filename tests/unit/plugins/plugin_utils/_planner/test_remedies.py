@@ -35,8 +35,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Supervisor,
     UnsafePath,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_for_flag
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import plan_reboots

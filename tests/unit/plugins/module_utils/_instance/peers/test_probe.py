@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.listen_
     TEMPORARY_LISTENER,
     port_conflicts,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers import probe as probe_module
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers import viewpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.listener import start_listener, stop_listeners
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.probe import Probe, probe_as_server
@@ -111,6 +112,19 @@ def test_a_refused_peer_port_is_only_blocked_if_the_server_accepts_clients() -> 
         ]
         faults = {link.member_id: link.fault for link in PROBE.members(members)}
     assert faults == {"blocked": UNREACHABLE, "down": CLOSED, "second-url": ""}
+
+
+def test_only_a_refusal_at_an_own_address_closes_a_url(monkeypatch: pytest.MonkeyPatch) -> None:
+    def is_closed(port: int) -> bool:
+        return probe_module.is_closed_on_this_host(f"http://127.0.0.1:{port}", no_command)
+
+    monkeypatch.setattr(probe_module, "usable_addresses", lambda _root: ("127.0.0.1",))
+    assert not is_closed(free_port())
+    monkeypatch.setattr(probe_module, "is_loopback", lambda _address: False)
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        assert (is_closed(free_port()), is_closed(server.getsockname()[1])) == (True, False)
+    monkeypatch.setattr(probe_module, "usable_addresses", lambda _root: ())
+    assert not is_closed(free_port())
 
 
 def test_nothing_is_probed_for_a_server_with_a_proxy() -> None:

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFence
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, RESTORE, AbsentHost, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,

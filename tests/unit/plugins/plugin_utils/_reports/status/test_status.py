@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Status,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.rows import Row
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status

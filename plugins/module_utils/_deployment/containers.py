@@ -66,6 +66,16 @@ class Engine:
         """Whether the engine's client is on the PATH."""
         return shutil.which(self.name) is not None
 
+    @property
+    def repair_advice(self) -> str:
+        """The remedy for a fault of the engine itself."""
+        if self.name == "docker":
+            return (
+                "Run `systemctl restart docker`, which also restarts the member. Do that on one host at a time, and "
+                "only while the other members are healthy. If the error remains, see `journalctl -u docker`."
+            )
+        return "Fix the cause that podman reports. Alternatively, reset podman's state with quorum.etcd.reboot."
+
     def container(self, service: str) -> Container | None:
         """Return the PID and image ID of the container that is both named and labelled ``service``.
 

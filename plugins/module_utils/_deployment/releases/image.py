@@ -191,7 +191,7 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
     :raises ReleaseError: the engine is not installed, a registry's CA certificate cannot be installed, or all sources
         failed. In the last case, ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
-    :raises ServiceError: the engine does not answer.
+    :raises ServiceError: the engine does not answer, or does not work at all.
     """
     if not (engine.present or check_mode):
         raise ReleaseError(
@@ -226,6 +226,10 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
             f"A disk is full: {disk_space(engine.storage_directory() or '/', needed=_IMAGE_SPACE_BYTES)}. {message}"
         )
         remedy = f"Free disk space, for example with `{engine.name} image prune`."
+    else:
+        engine_error = "" if check_mode else engine.find_daemon_error()
+        if engine_error:
+            raise ServiceError(f"{engine.name} does not work: {engine_error}.", remedy=engine.repair_advice)
     raise ReleaseError(message, remedy=remedy, attempts=[attempt._asdict() for attempt in attempts])
 
 

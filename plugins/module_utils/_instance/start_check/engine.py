@@ -45,7 +45,7 @@ def find_engine_obstacles(launch: Launch, run: RunCommand, *, root: str = "/") -
         yield from _check_container_start(launch, engine, run)
     except ServiceError as timeout:
         if not start.after_reboot:
-            yield _engine_obstacle(engine, timeout.message.rstrip("."))
+            yield StartObstacle(timeout.message.rstrip("."), engine.repair_advice)
 
 
 def _check_mount_sources(launch: Launch) -> t.Iterator[StartObstacle]:
@@ -93,23 +93,9 @@ def _check_container_start(launch: Launch, engine: Engine, run: RunCommand) -> t
                 "Run quorum.etcd.site, which gets the image again.",
             )
         elif not start.after_reboot:
-            yield _engine_obstacle(engine, f"{engine.name} does not work: {error}")
+            yield StartObstacle(f"{engine.name} does not work: {error}", engine.repair_advice)
     elif not start.after_reboot:
         for network in _NETWORK.findall(start.unit)[:1]:
             error = engine.try_container(image, network)
             if error:
-                yield _engine_obstacle(engine, f"{engine.name} cannot start a test container: {error}")
-
-
-def _engine_obstacle(engine: Engine, problem: str) -> StartObstacle:
-    """Return the obstacle for a fault of the engine itself."""
-    if engine.name == "docker":
-        return StartObstacle(
-            problem,
-            "Run `systemctl restart docker`, which also restarts the member. Do that on one host at a time, and only "
-            "while the other members are healthy. If the error remains, see `journalctl -u docker`.",
-        )
-    return StartObstacle(
-        problem,
-        "Fix the cause that podman reports. Alternatively, reset podman's state with quorum.etcd.reboot.",
-    )
+                yield StartObstacle(f"{engine.name} cannot start a test container: {error}", engine.repair_advice)

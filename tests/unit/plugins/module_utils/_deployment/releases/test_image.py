@@ -40,6 +40,7 @@ class Fake(Engine):
         self.calls: list[tuple[str, ...]] = []
         self.limits: dict[str, float] = {}
         self.there = True
+        self.daemon_error = ""
 
     @property
     def present(self) -> bool:
@@ -64,6 +65,9 @@ class Fake(Engine):
             return 125, "", f"Trying...\n{found}\n"
         self.names[source] = found
         return 0, (f"Loaded image: {source}\n" if words[0] == "load" else ""), ""
+
+    def find_daemon_error(self) -> str:
+        return self.daemon_error
 
     def image_id(self, name: str) -> str:
         return self.names.get(name.partition("@")[0] if "@" in name else name, "")
@@ -150,6 +154,18 @@ def test_all_failures_are_reported() -> None:
     )
     assert len(caught.value.details["attempts"]) == 5
     assert NAME not in engine.names
+
+
+def test_the_sources_are_not_blamed_for_a_stopped_daemon() -> None:
+    engine = Fake("docker")
+    engine.daemon_error = "Cannot connect to the Docker daemon"
+
+    def restart_docker() -> InstallResult:
+        engine.daemon_error, engine.names = "", {NAME: RIGHT}
+        return reconcile(engine, NAME)
+
+    file = "module_utils/_deployment/containers.py"
+    tried(file, lambda: reconcile(engine, NAME), restart_docker, mentions=["systemctl restart docker"])
 
 
 def test_a_refused_image_does_not_keep_its_name() -> None:

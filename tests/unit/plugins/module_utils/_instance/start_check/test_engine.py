@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.s
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 FILE = f"{PACKAGE}/engine.py"
+ENGINE_FILE = "module_utils/_deployment/containers.py"
 NO_CHAIN = "iptables: No chain/target/match by that name"
 
 
@@ -41,7 +42,7 @@ def test_docker_is_restarted_if_it_cannot_start_a_container(member: RunningMembe
     member.deploy("docker")
     member.engine_errors["run"] = (125, f"{NO_CHAIN}.\n")
     assert NO_CHAIN in member.problems()
-    tried(FILE, member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
+    tried(ENGINE_FILE, member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
 
 
 def test_a_reboot_is_allowed_if_podman_cannot_start_a_container(member: RunningMember) -> None:
@@ -52,7 +53,7 @@ def test_a_reboot_is_allowed_if_podman_cannot_start_a_container(member: RunningM
         member.check(after_reboot=True)
         member.engine_errors.clear()
 
-    tried(FILE, member.check, member.after(reboot), mentions=["quorum.etcd.reboot"])
+    tried(ENGINE_FILE, member.check, member.after(reboot), mentions=["quorum.etcd.reboot"])
 
 
 @pytest.mark.parametrize("code", [1, 124], ids=["stopped", "hanging"])
@@ -60,7 +61,7 @@ def test_a_daemon_that_does_not_answer_does_not_block_a_reboot(member: RunningMe
     member.deploy("docker")
     member.engine_errors.update(dict.fromkeys(["image", "ps", "run"], (code, "Cannot connect")))
     assert not member.problems(after_reboot=True)
-    tried(FILE, member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
+    tried(ENGINE_FILE, member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
 
 
 def test_a_missing_image_is_an_obstacle(member: RunningMember) -> None:

@@ -105,12 +105,11 @@ def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> 
 @soak
 def test_a_restart_repairs_a_masked_unit_and_the_owner_of_the_data(cluster: Cluster, writer: Writer) -> None:
     host = cluster.hosts[cluster.followers[0]]
-    host.run("ln -sf /dev/null /etc/systemd/system/etcd.service; chown root /var/lib/etcd/member/snap/db")
-    refusal = host.run("etcd-away 2>&1 || true")
-    assert "systemctl unmask" in refusal
-    assert "/var/lib/etcd/member/snap/db" in refusal
+    host.run("chown root /var/lib/etcd/member/snap/db")
+    assert "/var/lib/etcd/member/snap/db" in host.run("etcd-away 2>&1 || true")
+    host.run("ln -sf /dev/null /etc/systemd/system/etcd.service")
+    assert "systemctl unmask" in host.run("etcd-away 2>&1 || true")
     cluster.site(etcd_settings={"snapshot-count": 30000})
-    cluster.site()
     host.run("etcd-away && etcd-away --back")
 
 

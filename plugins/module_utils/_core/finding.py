@@ -48,7 +48,7 @@ KINDS = {
         f"{link_remedy(TLS)} If the collection manages them, run quorum.etcd.site.",
     ),
     "start-blocked": Kind(
-        "the server would not start again", "Until then, do not restart the server or reboot its machine."
+        "the server would not start again", "Without a repair, the member stays down after its next stop."
     ),
     "data-in-memory": Kind(
         "the data is not on a disk",

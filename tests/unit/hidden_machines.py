@@ -191,6 +191,10 @@ class Server:
     def __init__(self, machines: Machines, url: str) -> None:
         self.machines, self.endpoint = machines, url
 
+    def peer_activity(self, **_options: t.Any) -> dict[str, bool]:
+        """Return no activity, because the simulation has no connections."""
+        return {}
+
     def observe(self) -> ObservedEndpoint:
         for host in self.machines.hosts:
             if client_url(host.number) == self.endpoint and host.process is not None:
@@ -239,6 +243,9 @@ class Machine:
         observed = self.machines.observe(self.host).service
         return dataclasses.replace(observed, state="active" if observed.main_pid else "inactive")
 
+    def unit(self) -> str | None:
+        return self.host.unit
+
     def stop(self) -> None:
         self.machines.stop(self.host)
 
@@ -282,6 +289,9 @@ class HostFiles:
 
     def environment(self) -> str | None:
         return None if self.host.environment is None else "ETCD_NAME=etcd"
+
+    def release(self) -> str | None:
+        return self.host.release
 
     def read(self, _name: str) -> str | None:
         return None if self.host.bootstrap is None else "ETCD_INITIAL_CLUSTER_STATE=new"

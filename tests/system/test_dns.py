@@ -212,3 +212,30 @@ def test_a_cluster_leaves_dns_and_removes_it_in_one_run(cluster: Cluster) -> Non
     for host in cluster.hosts.values():
         assert not host.run(f"pgrep dnsmasq; ls -d {files} 2>/dev/null || true")
     assert_nothing_to_do(cluster, remote_tasks=2)
+
+
+@soak
+def test_members_restart_after_a_change_of_the_domain_has_stopped(make_cluster: MakeCluster) -> None:
+    made = make_cluster(
+        rolled_out=False,
+        etcd_bootstrap="dns",
+        etcd_dns_domain=DOMAIN,
+        etcd_gate_timeout=5,
+        dnsmasq_manage_resolv_conf=True,
+    )
+    made.inventory["dns"] = {"hosts": dict.fromkeys(made.members)}
+    made.site()
+    made.hosts["etcd3"].run("systemctl stop etcd")
+    made.members["etcd3"]["ansible_port"] = 1  # unreachable
+    made.variables["etcd_dns_domain"] = NEW_DOMAIN
+    made.site(fails=True)
+    for name in ("etcd1", "etcd2"):
+        made.hosts[name].run("systemctl restart --no-block etcd")
+    eventually(lambda: [member.healthy for member in made.state().values()].count(True) == 2, "a quorum")
+
+    del made.members["etcd3"]["ansible_port"]
+    made.variables["etcd_bootstrap"] = "static"
+    made.site()
+    made.check()
+    for host in made.hosts.values():
+        assert "host-record" not in host.run("cat /etc/dnsmasq-etcd.conf")

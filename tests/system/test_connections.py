@@ -7,7 +7,9 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import typing as t
+import urllib.request
 
 import pytest
 
@@ -18,11 +20,13 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     KillPoint,
     MakeCluster,
     Writer,
+    eventually,
     kill_at,
     restarted,
 )
 
 EXIT_LATER = "75"
+DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 LISTENS = KillPoint("a temporary listener runs", test="pgrep -x quorum-listener")
 
 
@@ -93,6 +97,23 @@ def test_one_blocked_direction_prevents_restarts_and_drains(cluster: Cluster, wr
         first.run("systemctl restart etcd")
         cluster.check()
         assert second.run("etcd-away --wait=3 >&2; echo $?").strip() == EXIT_LATER
+
+
+def test_the_only_member_that_connects_the_others_is_not_stopped(cluster: Cluster, writer: Writer) -> None:
+    hub = cluster.leader
+    first, second = (cluster.hosts[name] for name in cluster.followers)
+
+    def are_separated() -> bool:
+        metrics = [DIRECT.open(f"{cluster.client_url(host.name)}/metrics").read() for host in (first, second)]
+        return all(re.search(rb"(?m)^etcd_network_active_peers.* 0$", text) for text in metrics)
+
+    before = cluster.servers()
+    with packet_rule(first, "filter hook input priority 0", f"ip saddr {second.address} drop"):
+        eventually(are_separated, "the followers have lost their connections")
+        run = cluster.site(f"--limit={hub}", fails=True, etcd_settings={"snapshot-count": 25000}, etcd_gate_timeout=3)
+    assert first.name in run.messages
+    assert second.name in run.messages
+    assert restarted(before, cluster.servers()) == []
 
 
 def test_members_behind_nat_restart_unless_one_of_them_cannot_connect(cluster: Cluster, writer: Writer) -> None:

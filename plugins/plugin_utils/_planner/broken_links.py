@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.links import ObservedLink
 from ...module_utils._core.model import ObservedHost
 
@@ -27,11 +28,12 @@ class BrokenLink:
 
 
 def find_broken_links(observed: t.Iterable[ObservedHost]) -> tuple[BrokenLink, ...]:
-    """Return the failed links of the healthy members, without the links to members that are down."""
+    """Return the failed links of the healthy members, without the links to members that may be down."""
     hosts = list(observed)
     healthy = [host for host in hosts if host.local is not None and host.local.healthy]
     silent = {peer for host in hosts if host.local is not None for peer in host.local.silent_peers}
-    down = {*silent, *(host.data.member_id for host in hosts)} - {host.data.member_id for host in healthy}
+    learners = {member.id for member in listed_members(hosts) if member.is_learner}  # a standby may be lost
+    down = {*silent, *learners, *(host.data.member_id for host in hosts)} - {host.data.member_id for host in healthy}
     return tuple(
         BrokenLink(host.data.member_id, link)
         for host in healthy

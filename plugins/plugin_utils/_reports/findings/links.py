@@ -30,7 +30,7 @@ class Peer(t.NamedTuple):
         return self.observed.links if self.observed is not None else ()
 
 
-class BrokenLink(t.NamedTuple):
+class FailedConnection(t.NamedTuple):
     """A failed connection from ``source`` to ``target``, for which a stopped server is not the explanation."""
 
     source: Peer
@@ -41,35 +41,35 @@ class BrokenLink(t.NamedTuple):
         return self.link.describe(self.source.host, self.target.name)
 
 
-def find_broken_links(peers: t.Sequence[Peer]) -> list[BrokenLink]:
+def find_failed_connections(peers: t.Sequence[Peer]) -> list[FailedConnection]:
     """Return the failed connections between these members, except for connections to members that may be down."""
     targets = {peer.id: peer for peer in peers}
     return [
-        BrokenLink(source, targets[link.member_id], link)
+        FailedConnection(source, targets[link.member_id], link)
         for source in peers
         for link in source.links
         if link.fault and link.member_id in targets and _should_work(link, targets[link.member_id], peers)
     ]
 
 
-def diagnose_links(broken_links: t.Iterable[BrokenLink], lacking_address: t.Container[str]) -> t.Iterator[Finding]:
+def diagnose_links(failures: t.Iterable[FailedConnection], lacking_address: t.Container[str]) -> t.Iterator[Finding]:
     """Yield a finding for each member and each kind of fault in the member's own connections.
 
     :param lacking_address: the names of the members whose TLS faults ``peer-address-missing`` already explains.
     """
     clauses: dict[tuple[str, str], list[str]] = {}
-    for broken in broken_links:
-        if broken.link.fault != TLS or broken.source.name not in lacking_address:
-            code = _CODES.get(broken.link.fault, "peer-unreachable")
-            clauses.setdefault((code, broken.source.name), []).append(str(broken))
+    for failure in failures:
+        if failure.link.fault != TLS or failure.source.name not in lacking_address:
+            code = _CODES.get(failure.link.fault, "peer-unreachable")
+            clauses.setdefault((code, failure.source.name), []).append(str(failure))
     return (finding(code, name, "; ".join(evidence)) for (code, name), evidence in clauses.items())
 
 
-def explain_isolation(member_id: str, peers: t.Sequence[Peer], broken_links: t.Sequence[BrokenLink]) -> str:
+def explain_isolation(member_id: str, peers: t.Sequence[Peer], failures: t.Sequence[FailedConnection]) -> str:
     """Return a clause with the cause if no connection from or to a member works, or else an empty string."""
     links = [link for peer in peers for link in peer.links if member_id in (peer.id, link.member_id)]
-    outgoing = [broken for broken in broken_links if broken.source.id == member_id]
-    incoming = [broken for broken in broken_links if broken.target.id == member_id]
+    outgoing = [failure for failure in failures if failure.source.id == member_id]
+    incoming = [failure for failure in failures if failure.target.id == member_id]
     causes = outgoing or incoming
     if not causes or not all(link.fault for link in links):
         return ""

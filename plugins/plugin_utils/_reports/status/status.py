@@ -32,7 +32,7 @@ from ..._planner.hosts.split import label_clusters
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
-from ..findings.links import BrokenLink, Peer, diagnose_links, explain_isolation, find_broken_links
+from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
 from .clients import summarize_clients
 from .rows import Row, find_member, observed_row, unobserved_row, why_unobservable
 
@@ -324,8 +324,8 @@ def _single_cluster_status(
     backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
     own = _find_own_backups(observed, names.values())
     peers = _list_peers(rows, observed, members)
-    broken_links = find_broken_links(peers)
-    rows = [_with_isolation(row, peers, broken_links) for row in rows]
+    failures = find_failed_connections(peers)
+    rows = [_with_isolation(row, peers, failures) for row in rows]
     fullest, free = max(_database_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
     lost = find_lost_members(observed.values())
     return ClusterStatus(
@@ -349,7 +349,7 @@ def _single_cluster_status(
         not_backed_up=tuple(describe_omitted_v2_keys(observed)),
         fullest=fullest,
         free=free,
-        findings=_collect_findings(name, rows, observed, performance, broken_links),
+        findings=_collect_findings(name, rows, observed, performance, failures),
         changes=_recent_changes(observed),
         clients=summarize_clients(observed, absent, name_addresses),
         fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
@@ -379,10 +379,10 @@ def _list_peers(
     return [*peers, *(Peer(member_id, member_id, "", None) for member_id in unnamed)]
 
 
-def _with_isolation(row: Row, peers: t.Sequence[Peer], broken_links: t.Sequence[BrokenLink]) -> Row:
+def _with_isolation(row: Row, peers: t.Sequence[Peer], failures: t.Sequence[FailedConnection]) -> Row:
     """Return the row with the cause added to its problem, if its member is unhealthy and no link works."""
     is_unhealthy = not row.healthy and "unobserved" not in row.role
-    cause = explain_isolation(row.id, peers, broken_links) if is_unhealthy else ""
+    cause = explain_isolation(row.id, peers, failures) if is_unhealthy else ""
     problem = ", and ".join(filter(None, [row.problem.rstrip("."), cause]))
     return dataclasses.replace(row, problem=problem) if cause else row
 
@@ -392,14 +392,14 @@ def _collect_findings(
     rows: t.Sequence[Row],
     observed: t.Mapping[str, ObservedHost],
     performance: t.Mapping[str, ObservedPerformance],
-    broken_links: t.Sequence[BrokenLink],
+    failures: t.Sequence[FailedConnection],
 ) -> tuple[Finding, ...]:
     """Return the findings from the measurements, the hosts and the links of a cluster, the most urgent first."""
     servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
     measured = diagnose_cluster(cluster, servers)
     lacking_address = {found.subject for found in measured if found.code == "peer-address-missing"}
     hosts = [(row.name, observed[row.host]) for row in rows if row.id and row.host in observed]
-    return sort_by_urgency([*measured, *diagnose_hosts(hosts), *diagnose_links(broken_links, lacking_address)])
+    return sort_by_urgency([*measured, *diagnose_hosts(hosts), *diagnose_links(failures, lacking_address)])
 
 
 def _may_serve(observed: ObservedHost) -> bool:

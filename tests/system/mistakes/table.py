@@ -450,7 +450,15 @@ _OWN_CERTIFICATE_ROWS = (
     Row("client-crl-file", "missing", _OWN, mistake=_own("missing.crl"), correct=Correct(_own("empty.crl"))),
     Row("peer-crl-file", "revokes_members", _OWN, mistake=_own("members.crl"), correct=Correct(_own("empty.crl"))),
     Row("peer-cert-allowed-cn", "host_name", _OWN, mistake="{{ inventory_hostname }}", correct=Correct(COMMON_NAME)),
-    Row("client-cert-allowed-hostname", "other_name", _OWN, mistake="app.lab.test", correct=Correct(SHARED_HOST_NAME)),
+    Row(
+        "client-cert-allowed-hostname",
+        "other_name",
+        _OWN,
+        mistake="app.lab.test",
+        correct=NoCorrectValue(
+            "With any value, etcd's HTTP gateway rejects its own server. The test's clients use the gateway."
+        ),
+    ),
     Row(
         "auth-token",
         "missing_key",

@@ -18,6 +18,7 @@ bugfixes:
     etcd, reboot - a member is not stopped if it could not reconnect to its peers, for example after their certificates
     were replaced with unusable files. The same applies to ``etcd-away``.
   - etcd - a voter is no longer left at a new client URL that cannot be reached.
+  - etcd - roll back in time if the new server rejects its peers because of a name restriction or a revocation list.
   - etcd - do not advise downtime if a running member only seems to be down because its client URL cannot be reached.
   - etcd - a new peer URL no longer promotes a standby member.
   - etcd - a rollback after a change of ``etcd_user`` gives the data back to the previous user.

@@ -34,7 +34,9 @@ _QUEUE_FACTOR = 3.0
 
 _PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
 # etcd also logs port scans and TCP health checks as rejected connections, but with other errors.
-_PEER_CERTIFICATE_REJECTED = re.compile(r"rejected connection.*(does not match any of DNSNames|x509: )")
+_PEER_CERTIFICATE_REJECTED = re.compile(
+    r"rejected connection.*(does not match any of DNSNames|x509: |certificate authentication failed|serial \w+ revoked)"
+)
 
 
 class Usage(t.NamedTuple):

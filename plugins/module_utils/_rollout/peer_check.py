@@ -16,6 +16,8 @@ from .._core.errors import ClientError, InvalidInput, Refused
 from .._core.links import TLS, UNREACHABLE, link_remedy
 from .._core.model import Member, ObservedProcess
 from .._core.settings.environment import STANDS_BY
+from .._data_directory.catching_up import rejects_peer_certificate
+from .._deployment.server_log import summarize_failure
 from .._instance.start_check.obstacles import StartObstacle
 from .._machine.waiting import attempts
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
@@ -27,6 +29,7 @@ _INCOMING_REMEDY = (
     "Make that URL resolve to this host for all members and open its port, or correct etcd_address, "
     "etcd_listen_address or etcd_peer_port. quorum.etcd.status shows what each member gets when it connects."
 )
+_REJECTION_REMEDY = "Correct the peer-* settings in etcd_settings, or the peer certificates of those members."
 _SEPARATED_REMEDY = "Repair the network between these members. quorum.etcd.status shows what each member cannot reach."
 
 
@@ -110,7 +113,9 @@ class PeerCheck:
         # A peer may also have stopped since it was heard.
         healthy = self._find_healthy(voter for voter in voters if voter.id in peers)
         peers = [peer for peer in peers if peer in healthy or _may_be_source(survey, peer)]
-        return _describe(self._find_faults_since_start(process, survey, peers), members, member_id, process)
+        faults = self._find_faults_since_start(process, survey, peers)
+        rejection = self._find_rejection(process) if faults.incoming else ""
+        return _describe(faults, members, member_id, process, rejection)
 
     def find_lost_client_urls(self, previous: t.Mapping[str, str]) -> StartObstacle | None:
         """Return the obstacle that a voter's new settings have closed all client URLs that it advertises, or ``None``.
@@ -175,6 +180,11 @@ class PeerCheck:
         # Without any incoming connection, the lines can only come from the previous process.
         return find_faults(survey, peers, parse_logged_sources(log) if is_whole and survey.sources else None)
 
+    def _find_rejection(self, process: ObservedProcess) -> str:
+        """Return the last message in which the server has rejected a certificate, or an empty string."""
+        log = self.context.service.log(since=process.started, lines=_MAX_LOG_LINES)
+        return summarize_failure([line for line in log if rejects_peer_certificate([line])])
+
     def _find_separation(
         self, members: t.Sequence[Member], member_id: str, healthy: t.Mapping[str, str]
     ) -> StartObstacle | None:
@@ -217,9 +227,12 @@ def _may_be_source(survey: Survey, member_id: str) -> bool:
 
 
 def _describe(
-    faults: Faults, members: t.Sequence[Member], member_id: str, process: ObservedProcess
+    faults: Faults, members: t.Sequence[Member], member_id: str, process: ObservedProcess, rejection: str = ""
 ) -> StartObstacle | None:
-    """Return which member cannot resolve or reach which URL and what helps, or ``None`` without faults."""
+    """Return which member cannot resolve or reach which URL and what helps, or ``None`` without faults.
+
+    :param rejection: what the server has logged about a certificate that it does not accept.
+    """
     if not faults:
         return None
     labels = {member.id: member.label for member in members}
@@ -230,8 +243,9 @@ def _describe(
         urls = ", ".join(url for member in members if member.id == member_id for url in member.peer_urls)
         sources = " and ".join(labels.get(peer, peer) for peer in faults.incoming)
         listened = process.environment.get("ETCD_LISTEN_PEER_URLS", "localhost")
-        problems.append(f"{sources} cannot connect to {name} at {urls} (its server listens at {listened})")
-        remedies.append(_INCOMING_REMEDY)
+        cause = f"its server logged: {rejection}" if rejection else f"its server listens at {listened}"
+        problems.append(f"{sources} cannot connect to {name} at {urls} ({cause})")
+        remedies.append(_REJECTION_REMEDY if rejection else _INCOMING_REMEDY)
     if _INCOMING_REMEDY in remedies:  # it includes the remedy for a blocked port
         remedies = [remedy for remedy in remedies if remedy != link_remedy(UNREACHABLE)]
     return StartObstacle("; ".join(problems), " ".join(dict.fromkeys(remedies)))

@@ -847,8 +847,8 @@ Members that join, move or leave:
       reason: >-
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}
       remedy: >-
-        Rotate a CA in three runs: first install a file with both CAs, then the new certificates, then the new CA alone.
-        Restore the previous certificates until the first run is done.
+        Correct a file that is wrong. Rotate a CA in three runs: first install a file with both CAs, then the new
+        certificates, then the new CA alone. Restore the previous certificates until the first run is done.
     loaded:
       reason: "{subject} has not loaded the current {outdated}"
       remedy: >-

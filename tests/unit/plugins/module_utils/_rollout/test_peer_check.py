@@ -247,6 +247,16 @@ def test_a_member_that_nobody_reaches_is_rolled_back(network: Network) -> None:
     tried(PEER_CHECK, lambda: network.restart(WRONG), network.restart, mentions=["etcd_listen_address"])
 
 
+@pytest.mark.parametrize(
+    "error", ["client certificate authentication failed", "transport: certificate serial 0c revoked"]
+)
+def test_the_failure_quotes_why_the_server_rejects_its_peers(network: Network, error: str) -> None:
+    network.host.log_lines = (f'{{"msg":"rejected connection on peer endpoint","error":"{error}"}}', '{"error":"EOF"}')
+    with expect_rollback(error):
+        network.restart(WRONG)
+    tried(PEER_CHECK, lambda: network.restart(WRONG), network.restart, mentions=["etcd_settings"])
+
+
 def test_a_voter_that_no_longer_listens_at_its_client_url_is_rolled_back(network: Network) -> None:
     advertised = {"ETCD_ADVERTISE_CLIENT_URLS": "http://192.0.2.1:2379"}
     loopback = {**advertised, "ETCD_LISTEN_CLIENT_URLS": URLS[ME]}

@@ -116,9 +116,12 @@ def test_a_restart_repairs_a_masked_unit_and_the_owner_of_the_data(cluster: Clus
 @soak
 def test_a_member_with_a_deleted_wal_is_replaced_instead_of_restarted(cluster: Cluster, writer: Writer) -> None:
     name, before = cluster.followers[0], cluster.servers()
-    cluster.hosts[name].run("cd /var/lib/etcd/member; cp -a wal copy; rm wal/*.wal; mv copy/*.wal wal; rmdir copy")
-    assert f"etcd_replace_members={name}" in cluster.hosts[name].run("etcd-away 2>&1 || true")
+    cluster.hosts[name].run("cd /var/lib/etcd/member; cp -a wal copy; rm wal/*.wal; mv copy/*.wal wal; rm -r copy")
+    refusal = cluster.hosts[name].run("etcd-away 2>&1 || true")
+    assert f"etcd_replace_members={name}" in refusal
     assert restarted(before, cluster.servers()) == []
+    (move_aside,) = re.findall(r"`(mv .*?)`", refusal)
+    cluster.hosts[name].run(f"systemctl stop etcd; {move_aside}")
     cluster.site(etcd_replace_members=name)
     cluster.hosts[name].run("etcd-away && etcd-away --back")
 

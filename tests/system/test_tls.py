@@ -76,7 +76,7 @@ def test_peers_go_to_http_and_back_to_https(cluster: Cluster, writer: Writer) ->
 @soak
 @pytest.mark.parametrize("fault", ["copied", "unreadable"])
 def test_no_member_stops_while_its_peer_certificate_is_unusable(cluster: Cluster, fault: str) -> None:
-    """The files change in place, while the members keep their open connections."""
+    """The files change in place. Without network probes, only the host of the member can find the fault."""
     hosts, before = [cluster.hosts[name] for name in cluster.members], cluster.servers()
     spare = {name: cluster.hosts["etcd4"].run(f"cat /etc/ssl/etcd/{name}") for name in ("own.pem", "own.key")}
     for host in hosts:
@@ -85,7 +85,7 @@ def test_no_member_stops_while_its_peer_certificate_is_unusable(cluster: Cluster
             host.run("chmod 600 /etc/ssl/etcd/own.key")
         for name, content in spare.items() if fault == "copied" else ():
             host.write(f"/etc/ssl/etcd/{name}", content)
-    run = cluster.site(fails=True, etcd_settings={**PEERS, "snapshot-count": 30000})
+    run = cluster.site(fails=True, etcd_verify_ports=False, etcd_settings={**PEERS, "snapshot-count": 30000})
     assert "/etc/ssl/etcd/own." in run.messages
     assert restarted(before, cluster.servers()) == []
     for host in hosts:

@@ -14,6 +14,7 @@ import stat
 import typing as t
 
 from ..._core.errors import DataError
+from ..._core.model import ObservedData
 from ..._core.text import format_extra_vars_option
 from ..._data_directory.datadir import find_newest_raft_snapshot
 from ..._machine.pinned_paths import open_pinned, pinned_directory
@@ -57,8 +58,9 @@ def find_data_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
         replace = format_extra_vars_option("etcd_replace_members", [setting_value(launch, "name") or "default"])
         yield StartObstacle(
             f"{deleted} was deleted while the server was running",
-            f"Replace the member with quorum.etcd.site {replace}. If it is the only member, run quorum.etcd.backup "
-            "while the server still runs, and then restore that backup.",
+            "If this is the only member, run quorum.etcd.backup while the server still runs, and then restore that "
+            "backup. Otherwise, replace the member while all other members are healthy: stop its server, run "
+            f"`{ObservedData(data_dir, wal_dir, 'initialised').aside_command}`, and run quorum.etcd.site {replace}.",
         )
     elif launch.start.after_reboot and _has_moved(launch, wal_dir, wal_files):
         yield StartObstacle(

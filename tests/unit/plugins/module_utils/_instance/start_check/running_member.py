@@ -22,8 +22,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.
     find_start_obstacles,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 
 PACKAGE = "module_utils/_instance/start_check"
 IMAGE_ID = "sha256:" + "1" * 64
@@ -35,7 +33,7 @@ USER = Owner.named("nobody") if os.geteuid() == 0 else Owner.current()
 class RunningMember:
     """A member that can start again, until a test changes its files, ``environment`` or ``variables``.
 
-    :ivar variables: the fields of the spec from which the unit is rendered.
+    :ivar variables: the values from which ``unit`` is built.
     :ivar units: systemd's properties of other units, by name.
     :ivar engine_errors: the error of each subcommand of the container engine that fails.
     """
@@ -67,8 +65,19 @@ class RunningMember:
 
     @property
     def unit(self) -> str:
-        places = {"config_dir": str(self.config_dir), "data_dir": str(self.data_dir), "release": str(self.release)}
-        return render_unit(spec(**{"user": USER.user, "group": USER.group, **places, **self.variables}))
+        """The lines of the collection's unit that the checks read. Python 3.8 cannot import its renderer."""
+        variables, config_dir = self.variables, self.config_dir
+        lines = [f"EnvironmentFile={config_dir}/etcd.env", f"EnvironmentFile=-{config_dir}/bootstrap.env"]
+        if variables["deployment"] not in ("docker", "podman"):
+            lines += [f"User={variables.get('user', USER.user)}", f"Group={USER.group}", "ProtectSystem=strict"]
+            return "\n".join(["[Service]", *lines, f"ExecStart={config_dir}/release/etcd"])
+        engine, network = variables["deployment"], variables.get("container_network", "host")
+        directories = [f"{config_dir}/tls", *variables.get("writable_dirs", [self.data_dir])]
+        volumes = [*(f"{directory}:{directory}" for directory in directories), *variables.get("container_mounts", ())]
+        options = [f"--network={network}", *(f"--volume={volume}:z" for volume in volumes)]
+        options += [f"--publish={variables['address']}:2380:2380"] if network == "bridge" else []
+        lines.append(f"ExecStart=/bin/sh -c 'exec /usr/bin/{engine} run {' '.join(options)} --env-file=etcd.env'")
+        return "\n".join(["[Unit]", "Requires=docker.service" if engine == "docker" else "", "[Service]", *lines])
 
     def write_unit(self, unit: str | None = None) -> Path:
         return self.write("etc/systemd/system/etcd.service", self.unit if unit is None else unit)

@@ -97,7 +97,7 @@ def test_only_podman_needs_the_source_of_a_mount(member: RunningMember) -> None:
 def test_the_update_creates_the_directories_that_it_moves_the_data_to(member: RunningMember) -> None:
     data_dir, wal_dir = str(member.root / "new"), str(member.root / "fast/wal")
     member.environment.update(ETCD_DATA_DIR=data_dir, ETCD_WAL_DIR=wal_dir)
-    member.deploy("podman", data_dir=data_dir, settings={"wal-dir": wal_dir})
+    member.deploy("podman", writable_dirs=[data_dir, str(member.root / "fast")])
     assert not member.problems()
 
 

@@ -4,13 +4,16 @@
 
 from __future__ import annotations
 
+import importlib
 import os
+import sys
 import typing as t
 
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
     PACKAGE,
+    USER,
     RunningMember,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -18,12 +21,24 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 FILE = f"{PACKAGE}/unit.py"
 
 
+@pytest.mark.skipif(sys.version_info < (3, 10), reason="only the controller renders units")
 @pytest.mark.parametrize("deployment", ["systemd", "docker", "podman", "procfile"])
 @pytest.mark.parametrize("variables", [{}, {"datacenter": "fra", "shutdown_wait": 60}])
 def test_the_units_of_the_collection_have_no_obstacle(
-    member: RunningMember, deployment: str, variables: dict[str, t.Any]
+    member: RunningMember, monkeypatch: pytest.MonkeyPatch, deployment: str, variables: dict[str, t.Any]
 ) -> None:
-    member.deploy(deployment, settings={"log-outputs": f"{member.root}/log/etcd.log"}, **variables)
+    units = importlib.import_module("ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit")
+    spec = importlib.import_module("ansible_collections.quorum.etcd.tests.unit.desired").spec(
+        deployment=deployment,
+        user=USER.user,
+        group=USER.group,
+        config_dir=str(member.config_dir),
+        data_dir=str(member.data_dir),
+        settings={"log-outputs": f"{member.root}/log/etcd.log"},
+        **variables,
+    )
+    monkeypatch.setattr(RunningMember, "unit", units.render_unit(spec))
+    member.deploy(deployment)
     assert not member.problems()
     assert not member.problems(after_reboot=True)
     assert not member.problems(is_dry_run=True)

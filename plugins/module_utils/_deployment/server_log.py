@@ -17,8 +17,9 @@ MAX_LINES = 20
 _STACK_TRACE = re.compile(r',"stacktrace":"(?:[^"\\]|\\.)*"')
 _FATAL_LEVELS = ("panic", "fatal")
 _SEVERE_LEVELS = ("error", "dpanic", *_FATAL_LEVELS)
-# The prefixes of fatal messages from Go's runtime and from container engines.
-_FATAL_PREFIXES = ("panic:", "fatal error:", "Error: ", "docker: ")
+# The prefixes of fatal messages from container engines, and from Go's runtime.
+_ENGINE_PREFIXES = ("Error: ", "docker: ")
+_FATAL_PREFIXES = ("panic:", "fatal error:", *_ENGINE_PREFIXES)
 # These errors are root causes, so they take precedence over the errors that etcd logs after them.
 _ROOT_CAUSES = ("the member has been permanently removed from the cluster", "no space left on device")
 # Go appends this note to a panic that was caught and raised again.
@@ -53,6 +54,11 @@ def summarize_failure(lines: t.Sequence[str]) -> str:
         parts = [str(record[key]) for key in ("msg", "error") if record.get(key)]
         return (": ".join(parts) or line.strip()).rstrip(".")
     return ""
+
+
+def is_engine_failure(lines: t.Sequence[str]) -> bool:
+    """Return whether the message that best explains a failure comes from a container engine, and not from etcd."""
+    return summarize_failure(lines).startswith(_ENGINE_PREFIXES)
 
 
 def fatal_error(lines: t.Sequence[str]) -> str:

@@ -19,7 +19,9 @@ from .._core.text import format_extra_vars_option
 from .._core.version import Version
 from .._data_directory.datadir import find_damage_message
 from .._deployment import files as _instance
+from .._deployment.containers import engine_in_command
 from .._deployment.releases.archive import reports_full_disk
+from .._deployment.server_log import is_engine_failure
 from .._machine.service_user import Owner, ensure_private_directory
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
@@ -249,6 +251,9 @@ class Rollback:
             return "If it does not answer at all, restart its service. Then run again."
         if is_damaged and name:
             return self._remedy_for_damage(name)
+        engine = engine_in_command(self.request.unit, self.context.run) if is_engine_failure(log) else None
+        if engine is not None:
+            return "Correct the etcd_container_* variables, then run again." if rolled_back else engine.repair_advice
         return "Fix the cause that etcd reports, then run again."
 
     def _remedy_for_damage(self, name: str) -> str:

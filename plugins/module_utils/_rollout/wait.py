@@ -30,7 +30,7 @@ from .._data_directory.catching_up import (
     stored_size,
     stuck_term,
 )
-from .._deployment.server_log import relevant_lines, summarize_failure
+from .._deployment.server_log import is_engine_failure, relevant_lines, summarize_failure
 from .._instance.start_check.obstacles import StartObstacle
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
 from .._machine.systemd.jobs import describe_awaited_units
@@ -99,7 +99,8 @@ class NotHealthy(Exception):
         """Return sentences that say why the service is not healthy, and summarize what etcd has logged."""
         logged = summarize_failure(log)
         text = f"{service} did not become healthy: {self.reason.rstrip('.')}."
-        return f"{text} etcd logged: {logged}." if logged else text
+        source = "The container engine reported" if is_engine_failure(log) else "etcd logged"
+        return f"{text} {source}: {logged}." if logged else text
 
 
 class StartQueued(NotHealthy):

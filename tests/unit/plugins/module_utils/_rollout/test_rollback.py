@@ -452,3 +452,17 @@ def test_a_rollback_gives_the_data_back_to_the_previous_user(formed: Host) -> No
     with expect_rollback():
         ServerUpdate(context, request_for(formed, settings={"ETCD_DATA_DIR": str(data), "ETCD_BEHAVE": "sick"})).run()
     assert (owners[0], data.owner(), (data / "member").owner()) == ("nobody", "root", "root")
+
+
+def test_a_failure_of_the_container_engine_is_not_blamed_on_etcd(formed: Host) -> None:
+    formed.log_lines = ("docker: Error response from daemon: iptables failed.", "See 'docker run --help'.")
+
+    def start(behaviour: str = "") -> None:
+        update(formed, request_for(formed, unit="docker run etcd", settings={"ETCD_BEHAVE": behaviour}))
+
+    tried("module_utils/_rollout/rollback.py", lambda: start("exit"), start, mentions=["etcd_container_"])
+    formed.process = None
+    formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "exit"})
+    with pytest.raises(ServerFailed, match=r"container engine.*iptables") as caught:
+        start("exit")
+    assert "systemctl restart docker" in caught.value.remedy

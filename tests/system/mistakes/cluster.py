@@ -10,6 +10,7 @@ Values in the table are Jinja templates, as in any inventory. Besides Ansible's 
 * ``unused_address``: an address in the lab's subnet that no host has. It differs for each member.
 * ``next_host``: the name of another member's host.
 * ``nameserver``: the address of the hosts' nameserver, which knows no names.
+* ``dns_host_address``: the address of the host that runs dnsmasq, if the setup has a DNS host.
 * ``controller_dir``: a directory on the controller. Its subdirectory ``pki`` is the cluster's CA directory.
 
 The hosts resolve ``HOST.lab.test`` through ``/etc/hosts``.
@@ -99,7 +100,11 @@ class LabCluster(Cluster):
         self.controller_dir = directory
         self.member_hosts = [hosts[name] for name in MEMBERS]
         del self.variables["etcd_tls"]
-        self.variables.update(controller_dir=str(directory), nameserver=hosts[_NAMESERVER_HOST].address)
+        self.variables.update(
+            controller_dir=str(directory),
+            nameserver=hosts[_NAMESERVER_HOST].address,
+            dns_host_address=hosts[DNS_HOST].address,
+        )
         for index, host in enumerate(self.member_hosts):
             prefix, _dot, number = host.address.rpartition(".")
             self.members[host.name].update(
@@ -131,7 +136,7 @@ class LabCluster(Cluster):
     def render(self, template: str, host: Host) -> str:
         """Render a template with the inventory's variables for a host."""
         variables = {**self.variables, **self.members[host.name], "inventory_hostname": host.name}
-        return str(jinja2.Template(template, undefined=jinja2.StrictUndefined).render(variables, hostvars=self.members))
+        return str(jinja2.Template(template, undefined=jinja2.StrictUndefined).render(variables))
 
     def for_each_member(self, function: t.Callable[[Host], T]) -> dict[str, T]:
         """Call a function for all members' hosts at the same time, and return the results by host name."""

@@ -20,7 +20,6 @@ from ansible_collections.quorum.etcd.tests.system.mistakes import preparations, 
 from ansible_collections.quorum.etcd.tests.system.mistakes.certificates import COMMON_NAME, SHARED_HOST_NAME
 from ansible_collections.quorum.etcd.tests.system.mistakes.cluster import (
     CLIENT_PORTS,
-    DNS_HOST,
     HOSTS_FILE_DOMAIN,
     MEMBERS,
     OWN_FILES,
@@ -576,7 +575,6 @@ _DNS = Setup(
     {"etcd_bootstrap": "dns", "etcd_dns_domain": _DNS_DOMAIN, "dnsmasq_manage_resolv_conf": True},
     has_dns_host=True,
 )
-_DNS_HOST_ADDRESS = f"{{{{ hostvars['{DNS_HOST}'].ansible_host }}}}"
 _DNS_ROWS = (
     Row(
         "etcd_dns_service_name",
@@ -611,7 +609,7 @@ _DNS_ROWS = (
         _DNS,
         mistake=["{{ nameserver }}"],
         correct=Correct(
-            [_DNS_HOST_ADDRESS],
+            ["{{ dns_host_address }}"],
             readers.on_dns_host(readers.output_of("grep -oP -m1 '^nameserver \\K.*' /etc/resolv.conf")),
         ),
     ),
@@ -623,7 +621,7 @@ _DNS_ROWS = (
         correct=Correct(
             ["{{ ansible_host }}"],
             readers.on_dns_host(readers.output_of("ss -Hlun sport 53 | grep -oF {{ ansible_host }}")),
-            expected=_DNS_HOST_ADDRESS,
+            expected="{{ dns_host_address }}",
         ),
     ),
     Row(

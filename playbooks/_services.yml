@@ -38,7 +38,7 @@
         name: quorum.etcd.dnsmasq
         rolespec_validate: false
       vars:
-        __dnsmasq_domains: "{{ __site_own_domains + __site_domains }}"
+        __dnsmasq_domains: "{{ __site_all_domains }}"
         __dnsmasq_usage: "{{ __site_first_usage }}"
 
     - name: Remember whether the host has records
@@ -106,7 +106,7 @@
       quorum.etcd.resolv_conf_info:
       register: __site_resolver
       when:
-        - __site_removes_nameservers
+        - __site_removes_nameservers or __site_retains_addresses
         - __site_has_any_deferred
 
 - name: Update the DNS records of changed clusters
@@ -119,7 +119,7 @@
         name: quorum.etcd.dnsmasq
         rolespec_validate: false
       vars:
-        __dnsmasq_domains: "{{ __site_own_domains + __site_domains }}"
+        __dnsmasq_domains: "{{ __site_all_domains }}"
         __dnsmasq_usage: "{{ __site_final_usage }}"
       when: __site_has_deferred or __site_has_changed_clusters
 

@@ -11,6 +11,11 @@ bugfixes:
     same run. The playbook refused to remove the records for as long as the members were running.
   - site playbook - stop using a DNS host with ``dnsmasq_state=absent`` as a nameserver of the members and their
     containers, before dnsmasq is removed from that host.
+  - dnsmasq role - refuse a ``dnsmasq_port``, ``dnsmasq_listen_addresses`` or ``etcd_dns_addresses`` that would cut
+    running members off, and restore the previous configuration if a name that members use no longer resolves.
+  - site playbook - name the invalid DNS variable on ansible-core 2.19, instead of failing with ``can only concatenate
+    list``.
 minor_changes:
+  - dnsmasq - add the return value ``retained_addresses``.
   - dnsmasq, resolv_conf - add the option ``usage`` and the return value ``deferred``.
   - resolv_conf_info - add the return value ``effective_nameservers``.

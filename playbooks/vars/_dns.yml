@@ -6,9 +6,11 @@
 __site_dns_hosts: "{{ query('quorum.etcd.dns_hosts') }}"
 __site_own_domains: "{{ dnsmasq_etcd_domains | default([]) | quorum.etcd.typed('list') }}"
 __site_domains: "{{ groups['etcd'] | default([]) | quorum.etcd.dns_domains(hostvars) }}"
+# On ansible-core 2.19, the operator + would replace the error of a filter with an error of its own.
+__site_all_domains: "{{ [__site_own_domains, __site_domains] | flatten(1) }}"
 __site_has_records: >-
   {{ __site_has_deferred
-  or (dnsmasq_state | default('present') == 'present' and (__site_own_domains + __site_domains) | length > 0) }}
+  or (dnsmasq_state | default('present') == 'present' and __site_all_domains | length > 0) }}
 
 # A member that has no nameserver left returns to its previous nameservers.
 __site_remaining_nameservers: "{{ __site_dns_hosts | quorum.etcd.nameservers(hostvars, without_absent=true) }}"
@@ -35,6 +37,8 @@ __site_results: >-
   + __site_hosts | map('extract', hostvars) | map(attribute='__dnsmasq_served', default={}) | list)
   | selectattr('deferred', 'defined') | list }}
 __site_has_any_deferred: "{{ __site_results | selectattr('deferred') | list | length > 0 }}"
+__site_retains_addresses: >-
+  {{ __site_results | map(attribute='retained_addresses', default=[]) | flatten | length > 0 }}
 __site_plans: >-
   {{ groups['etcd'] | default([]) | map('extract', hostvars) | selectattr('__etcd_plan', 'defined')
   | map(attribute='__etcd_plan') | selectattr('length', 'defined') | list }}

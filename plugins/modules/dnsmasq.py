@@ -22,6 +22,9 @@ description:
     is restored, and the module fails.
   - Goes on serving the name of an etcd member that is missing from the new records, for as long as a member may use
     that name. With O(state=absent), fails if members may depend on this host for such names.
+  - Refuses a port, listen addresses or address records that would cut members off. If a name that members use no longer
+    resolves after the restart, the previous configuration is restored, and the module fails. That last check is skipped
+    with a warning if the host lacks dnspython.
   - Can also make the host itself use this dnsmasq, see O(resolv_conf).
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -29,7 +32,7 @@ attributes:
   check_mode:
     support: full
     details:
-      - Does not test the configuration, and does not check the nameservers.
+      - Does not test the configuration or the answers of dnsmasq, and does not check the nameservers.
   diff_mode:
     support: full
   idempotent:
@@ -187,6 +190,13 @@ deferred:
   type: bool
   version_added: 1.2.0
   sample: false
+retained_addresses:
+  description: The addresses at which a dedicated service only listens because members may still ask it there.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.2.0
+  sample: [192.0.2.53]
 missing:
   description: The requirement that is not installed on the host, V(dnsmasq) or V(dnspython).
   returned: if that is the cause of the failure
@@ -247,8 +257,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     A firewall that closes the DNS port is only reported, not changed.
     """
     resolv_conf = module.params["resolv_conf"]
-    if resolv_conf is not None or module.params["state"] == "absent":
-        respawn_for_dnspython()
+    respawn_for_dnspython()
     if resolv_conf is not None:
         resolv_conf = dataclass_from_mapping(ResolverRequest, resolv_conf)
     host = Host(module, dataclass_from_mapping(DnsRequest, module.params, resolv_conf=resolv_conf))
@@ -259,6 +268,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "changed": bool(changed),
         "services": list(outcome.services),
         "deferred": outcome.is_deferred,
+        "retained_addresses": list(outcome.retained_addresses),
         "firewall": active and dataclasses.asdict(active),
         "diff": [diff_entry(change.path, change.before, change.after) for change in changed],
     }

@@ -92,6 +92,15 @@ def test_plays_for_services_are_left_out_where_there_are_none(groups: dict[str, 
     assert evaluated(chosen["ansible.builtin.import_playbook"], groups) == playbook
 
 
+@pytest.mark.parametrize("name", ["__site_all_domains", "__site_has_records"])
+def test_an_invalid_dns_variable_is_named(name: str) -> None:
+    member = {"etcd_bootstrap": "dns", "etcd_dns_domain": "etcd.test", "etcd_dns_service_name": "_etcd-server._tcp"}
+    variables = load_templates(ROOT / "playbooks/vars/_dns.yml")
+    templar = Templar(DataLoader(), {**variables, "groups": {"etcd": ["etcd1"]}, "hostvars": {"etcd1": member}})
+    with pytest.raises(AnsibleError, match="etcd_dns_service_name"):
+        templar.template(variables[name])
+
+
 def roles_used() -> t.Iterator[tuple[str, str, set[str]]]:
     """Yield the play name, the role and the variable names for each use of a role in the collection's playbooks."""
     for playbook in PLAYBOOKS:

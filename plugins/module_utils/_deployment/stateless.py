@@ -108,6 +108,7 @@ def ensure_running(
     *,
     timeout: float,
     restore: t.Callable[[], object] = bool,
+    verify: t.Callable[[], object] = bool,
 ) -> Outcome:
     """Run the service with this unit, enable it at boot, and restart it if necessary.
 
@@ -117,8 +118,9 @@ def ensure_running(
     :param read: the content of the files that the service reads at startup, or a digest of that content.
     :param restore: a function that restores those files. It is called before the unit is restored or the service is
         stopped.
+    :param verify: a function that checks the restarted service. If it raises ``Refused``, the change is rolled back.
     :raises InvalidInput: the unit is not valid.
-    :raises Refused: the service belongs to another tool.
+    :raises Refused: the service belongs to another tool, or ``verify`` has rejected the service.
     :raises ServerFailed: the service does not start. ``details["log"]`` has its last log lines.
     :raises ServiceError: systemd fails.
     """
@@ -156,6 +158,13 @@ def ensure_running(
                 remedy=f"Check the service's log, and whether another process listens at {format_address(listen)}.",
                 log=list(log),
             )
+        try:
+            verify()
+        except Refused as error:
+            restore()
+            result = _roll_back(world, served, listen, timeout)
+            _remove_unit_backup(world)
+            raise Refused(f"{error.message} {result}", remedy=error.remedy) from error
         _remove_unit_backup(world)
     return outcome
 

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import typing as t
+import re
 
 from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand
+from ..._core.settings.unit import is_managed_stateless_unit
 from ..._deployment.stateless import Outcome, ServiceContext, ensure_running, remove
 from ..._machine.files import read_text
 from .dnsmasq import verify_text, write_or_remove
+from .restart_hooks import NO_HOOKS, RestartHooks
 
 EXECUTABLE = "/usr/sbin/dnsmasq"
 
@@ -29,7 +31,7 @@ class Dedicated:
         self._previous = f"{path}.previous"
 
     def serve(
-        self, config: str, unit: str, hosts: str, port: int, *, timeout: float, accepted: t.Callable[[], object] = bool
+        self, config: str, unit: str, hosts: str, port: int, *, timeout: float, hooks: RestartHooks = NO_HOOKS
     ) -> tuple[str, Outcome]:
         """Write the configuration and the ``unit`` text, and start or restart dnsmasq if necessary.
 
@@ -37,10 +39,9 @@ class Dedicated:
 
         :param hosts: the entries in the hosts file. They are not written, but a change causes a restart.
         :param timeout: the seconds for dnsmasq to listen on ``port``.
-        :param accepted: is called before the service starts, once the configuration, ``unit`` and the service have
-            passed their checks.
+        :param hooks: are only called if the service starts or restarts.
         :raises InvalidInput: dnsmasq is not installed, or ``unit`` is not valid.
-        :raises Refused: the service is unmanaged.
+        :raises Refused: the service is unmanaged, or ``hooks`` have rejected the change, which was rolled back.
         :raises ServiceError: dnsmasq rejects the configuration, in which case nothing was changed, or systemd fails.
         :raises ServerFailed: the service does not start. Its previous configuration was restored, unless the start is
             still queued.
@@ -59,22 +60,32 @@ class Dedicated:
             if config != previous:
                 verify_text(self._execute, self._path, config, [(EXECUTABLE, self._world.service.name)])
             # A dry run rejects an invalid unit or an unmanaged service before any file is written.
-            ensure_running(dataclasses.replace(self._world, dry=True), unit, loaded, listen, timeout=timeout)
-            accepted()
+            planned = ensure_running(dataclasses.replace(self._world, dry=True), unit, loaded, listen, timeout=timeout)
+            if "restart" in planned.actions:
+                hooks.prepare()
             if config != previous:
                 write_or_remove(self._previous, served)
                 write_or_remove(self._path, config)
 
         def restore() -> None:
             """Restore the last working configuration, and remove its saved copy."""
+            hooks.undo()
             write_or_remove(self._path, served)
             write_or_remove(self._previous, "")
 
-        outcome = ensure_running(self._world, unit, loaded, listen, timeout=timeout, restore=restore)
+        outcome = ensure_running(
+            self._world, unit, loaded, listen, timeout=timeout, restore=restore, verify=hooks.verify
+        )
         if not self._world.dry:
             self._remove_upstream_file(served)
             write_or_remove(self._previous, "")
         return previous, outcome
+
+    def find_config_path(self) -> str:
+        """Return the configuration file that the installed unit reads, which may be a previous path."""
+        unit = self._world.service.unit() or ""
+        match = re.search(r"(?m)^ExecStart=.* --conf-file=(\S+)", unit) if is_managed_stateless_unit(unit) else None
+        return match[1] if match else self._path
 
     def remove(self) -> tuple[str, Outcome]:
         """Remove the configuration and the service. Return the previous configuration and the service's outcome.

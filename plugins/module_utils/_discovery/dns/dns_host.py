@@ -7,10 +7,16 @@
 from __future__ import annotations
 
 import dataclasses
+import os
+import re
 import typing as t
 
 from ..._deployment.stateless import Outcome, ServiceContext
 from ..._machine.files import read_text
+from ..._machine.system import usable_addresses
+from .changes.answer_guard import AnswerGuard
+from .changes.listener_guard import check_port, choose_retained_addresses
+from .changes.listeners import Listeners, parse_listeners, render_retained_addresses
 from .dedicated import Dedicated
 from .dnsmasq import Dnsmasq
 from .host_resolver import host_resolver
@@ -18,7 +24,9 @@ from .hosts_file import read_block, write_block
 from .local_usage import read_usage
 from .record_guard import Served, check_service_removal, choose_retained
 from .resolv_conf import Changed
+from .resolver import HAS_DNSPYTHON, Resolver
 from .resolver_guard import ResolverGuard, ResolverRequest
+from .restart_hooks import RestartHooks
 from .retention import clusters_of
 from .served_names import ServedName, parse_served_names, render_hosts_lines, render_retained
 
@@ -43,11 +51,13 @@ class HostOutcome(t.NamedTuple):
 
     :param services: the existing dnsmasq services that have or had the records. Empty for the dedicated service.
     :param is_deferred: whether the host keeps something that is no longer desired, because members may still need it.
+    :param retained_addresses: the addresses at which dnsmasq only listens because members may still ask it there.
     """
 
     changes: list[ContentChange]
     services: tuple[str, ...] = ()
     is_deferred: bool = False
+    retained_addresses: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -80,6 +90,7 @@ class Host:
         self._module = module
         self._request = request
         self._dry = module.check_mode
+        self._root = root
         service = self._request.service
         self._existing = Dnsmasq(module.run_command, service, self._request.port, root=root)
         world = ServiceContext(self._existing.service, dry=self._dry)
@@ -93,28 +104,30 @@ class Host:
         desired = self._request.config if served.is_dedicated else self._request.records
         retained = choose_retained(served, desired, self._request.hosts, self._usage)
         request = _with_retained(self._request, retained)
-        hosts: list[ContentChange] = []
-
-        def write_hosts() -> None:
-            """Write the service's block to the hosts file, and add the change to ``hosts``."""
-            hosts.append(self._write_hosts(request.hosts))
-
-        added = self._existing.add(
-            request.records, request.listen_addresses, accepted=write_hosts, check_mode=self._dry
+        retained_addresses = self._guard_listeners(served)
+        request = dataclasses.replace(request, config=request.config + render_retained_addresses(retained_addresses))
+        answers = AnswerGuard(
+            parse_served_names(served.config, served.hosts),
+            parse_served_names(request.config if served.is_dedicated else request.records, request.hosts),
+            self._usage,
         )
+        answers.check_records()
+        hosts: list[ContentChange] = []
+        hooks = self._make_hooks(request, answers, hosts)
+        added = self._existing.add(request.records, request.listen_addresses, hooks=hooks, check_mode=self._dry)
         changes = [ContentChange(added.path, added.before, added.after, added.changed)]
         if not added.units:
             upstream = request.upstream or self._resolver.upstream()
             lines = [request.config.rstrip("\n"), "no-resolv", *(f"server={address}" for address in upstream)]
             config = "\n".join(lines) + "\n"
             before, done = self._dedicated.serve(
-                config, request.unit, request.hosts, request.port, timeout=request.timeout, accepted=write_hosts
+                config, request.unit, request.hosts, request.port, timeout=request.timeout, hooks=hooks
             )
             changes.append(ContentChange(request.config_path, before, config))
             changes.append(self._unit_change(done))
         if not hosts:  # nothing had to restart, or this is check mode
-            write_hosts()
-        is_deferred = bool(retained)
+            hosts.append(self._write_hosts(request.hosts))
+        is_deferred = bool(retained or retained_addresses)
         own = request.resolv_conf
         if own is not None:
             managed = self._resolver.manage(
@@ -127,7 +140,12 @@ class Host:
                 f"This host still serves {', '.join(name.name for name in retained)}, because members may use these "
                 "names. The records are removed when a run has observed all members, and no member's URL has the names."
             )
-        return HostOutcome([*hosts, *changes], added.units, is_deferred)
+        if retained_addresses and not self._usage.can_defer:
+            self._module.warn(
+                f"dnsmasq still listens at {', '.join(retained_addresses)}, because members may ask it there. It stops "
+                "when a run has read the nameservers of all members."
+            )
+        return HostOutcome([*hosts, *changes], added.units, is_deferred, retained_addresses)
 
     def remove(self) -> HostOutcome:
         """Restore ``/etc/resolv.conf``, and remove the hosts file block, the records and any dedicated service.
@@ -155,12 +173,65 @@ class Host:
             changes.append(self._unit_change(done))
         return HostOutcome(changes, removed.units, is_deferred)
 
+    def _guard_listeners(self, served: Served) -> tuple[str, ...]:
+        """Check the port of a running dedicated service, and return the listen addresses that the service must keep."""
+        request = self._request
+        is_unchanged = parse_listeners(served.config) == Listeners(
+            request.port, parse_listeners(request.config).addresses
+        )
+        if is_unchanged or not self._existing.is_own() or self._existing.service.observed().state != "active":
+            return ()
+        check_port(served, request.port, self._usage)
+        return choose_retained_addresses(
+            served,
+            request.config,
+            self._usage,
+            host_addresses=usable_addresses(self._root),
+            own_nameservers=request.resolv_conf.nameservers if request.resolv_conf else self._resolver.nameservers(),
+        )
+
+    def _make_hooks(self, request: DnsRequest, answers: AnswerGuard, hosts: list[ContentChange]) -> RestartHooks:
+        """Return hooks that write the hosts file, add that change to ``hosts``, and verify the answers of dnsmasq."""
+        previous_lines = read_block(request.hosts_file, request.service)
+        verifications: list[t.Callable[[], None]] = []
+
+        def prepare() -> None:
+            """Remember the present answers, and write the hosts file."""
+            if answers.names:
+                verifications.append(answers.remember_answers(self._find_own_resolvers(request)))
+            hosts.append(self._write_hosts(request.hosts))
+
+        def verify() -> None:
+            """Compare the answers of the restarted dnsmasq with the remembered answers."""
+            for verification in verifications:
+                verification()
+
+        def undo() -> None:
+            """Restore the hosts file."""
+            if hosts:
+                self._write_hosts(previous_lines)
+
+        return RestartHooks(prepare, verify, undo)
+
+    def _find_own_resolvers(self, request: DnsRequest) -> list[Resolver]:
+        """Return a resolver for each address of this host at which dnsmasq should listen, and members may ask it."""
+        if not HAS_DNSPYTHON:
+            self._module.warn("The answers of dnsmasq are not verified, because dnspython is not installed.")
+            return []
+        listeners = parse_listeners(request.config if self._existing.is_own() else "")
+        asked = (self._usage.address, *self._resolver.nameservers(), *listeners.addresses)
+        own = [address for address in asked if self._resolver.is_own_address(address) and listeners.includes(address)]
+        return [Resolver(address, request.port) for address in dict.fromkeys(("127.0.0.1", *own))]
+
     def _read_served(self) -> Served:
         """Return the records that earlier runs have written on this host."""
         shared = self._existing.managed_file()
-        path = shared or self._request.config_path
-        hosts = read_block(self._request.hosts_file, self._request.service)
-        return Served(path, read_text(path), hosts, is_dedicated=not shared)
+        path = shared or self._dedicated.find_config_path()
+        config = read_text(path)
+        # The configuration may name a previous hosts file.
+        hosts_files = (*re.findall(r"(?m)^addn-hosts=(\S+)$", config), self._request.hosts_file)
+        blocks = (read_block(file, self._request.service) for file in hosts_files if not os.path.isdir(file))
+        return Served(path, config, next(filter(None, blocks), ""), is_dedicated=not shared)
 
     def _report_resolver(self, outcomes: t.Mapping[str, Changed]) -> list[ContentChange]:
         """Print the warnings about the host's name resolution, and return the change of each of its files."""

@@ -26,6 +26,7 @@ from ..._machine import process as _process
 from ..._machine.files import read_text, reporting_os_errors, write_atomically
 from ..._machine.locks import directory_lock
 from ..._machine.waiting import attempts, poll_until
+from .restart_hooks import NO_HOOKS, RestartHooks
 
 # --- Restart a DNS server without refusing queries ---
 #
@@ -237,7 +238,7 @@ class Dnsmasq:
         text: str,
         listen: t.Sequence[str] = (),
         *,
-        accepted: t.Callable[[], object] = bool,
+        hooks: RestartHooks = NO_HOOKS,
         check_mode: bool = False,
     ) -> Result:
         """Write ``text`` to the managed file of every dnsmasq that serves on this host, and restart it if necessary.
@@ -246,11 +247,10 @@ class Dnsmasq:
         Without any dnsmasq, this only checks that a dedicated dnsmasq could be installed.
 
         :param listen: the addresses that a dedicated dnsmasq would listen on in addition to loopback. Empty means all.
-        :param accepted: is called before the restart, once dnsmasq has accepted the text, and only if a file is
-            changed.
-        :raises Refused: dnsmasq rejects the text or does not start with it, in which case its configuration is
-            restored. Also raised if dnsmasq reads no configuration directory, or if there is no dnsmasq and the port
-            or the service name is in use.
+        :param hooks: are only called if a file is changed.
+        :raises Refused: dnsmasq or ``hooks`` reject the text, or dnsmasq does not start with it, in which case its
+            configuration is restored. Also raised if dnsmasq reads no configuration directory, or if there is no
+            dnsmasq and the port or the service name is in use.
         :raises ServiceError: an enabled dnsmasq that was down does not start.
         """
         if self.is_own():
@@ -266,6 +266,11 @@ class Dnsmasq:
         if not chosen:
             self._check_can_install_dedicated(observed, holders, listen)
         for server in chosen:
+            if not server.path and is_managed_stateless_unit(self._dns_service(server.unit).unit()):
+                raise Refused(
+                    f"The role has installed dnsmasq on this host as {server.unit}.service, and cannot rename it.",
+                    remedy=f"Set dnsmasq_service to {server.unit}.",
+                )
             if not server.path:
                 raise Refused(
                     f"Records cannot be added to {server.unit}.service, which serves DNS on this host, as it reads no "
@@ -273,7 +278,7 @@ class Dnsmasq:
                     remedy=f"Create {_DIRECTORY}, add conf-dir={_DIRECTORY},*.conf to its configuration, and run "
                     "again.",
                 )
-        return self._apply(text, chosen, accepted, check_mode)
+        return self._apply(text, chosen, hooks, check_mode)
 
     def remove(self, *, check_mode: bool = False) -> Result:
         """Remove the managed file, and restart each dnsmasq that has read it or whose last update was interrupted.
@@ -286,7 +291,7 @@ class Dnsmasq:
             if read_text(server.path) or _is_pending(server.path)
         ]
         chosen.append(Server("", (), self._default_path(), serves=False))  # dnsmasq may no longer be running
-        return self._apply("", chosen, bool, check_mode)._replace(own=self.is_own())
+        return self._apply("", chosen, NO_HOOKS, check_mode)._replace(own=self.is_own())
 
     # observe
 
@@ -385,9 +390,7 @@ class Dnsmasq:
 
     # changes
 
-    def _apply(
-        self, text: str, servers: t.Sequence[Server], accepted: t.Callable[[], object], check_mode: bool
-    ) -> Result:
+    def _apply(self, text: str, servers: t.Sequence[Server], hooks: RestartHooks, check_mode: bool) -> Result:
         """Give the managed file of each server the content ``text``, and restart the servers whose file changes.
 
         An empty ``text`` removes the file, and an interrupted change is repeated.
@@ -402,10 +405,10 @@ class Dnsmasq:
             if not check_mode:
                 readers = [server for server in servers if server.path == path and server.unit]
                 with directory_lock(os.path.dirname(path)):
-                    self._replace(path, text, readers, accepted)
+                    self._replace(path, text, readers, hooks)
         return result
 
-    def _replace(self, path: str, text: str, readers: t.Sequence[Server], accepted: t.Callable[[], object]) -> None:
+    def _replace(self, path: str, text: str, readers: t.Sequence[Server], hooks: RestartHooks) -> None:
         """Replace the managed file, and restart the servers that read it. An empty ``text`` removes the file.
 
         :raises Refused: a server rejects the file or does not start. The previous content was restored, and the servers
@@ -423,11 +426,13 @@ class Dnsmasq:
             write_or_remove(path, text)
             for server in readers:
                 verify_configuration(self._run, server.command, server.unit)
-            accepted()
+            hooks.prepare()
             for server in readers:
                 restarted.append(server)
                 self._restart(server)
+            hooks.verify()
         except QuorumError as error:
+            hooks.undo()
             write_or_remove(path, previous)
             for server in restarted:
                 self._restart(server)

@@ -129,6 +129,12 @@ def check_service_removal(
         )
 
 
+def find_needed_names(served: Served, usage: Usage) -> list[str]:
+    """Return the served names that members use, or that unobserved members may use."""
+    used, unproven = _find_needed(served, usage)
+    return [*used, *unproven]
+
+
 def _find_needed(served: Served, usage: Usage) -> tuple[list[str], list[str]]:
     """Return the served names that members use, and the names of unobserved clusters that may be running."""
     before = parse_served_names(served.config, served.hosts).values()

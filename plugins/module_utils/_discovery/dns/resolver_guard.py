@@ -116,6 +116,10 @@ class ResolverGuard:
             )
         return ResolverOutcome(self._resolver.restore(check_mode=self._check_mode), previous)
 
+    def nameservers(self) -> tuple[str, ...]:
+        """Return the nameservers that this host asks now."""
+        return self._resolver.nameservers()
+
     def upstream(self) -> tuple[str, ...]:
         """Return the nameservers on other hosts that this host used before the collection changed them."""
         return tuple(address for address in self._resolver.upstream() if not self.is_own_address(address))
@@ -153,8 +157,8 @@ class ResolverGuard:
             raise Refused(
                 "The nameservers of this host were not changed, because its etcd cluster uses names that "
                 f"{', '.join(nameservers)} cannot resolve: {', '.join(lost)}.",
-                remedy="Keep the previous nameservers until the members have stopped using these names, or add the "
-                "names to the new nameservers, for example with dnsmasq_records.",
+                remedy="Keep the previous nameservers (dnsmasq_nameservers) until the members have stopped using these "
+                "names, or add the names to the new nameservers, for example with dnsmasq_records.",
             )
 
     def _find_retained_zones(self, domains: t.Sequence[str]) -> tuple[str, ...]:

@@ -20,12 +20,16 @@ class ClusterHost:
 
     :param addresses: the IP addresses that a DNS record of the host's member may have.
     :param nameservers: the nameservers that the host and its container ask, or ``None`` if they are unknown.
+    :param observed_addresses: the IP addresses that the run has seen on the host's interfaces.
+    :param advertised_names: the names in the URLs of the host's own server.
     """
 
     name: str
     addresses: t.Tuple[str, ...] = ()
     peer_port: int = 2380
     nameservers: t.Optional[t.Tuple[str, ...]] = None
+    observed_addresses: t.Tuple[str, ...] = ()
+    advertised_names: t.Tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,6 +54,8 @@ class Usage:
         reads the nameservers of all members that it can reach.
     :param can_defer: whether the module runs again later in this run, and so may postpone a removal instead of failing.
     :param local_names: the names in the URLs of the etcd servers on this machine, or ``None`` if it has no server.
+    :param address: the address or name at which Ansible reaches the host. By default, members ask the host there.
+    :param can_probe: whether a failed connection to a member's new address counts as proof of a mistake.
     """
 
     host: str = ""
@@ -58,6 +64,8 @@ class Usage:
     is_site: bool = False
     can_defer: bool = False
     local_names: t.Optional[t.Tuple[str, ...]] = None
+    address: str = ""
+    can_probe: bool = True
 
     @property
     def names(self) -> frozenset[str]:

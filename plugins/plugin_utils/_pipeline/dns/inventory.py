@@ -10,6 +10,7 @@ import contextlib
 import typing as t
 
 from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 
 from ....module_utils._core.address import is_loopback, parse_ip
 from ....module_utils._core.model import ObservedHost, decode
@@ -38,13 +39,22 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
     others = groups.get("etcd_discovery", ()) if "etcd" in groups else groups.get("all", ())
     observed = [_read_host(name, hostvars, is_member=False) for name in others if name not in groups.get("etcd", ())]
     hosts += [host for host in observed if host.observed is not None]
+    own_name = str(variables["inventory_hostname"])
     return Usage(
-        host=str(variables["inventory_hostname"]),
+        host=own_name,
         clusters=describe_clusters(hosts),
         other_nameservers=_find_other_nameservers(variables, dns_hosts, hosts) if state == "absent" else (),
         is_site=dns_hosts is not None,
         can_defer=can_defer,
+        address=str(_evaluate(hostvars[own_name], "ansible_host") or own_name),
+        can_probe=all(_verifies_ports(hostvars[name]) for name in (own_name, *groups.get("etcd", ()))),
     )
+
+
+def _verifies_ports(variables: Variables) -> bool:
+    """Return whether a host allows network probes. The role ``etcd`` reports a value that is not a boolean."""
+    value = _evaluate(variables, "etcd_verify_ports")
+    return value in (None, "") or bool(boolean(value, strict=False))
 
 
 def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:

@@ -53,7 +53,10 @@ def _describe_host(host: InventoryHost) -> ClusterHost:
     addresses = tuple(dict.fromkeys((*host.addresses, *host.observed.system.addresses)))
     in_container = re.findall(r"--dns=([0-9A-Fa-f.:]+)", host.observed.files.unit or "")
     nameservers = None if host.nameservers is None and not in_container else (*(host.nameservers or ()), *in_container)
-    return ClusterHost(host.name, addresses, host.peer_port, nameservers)
+    names = () if host.observed.unused else names_in_urls(advertised_urls(server_environment(host.observed)))
+    return ClusterHost(
+        host.name, addresses, host.peer_port, nameservers, host.observed.system.addresses, tuple(sorted(names))
+    )
 
 
 def _known_urls(observed: ObservedHost) -> list[str]:

@@ -123,6 +123,20 @@ def test_without_a_group_etcd_the_observed_hosts_are_the_members() -> None:
     assert (cluster.names, cluster.is_complete) == (NAMES, True)
 
 
+def test_only_an_observation_shows_where_a_member_is() -> None:
+    files = ObservedFiles(environment={"ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://etcd1.test:2380"})
+    hostvars = {
+        "etcd1": {**observed(dataclasses.replace(stopped("a1"), files=files)), "etcd_dns_addresses": "192.0.2.9"}
+    }
+    (host,) = look_up(hostvars).clusters[0].hosts
+    assert (host.observed_addresses, host.advertised_names) == (SYSTEM.addresses, ("etcd1.test",))
+
+
+@pytest.mark.parametrize(("value", "can_probe"), [(None, True), ("yes", True), (False, False), ("false", False)])
+def test_a_member_can_turn_the_probes_off(value: object, can_probe: bool) -> None:
+    assert look_up({"etcd1": {}, "etcd2": {"etcd_verify_ports": value}}).can_probe == can_probe
+
+
 def test_the_nameservers_of_a_container_count() -> None:
     container = dataclasses.replace(running("a1"), files=ObservedFiles(unit="podman run --dns=192.0.2.54 etcd"))
     hostvars = {"etcd1": {**observed(container), "__site_resolver": {"effective_nameservers": ["192.0.2.53"]}}}

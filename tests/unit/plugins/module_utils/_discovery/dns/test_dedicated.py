@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import Outcome
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dedicated as _dedicated
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dedicated import Dedicated
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.restart_hooks import RestartHooks
 from ansible_collections.quorum.etcd.tests.unit.fake_service import Host
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -91,7 +92,7 @@ def test_an_invalid_configuration_changes_nothing(dns: Dns) -> None:
     dns.serve("port=53\n")
     dns.host.did.clear()
     with pytest.raises(ServiceError, match="dnsmasq: bad option"):
-        dns.dedicated().serve("no-such-option\n", UNIT, "", 53, timeout=5, accepted=pytest.fail)
+        dns.dedicated().serve("no-such-option\n", UNIT, "", 53, timeout=5, hooks=RestartHooks(prepare=pytest.fail))
     assert (dns.config.read_text(), dns.host.did) == ("port=53\n", [])
 
 
@@ -99,14 +100,14 @@ def test_an_invalid_unit_changes_nothing(dns: Dns) -> None:
     dns.serve("port=53\n")
     dns.host.did.clear()
     with pytest.raises(InvalidInput, match=r"\[Service\]"):
-        dns.dedicated().serve("local-ttl=5\n", "[Unit]\n", "", 53, timeout=5, accepted=pytest.fail)
+        dns.dedicated().serve("local-ttl=5\n", "[Unit]\n", "", 53, timeout=5, hooks=RestartHooks(prepare=pytest.fail))
     assert (dns.config.read_text(), dns.host.did) == ("port=53\n", [])
 
 
 def test_nothing_is_written_for_an_unmanaged_service(dns: Dns) -> None:
     dns.host.written = UNIT
     with pytest.raises(Refused, match="systemctl disable --now"):
-        dns.dedicated().serve("port=53\n", UNIT, "", 53, timeout=5, accepted=pytest.fail)
+        dns.dedicated().serve("port=53\n", UNIT, "", 53, timeout=5, hooks=RestartHooks(prepare=pytest.fail))
     assert (dns.config.exists(), dns.host.did) == (False, [])
 
 
@@ -121,6 +122,27 @@ def test_a_configuration_that_prevents_the_start_is_rolled_back(dns: Dns) -> Non
     with pytest.raises(ServerFailed, match=r"restored\."):
         dns.serve("listen-address=192.0.2.9\n")
     assert dns.serve("port=53\n")[1].actions == []
+
+
+def test_a_configuration_with_wrong_answers_is_rolled_back(dns: Dns) -> None:
+    dns.serve("port=53\n")
+    dns.host.did.clear()
+
+    def reject() -> None:
+        raise Refused("A name is lost.")
+
+    hooks = RestartHooks(verify=reject, undo=lambda: dns.host.did.append("undo"))
+    with pytest.raises(Refused, match="A name is lost"):
+        dns.dedicated().serve("cname=a,b\n", UNIT, "", 53, timeout=5, hooks=hooks)
+    assert (dns.config.read_text(), dns.host.did) == ("port=53\n", ["define", "restart", "undo", "define", "restart"])
+    unused = RestartHooks(pytest.fail, pytest.fail, pytest.fail)
+    assert dns.dedicated().serve("port=53\n", UNIT, "", 53, timeout=5, hooks=unused)[1].actions == []
+
+
+def test_the_served_configuration_is_found_after_a_change_of_its_path(dns: Dns) -> None:
+    assert dns.dedicated().find_config_path() == str(dns.config)
+    dns.dedicated().serve("port=53\n", f"{UNIT.rstrip()} --conf-file=/etc/previous.conf -k\n", "", 53, timeout=5)
+    assert dns.dedicated().find_config_path() == "/etc/previous.conf"
 
 
 def test_after_a_killed_run_the_configuration_that_served_last_is_restored(dns: Dns) -> None:

@@ -15,12 +15,14 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import systemd
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import add_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import (
     Dnsmasq,
     Result,
     conflicting_address,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.restart_hooks import RestartHooks
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -202,6 +204,18 @@ def test_only_the_records_are_removed_again(host: Host) -> None:
     assert (host.files, host.units["dnsmasq"].state) == (THEIRS, "inactive")
 
 
+def test_the_dedicated_service_keeps_its_name(host: Host) -> None:
+    host.arguments = ("--conf-file=/etc/dnsmasq-etcd.conf",)
+    host.write("/etc/systemd/system/dnsmasq.service", add_digest("[Service]\n")[0])
+    host.serve()
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        lambda: host.dnsmasq("dnsmasq-etcd").add(RECORDS),
+        lambda: host.dnsmasq().add(RECORDS),
+        mentions=["dnsmasq_service"],
+    )
+
+
 def test_without_its_directory_nothing_is_removed(host: Host) -> None:
     shutil.rmtree(host.path("/etc/dnsmasq.d"))
     assert host.dnsmasq().remove() == Result()
@@ -298,9 +312,9 @@ def test_dnsmasq_never_sees_an_invalid_file(host: Host) -> None:
 
     host.run = reading  # type: ignore[method-assign]
     with pytest.raises(Refused):
-        host.dnsmasq().add("no-such-option\n", accepted=pytest.fail)
+        host.dnsmasq().add("no-such-option\n", hooks=RestartHooks(prepare=pytest.fail))
     assert not [text for text in read if "no-such-option" in text]
-    host.dnsmasq().add(RECORDS, accepted=lambda: restarts_before.append(host.restarts))
+    host.dnsmasq().add(RECORDS, hooks=RestartHooks(prepare=lambda: restarts_before.append(host.restarts)))
     assert (restarts_before, host.restarts) == ([0], 1)
 
 

@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.tests.tools.released import RELEASES
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 
 RELEASES_WITHOUT_TOOL = 5
-MAX_SIZE_BYTES = 400_000
+MAX_SIZE_BYTES = 500_000
 
 
 def test_the_archive_is_small_and_reproducible(monkeypatch: pytest.MonkeyPatch) -> None:

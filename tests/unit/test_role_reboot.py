@@ -31,7 +31,17 @@ with open(place + "/calls", "a") as calls:
 failures = json.load(open(place + "/failures"))
 print(json.dumps(failures.get(options["state"]) or {"actions": [], "member_id": "a1"}))
 """
-FIELDS = ("service", "deployment", "config_dir", "data_dir", "user", "allow_downtime", "gate_timeout", "start_timeout")
+FIELDS = (
+    "service",
+    "deployment",
+    "config_dir",
+    "data_dir",
+    "user",
+    "allow_downtime",
+    "gate_timeout",
+    "start_timeout",
+    "verify_ports",
+)
 SPEC = dict.fromkeys((*FIELDS, "auth_user"), "")
 
 
@@ -42,7 +52,14 @@ def carry_out(place: Path, tasks: list[t.Any], **failures: dict[str, t.Any]) -> 
     (modules / "server.py").write_text(SERVER)
     (place / "failures").write_text(json.dumps(failures))
     (place / "tasks.yml").write_text(json.dumps(tasks))
-    step = {"boot_id": "one", "peers": [], "transfer_to": [], "stays": True}
+    step = {
+        "boot_id": "one",
+        "peers": [],
+        "transfer_to": [],
+        "stays": True,
+        "excused_peers": [],
+        "repairs_connections": False,
+    }
     play = {
         "hosts": "all",
         "gather_facts": False,

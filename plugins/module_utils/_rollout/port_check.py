@@ -21,7 +21,7 @@ from .._module_support.argspec import check_timeout
 _PAUSE_SECONDS = 1.0
 _CLOSED_REMEDY = (
     "Open the port for all members, for example with etcd_firewall: true, or correct etcd_address, "
-    "etcd_listen_address, etcd_peer_port or etcd_client_port."
+    "etcd_listen_address, etcd_peer_port, etcd_client_port or the URLs in etcd_settings."
 )
 
 

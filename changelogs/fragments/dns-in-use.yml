@@ -15,6 +15,7 @@ bugfixes:
     running members off, and restore the previous configuration if a name that members use no longer resolves.
   - site playbook - name the invalid DNS variable on ansible-core 2.19, instead of failing with ``can only concatenate
     list``.
+  - site playbook - accept a ``dnsmasq_nameservers`` that uses ``hostvars`` on members that are not DNS hosts.
 minor_changes:
   - dnsmasq - add the return value ``retained_addresses``.
   - dnsmasq, resolv_conf - add the option ``usage`` and the return value ``deferred``.

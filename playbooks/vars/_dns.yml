@@ -14,8 +14,9 @@ __site_has_records: >-
 
 # A member that has no nameserver left returns to its previous nameservers.
 __site_remaining_nameservers: "{{ __site_dns_hosts | quorum.etcd.nameservers(hostvars, without_absent=true) }}"
+# hostvars lacks the role's default. It cannot evaluate a value that uses hostvars itself, so only its keys are read.
 __site_nameservers: >-
-  {{ hostvars[inventory_hostname].dnsmasq_nameservers | default(__site_remaining_nameservers)
+  {{ (dnsmasq_nameservers if 'dnsmasq_nameservers' in hostvars[inventory_hostname] else __site_remaining_nameservers)
   | quorum.etcd.typed('list') }}
 __site_resolver_state: "{{ dnsmasq_state if __site_remaining_nameservers or __site_nameservers else 'absent' }}"
 __site_removes_nameservers: >-

@@ -11,8 +11,11 @@ import pytest
 import yaml
 from ansible import context
 from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
 
 from ansible_collections.quorum.etcd.tests.unit.compat import load_templates
 
@@ -99,6 +102,29 @@ def test_an_invalid_dns_variable_is_named(name: str) -> None:
     templar = Templar(DataLoader(), {**variables, "groups": {"etcd": ["etcd1"]}, "hostvars": {"etcd1": member}})
     with pytest.raises(AnsibleError, match="etcd_dns_service_name"):
         templar.template(variables[name])
+
+
+@pytest.mark.parametrize(
+    ("own", "nameserver"),
+    [({}, "192.0.2.53"), ({"dnsmasq_nameservers": ["{{ hostvars.ns1.second_address }}"]}, "192.0.2.54")],
+    ids=["default", "from hostvars"],
+)
+def test_a_member_gets_the_dns_hosts_or_its_own_nameservers(
+    tmp_path: Path, own: dict[str, list[str]], nameserver: str
+) -> None:
+    hosts = {"etcd1": own, "ns1": {"ansible_host": "192.0.2.53", "second_address": "192.0.2.54"}}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
+    loader = DataLoader()
+    inventory = InventoryManager(loader, [str(tmp_path / "hosts.yml")])
+    manager = VariableManager(loader, inventory)
+    variables = {
+        **load_templates(ROOT / "roles/dnsmasq/defaults/main.yml"),
+        **load_templates(ROOT / "playbooks/vars/_dns.yml"),
+        **manager.get_vars(host=inventory.get_host("etcd1")),
+        "hostvars": HostVars(inventory, manager, loader),
+        "__site_dns_hosts": ["ns1"],
+    }
+    assert Templar(loader, variables).template(variables["__site_nameservers"]) == [nameserver]
 
 
 def roles_used() -> t.Iterator[tuple[str, str, set[str]]]:

@@ -38,7 +38,7 @@ def link_remedy(fault: str) -> str:
         )
     if fault == TLS:
         return (
-            "Replace the peer certificates in place, so that each is valid for its member's peer URL and source "
-            "address, and is accepted by all members. The servers load them without a restart."
+            "Correct the peer-* files in etcd_settings, or replace the files in place, which needs no restart. Each "
+            "certificate must be valid for its member's peer URL and source address, and be accepted by all members."
         )
     return "Open the port for all members, or correct etcd_address, etcd_listen_address or etcd_peer_port."

@@ -620,7 +620,7 @@ _DNS_ROWS = (
         mistake=["{{ third_address }}"],
         correct=Correct(
             ["{{ ansible_host }}"],
-            readers.on_dns_host(readers.output_of("ss -Hlun sport 53 | grep -oF {{ ansible_host }}")),
+            readers.on_dns_host(readers.output_of(r"ss -Hlun sport 53 | grep -oP '\b10\.[\d.]+(?=:53)'")),
             expected="{{ dns_host_address }}",
         ),
     ),
@@ -651,11 +651,7 @@ _DNS_ROWS = (
         "with_suffix",
         _DNS,
         mistake="dnsmasq.service",
-        correct=Correct(
-            "dnsmasq-etcd",
-            readers.on_dns_host(readers.output_of("ps -o unit:64= -C dnsmasq")),
-            expected="dnsmasq-etcd.service",
-        ),
+        correct=NoCorrectValue("A run finds dnsmasq's unit by this name, and cannot rename a unit."),
     ),
     Row(
         "etcd_dns_addresses",

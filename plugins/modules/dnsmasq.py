@@ -137,7 +137,7 @@ options:
         P(quorum.etcd.dns_usage#lookup) returns them.
       - Without this option, the module cannot prove that a member has stopped using a name, and keeps its address.
     type: dict
-    version_added: 1.2.0
+    version_added: 1.3.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -188,14 +188,14 @@ deferred:
   description: Whether the host keeps records or settings that are no longer desired, because members may need them.
   returned: success
   type: bool
-  version_added: 1.2.0
+  version_added: 1.3.0
   sample: false
 retained_addresses:
   description: The addresses at which a dedicated service only listens because members may still ask it there.
   returned: success
   type: list
   elements: str
-  version_added: 1.2.0
+  version_added: 1.3.0
   sample: [192.0.2.53]
 missing:
   description: The requirement that is not installed on the host, V(dnsmasq) or V(dnspython).

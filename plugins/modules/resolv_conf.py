@@ -89,7 +89,7 @@ options:
         P(quorum.etcd.dns_usage#lookup) returns them.
       - Without this option, the module only knows the names of the etcd servers on this host.
     type: dict
-    version_added: 1.2.0
+    version_added: 1.3.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -139,7 +139,7 @@ deferred:
   description: Whether the host keeps settings that are no longer desired, because etcd members may still need them.
   returned: success
   type: bool
-  version_added: 1.2.0
+  version_added: 1.3.0
   sample: false
 remedy:
   description: A suggestion for how to fix the failure.

@@ -68,7 +68,7 @@ effective_nameservers:
   returned: success
   type: list
   elements: str
-  version_added: 1.2.0
+  version_added: 1.3.0
   sample: [192.0.2.53]
 search:
   description: The search domains for names without a dot.

@@ -30,6 +30,7 @@ options:
     description: Whether to leave out the hosts that have C(dnsmasq_state) set to V(absent).
     type: bool
     default: false
+    version_added: 1.3.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 """

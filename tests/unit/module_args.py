@@ -14,13 +14,14 @@ import json
 import typing as t
 
 from ansible.module_utils import basic
+from ansible.module_utils.common import warnings
 
 try:
-    from ansible.module_utils.testing import patch_module_args
+    from ansible.module_utils.testing import patch_module_args as _provide_arguments
 except ImportError:  # before ansible-core 2.19
 
     @contextlib.contextmanager
-    def patch_module_args(args: dict[str, t.Any] | None = None) -> t.Iterator[None]:
+    def _provide_arguments(args: dict[str, t.Any] | None = None) -> t.Iterator[None]:
         """Provide a module's arguments."""
         basic._ANSIBLE_ARGS = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode()
         try:
@@ -29,4 +30,9 @@ except ImportError:  # before ansible-core 2.19
             basic._ANSIBLE_ARGS = None
 
 
-__all__ = ("patch_module_args",)
+@contextlib.contextmanager
+def patch_module_args(args: dict[str, t.Any] | None = None) -> t.Iterator[None]:
+    """Provide a module's arguments, and drop the warnings that earlier modules have left in this process."""
+    warnings._global_warnings.clear()
+    with _provide_arguments(args):
+        yield

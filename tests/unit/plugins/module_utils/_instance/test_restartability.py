@@ -10,7 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedData,
+    ObservedFiles,
+    ObservedHost,
+    ObservedProcess,
+    ObservedService,
+    ObservedSystem,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import restartability
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import (
@@ -18,9 +25,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.
     StartObstacle,
 )
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import server
 
-RUNNING = server(settings={"ETCD_NAME": "etcd1"}).host
+RUNNING = ObservedHost(
+    nonce="",
+    system=ObservedSystem("etcd1", "", (), "amd64", "Debian", "debian", "12", "systemd"),
+    service=ObservedService("etcd", exists=True),
+    files=ObservedFiles(),
+    data=ObservedData("/var/lib/etcd", "/var/lib/etcd/member/wal", "initialised"),
+    process=ObservedProcess(7, "/opt/etcd/3.6.16/etcd", {"ETCD_NAME": "etcd1"}, 1.0),
+)
 CONTAINER_UNIT = "[Service]\nExecStart=/usr/bin/podman run --env-file=etcd.env image\n"
 
 

@@ -69,6 +69,7 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> DnsHost:
 
 
 def test_the_records_and_the_hosts_file_are_restored(host: DnsHost) -> None:
+    pytest.importorskip("dns", reason="the answers are only verified with dnspython")
     before = host.files, host.path("/etc/hosts").read_text()
     with pytest.raises(Refused, match=NAME):
         host.apply(HIDING, f"{HOSTS}\n127.0.0.12 etcd2.example.test")

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import importlib
 import os
 import socket
 import ssl
@@ -30,7 +31,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.survey
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.viewpoint import Viewpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import listeners
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import start_in_thread
-from ansible_collections.quorum.etcd.tests.unit.peer_pki import EXPIRED, KINDS, PeerCa, as_environment
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -76,27 +76,34 @@ def tls_peer(files: t.Mapping[str, str], *, answers: bool = True) -> t.Iterator[
         thread.join()
 
 
+def import_pki() -> t.Any:
+    pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
+    return importlib.import_module("ansible_collections.quorum.etcd.tests.unit.peer_pki")
+
+
 def tls_fault(own: t.Mapping[str, str], peer: t.Mapping[str, str], *, answers: bool = True) -> str:
-    probe = probe_as_server(own_process(), as_environment(own), str, no_command)
+    probe = probe_as_server(own_process(), import_pki().as_environment(own), str, no_command)
     assert probe is not None
     with tls_peer(peer, answers=answers) as url:
         (link,) = probe.members([Member("b", "b", (url,))])
     return link.fault
 
 
-@pytest.mark.parametrize("kind", KINDS)
-def test_the_certificates_that_etcd_accepts_are_no_fault(tmp_path: Path, kind: str) -> None:
-    authority = PeerCa(tmp_path, "ca", kind)
-    assert tls_fault(authority.issue("a"), authority.issue("b")) == ""
+def test_the_certificates_that_etcd_accepts_are_no_fault(tmp_path: Path) -> None:
+    pki = import_pki()
+    for kind in pki.KINDS:
+        authority = pki.PeerCa(tmp_path, kind, kind)
+        assert tls_fault(authority.issue("a"), authority.issue("b")) == "", kind
 
 
 def test_a_certificate_that_either_side_rejects_is_a_fault(tmp_path: Path) -> None:
-    authority = PeerCa(tmp_path, "ca")
+    pki = import_pki()
+    authority = pki.PeerCa(tmp_path, "ca")
     own, peer = authority.issue("a"), authority.issue("b")
     assert tls_fault(own, authority.issue("copied", "127.0.0.9")) == TLS
-    assert tls_fault(own, authority.issue("expired", validity=EXPIRED)) == TLS
-    assert tls_fault(authority.issue("old", validity=EXPIRED), peer) == TLS
-    assert tls_fault(PeerCa(tmp_path, "other").issue("a"), peer) == TLS
+    assert tls_fault(own, authority.issue("expired", validity=pki.EXPIRED)) == TLS
+    assert tls_fault(authority.issue("old", validity=pki.EXPIRED), peer) == TLS
+    assert tls_fault(pki.PeerCa(tmp_path, "other").issue("a"), peer) == TLS
     assert tls_fault(own, peer, answers=False) == TLS
 
 

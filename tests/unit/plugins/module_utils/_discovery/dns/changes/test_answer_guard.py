@@ -117,6 +117,7 @@ def change_answers(port: int, before: t.Mapping[str, str] | None, after: t.Mappi
 
 @pytest.mark.parametrize("after", [None, {}, {NAME: UNUSED}], ids=["down", "hidden", "wrong address"])
 def test_a_name_must_still_lead_to_its_member(port: int, after: dict[str, str] | None) -> None:
+    pytest.importorskip("dns", reason="the answers are only verified with dnspython")
     tried(
         FILE,
         lambda: change_answers(port, {NAME: RUNNING}, after),
@@ -126,11 +127,13 @@ def test_a_name_must_still_lead_to_its_member(port: int, after: dict[str, str] |
 
 
 def test_a_used_name_from_an_upstream_nameserver_must_still_resolve(port: int) -> None:
+    pytest.importorskip("dns", reason="the answers are only verified with dnspython")
     with pytest.raises(Refused, match=PEER_NAME):
         change_answers(port, {NAME: RUNNING, PEER_NAME: UNUSED}, {NAME: RUNNING})
 
 
 @pytest.mark.parametrize("before", [None, {}, {NAME: UNUSED}], ids=["down", "hidden", "wrong address"])
 def test_a_fault_does_not_block_its_repair_or_another_change(port: int, before: dict[str, str] | None) -> None:
+    pytest.importorskip("dns", reason="the answers are only verified with dnspython")
     change_answers(port, before, {NAME: RUNNING})
     change_answers(port, before, before)

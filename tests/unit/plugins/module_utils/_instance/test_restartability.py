@@ -55,7 +55,7 @@ def _obstacles(monkeypatch: pytest.MonkeyPatch) -> None:
         (dataclasses.replace(RUNNING, files=ObservedFiles({}, unit=CONTAINER_UNIT)), ["key", "engine"]),
         (dataclasses.replace(RUNNING, files=ObservedFiles(unit=CONTAINER_UNIT)), ["key"]),
         (dataclasses.replace(RUNNING, process=None), []),
-        (server().host, []),
+        (dataclasses.replace(RUNNING, process=ObservedProcess(7, "", {}, 1.0)), []),
     ],
     ids=["binary", "container", "unmanaged container", "stopped", "unreadable settings"],
 )

@@ -29,28 +29,21 @@ def find_reachable_urls(urls: t.Iterable[str], timeout: float) -> frozenset[str]
     A host name that this machine cannot resolve counts as reachable, because members in containers may resolve it. An
     invalid URL counts as reachable too.
     """
-    return frozenset(url for url, error in _try_connections(urls, timeout).items() if error is None)
+    distinct = tuple(dict.fromkeys(urls))
+    results = map_in_parallel(lambda url: _counts_as_reachable(url, timeout), distinct)
+    return frozenset(url for url, is_reachable in zip(distinct, results) if is_reachable)
 
 
-def _try_connections(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None]:
-    """Try a TCP connection to each URL in parallel, and return the error or ``None`` for each URL."""
-    todo = tuple(dict.fromkeys(urls))
-    return dict(zip(todo, map_in_parallel(lambda url: _try_connection(url, timeout), todo)))
-
-
-def _try_connection(url: str, timeout: float) -> OSError | None:
-    """Try a TCP connection to a URL (default port 2380) for ``timeout`` seconds, and return the error.
-
-    Return ``None`` on success, or for an unresolvable or invalid URL.
-    """
+def _counts_as_reachable(url: str, timeout: float) -> bool:
+    """Return whether a URL accepts a TCP connection, or cannot be tested from this machine."""
     try:
         parts = parse_url(url)
         with contextlib.closing(socket.create_connection((parts.host, parts.port or PEER_PORT), timeout)):
-            return None
+            return True
     except (socket.gaierror, ValueError):
-        return None
-    except OSError as error:
-        return error
+        return True
+    except OSError:
+        return False
 
 
 # --- An HTTP proxy on loopback that redirects old addresses to new ones ---

@@ -25,7 +25,7 @@ _CLIENT_URLS = "ETCD_ADVERTISE_CLIENT_URLS"
 
 @dataclasses.dataclass(frozen=True)
 class PeerProof:
-    """The tests of the peer URLs that a plan introduces or makes a voter's.
+    """The connection tests for the new URLs of a plan, and for the members that the plan makes voters.
 
     :ivar desired: the desired members, by host.
     :ivar listed: the members that servers with a quorum list.
@@ -65,7 +65,8 @@ class PeerProof:
         desired, observed = self.desired[spec.host], self.observed[spec.host]
         is_as_running = observed.process is not None and not renews_resolver(desired, observed)
         is_as_running = is_as_running and spec.host not in self._find_new_hosts()
-        to_prove = [other for other in self.specs if other.host in urls and other.host in self._find_hosts_to_prove()]
+        hosts_to_prove = self._find_hosts_to_prove()
+        to_prove = [other for other in self.specs if other.host in urls and other.host in hosts_to_prove]
         # A new cluster waits for its DNS records later, and a cold start may not need every member.
         needs_names = self.plan.kind != "cold-start" and (spec.bootstrap != "dns" or bool(self.listed))
         return {
@@ -117,7 +118,7 @@ class PeerProof:
         }
 
     def _is_witness(self, host: str) -> bool:
-        """Return whether a host's failure to connect proves anything, unlike that of a member that is cut off."""
+        """Return whether a host's tests count. An unhealthy member may fail to connect because of its own fault."""
         local = self.observed[host].local
         return (local is not None and local.healthy) or host in self._find_new_hosts()
 

@@ -45,7 +45,7 @@ KINDS = {
     "peer-unreachable": Kind("new connections to a peer fail", link_remedy(UNREACHABLE)),
     "peer-tls-failed": Kind(
         "new TLS connections to a peer fail",
-        f"{link_remedy(TLS)} If the collection manages them, run quorum.etcd.site.",
+        f"{link_remedy(TLS)} If the collection manages the certificates, run quorum.etcd.site.",
     ),
     "start-blocked": Kind(
         "the server would not start again", "Without a repair, the member stays down after its next stop."

@@ -443,3 +443,11 @@ def read_link_or_empty(path: str) -> str:
         return os.readlink(path)
     except OSError:
         return ""
+
+
+def detach_from_module() -> None:
+    """Let a forked process outlive the Ansible module that started it."""
+    os.setsid()
+    nowhere = os.open(os.devnull, os.O_RDWR)
+    for stream in range(3):  # Ansible waits until no process has the module's streams open
+        os.dup2(nowhere, stream)

@@ -20,6 +20,7 @@ import traceback
 import typing as t
 
 from .._core.errors import QuorumError
+from .._machine.process import detach_from_module
 from .._machine.waiting import Waiting
 
 OPTIONS = {"return_after": {"type": "float", "default": 0.0}, "job": {"type": "str"}}
@@ -102,10 +103,7 @@ def _run_job(work: t.Callable[[], Result], listener: socket.socket) -> None:
 
     :raises socket.timeout: no caller has connected for ``_OUTCOME_RETENTION_SECONDS``.
     """
-    os.setsid()
-    nowhere = os.open(os.devnull, os.O_RDWR)
-    for stream in range(3):  # Ansible waits until no process has the module's streams open
-        os.dup2(nowhere, stream)
+    detach_from_module()
     try:
         outcome: Result = {"result": work()}
     except QuorumError as error:

@@ -22,7 +22,7 @@ from ..._core.address import parse_ip
 from ..._core.errors import Refused
 from ..._core.model import Listener
 from ..._core.settings.listen_addresses import TEMPORARY_LISTENER, Address
-from ..._machine.process import open_files
+from ..._machine.process import detach_from_module, open_files
 from ..._machine.waiting import poll_until
 
 _STOP_TIMEOUT_SECONDS = 5.0
@@ -77,7 +77,7 @@ def _listen(place: Address, own_addresses: t.Sequence[str]) -> list[socket.socke
         if error.errno != errno.EADDRINUSE:
             raise Refused(
                 f"No server can listen at port {port} of {host}: {os.strerror(error.errno or 0)}.",
-                remedy="Correct etcd_listen_address or etcd_peer_port.",
+                remedy="Correct etcd_listen_address, etcd_peer_port or etcd_client_port.",
             ) from error
     sockets = []
     for address in own_addresses if is_wildcard else ():
@@ -90,10 +90,7 @@ def _serve(sockets: t.Sequence[socket.socket], seconds: float) -> None:
     """Detach from the module, and close each incoming connection until ``seconds`` have passed."""
     with open("/proc/self/comm", "w", encoding="ascii") as name:  # by which a later run recognizes the process
         name.write(TEMPORARY_LISTENER)
-    os.setsid()
-    nowhere = os.open(os.devnull, os.O_RDWR)
-    for stream in range(3):  # Ansible waits until no process has the module's streams open
-        os.dup2(nowhere, stream)
+    detach_from_module()
     for listener in sockets:
         listener.setblocking(False)
     end = time.monotonic() + seconds

@@ -15,6 +15,8 @@ from urllib.parse import SplitResult, unquote, urlsplit
 
 from .errors import InvalidInput
 
+PEER_PORT = 2380  # etcd's default
+
 LABEL = r"[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?"
 # The last label must contain a letter. Otherwise the name is a mistyped IP address.
 _HOST_NAME = re.compile(rf"(?=.{{1,253}}\Z)({LABEL}\.)*(?=[0-9-]*[A-Za-z_]){LABEL}\.?\Z")

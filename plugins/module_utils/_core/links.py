@@ -10,7 +10,9 @@ import dataclasses
 
 UNRESOLVED = "unresolved"
 UNREACHABLE = "unreachable"
-CLOSED = "closed"  # the client port refuses connections as well, as it does while a server restarts
+# The connection is refused, as it is while a server restarts. A member whose client port still accepts connections is
+# UNREACHABLE instead.
+CLOSED = "closed"
 TLS = "tls"
 
 

@@ -15,12 +15,10 @@ import threading
 import typing as t
 from urllib.parse import urlsplit, urlunsplit
 
-from .._core.address import is_loopback, parse_url
+from .._core.address import PEER_PORT, is_loopback, parse_url
 from .._machine.waiting import map_in_parallel
 
 # --- Check which peer URLs accept connections ---
-
-PEER_PORT = 2380
 
 
 def find_reachable_urls(urls: t.Iterable[str], timeout: float) -> frozenset[str]:

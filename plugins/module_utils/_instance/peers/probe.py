@@ -14,7 +14,7 @@ import ssl
 import typing as t
 
 from ..._client.gateway import tls_context
-from ..._core.address import is_loopback, split_http_url, url_host
+from ..._core.address import PEER_PORT, is_loopback, split_http_url, url_host
 from ..._core.errors import InvalidInput
 from ..._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, ObservedLink
 from ..._core.model import Member, ObservedProcess, RunCommand
@@ -23,7 +23,6 @@ from ..._machine.waiting import map_in_parallel
 from ..tls.peer_connection import peer_connection
 from .viewpoint import Viewpoint
 
-PEER_PORT = 2380
 TIMEOUT_SECONDS = 2.0  # etcd's own timeout for a peer connection, with the default election timeout
 _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 

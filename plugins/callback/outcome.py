@@ -15,6 +15,9 @@ description:
   - C(time) is when the run ended, in seconds since the epoch. C(changed), C(failed) and C(unreachable) are lists of
     hosts. C(refusals) lists the refusals of all clusters, and C(errors) has the message of each host that failed for
     another reason.
+  - C(changes) lists what the plans of the run have announced, also with C(--check). Each entry has the C(cluster), a
+    stable C(code), the C(subject) that changes, its C(hosts), a C(description), C(certain) (V(false) if only the real
+    run can find out whether anything changes) and C(removes_protection).
   - C(mixed) has an entry for each cluster name whose hosts belong to several etcd clusters, as found by
     C(quorum.etcd.status). The entry lists those clusters, each with its C(hosts) and its C(id), which is empty if it is
     unknown.
@@ -47,10 +50,11 @@ from ..plugin_utils._ansible.compat import command_line_option, read_task_outcom
 from ..plugin_utils._reports.outcome import find_mixed_clusters, summarize_run
 
 _FILE_MODE = 0o644
+_PLANNING_ACTIONS = ("quorum.etcd.plan",)
 
 
 class CallbackModule(CallbackBase):
-    """A callback that collects failures, and writes the outcome file at the end of the run."""
+    """A callback that collects planned changes and failures, and writes the outcome file at the end of the run."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "notification"
@@ -63,6 +67,7 @@ class CallbackModule(CallbackBase):
         self._path = os.path.abspath(self.get_option("file"))
         self._failures: dict[str, t.Mapping[str, t.Any]] = {}
         self._mixed: dict[str, list[dict[str, t.Any]]] = {}
+        self._changes: list[t.Mapping[str, t.Any]] = []
         remove_file(self._path)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
@@ -72,13 +77,16 @@ class CallbackModule(CallbackBase):
             self._failures[outcome.host] = outcome.result
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """Record which cluster names ``quorum.etcd.status`` found to span several clusters. The last result counts."""
+        """Record the changes of each plan, and the mixed clusters of the last ``quorum.etcd.status``."""
         outcome = read_task_outcome(result)
         if outcome.action == "quorum.etcd.status":
             self._mixed = find_mixed_clusters(outcome.result)
+        elif outcome.action in _PLANNING_ACTIONS:
+            self._changes += outcome.result.get("changes", ())
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Write the run's summary, the mixed clusters and the current time to the outcome file, atomically as JSON."""
-        content = summarize_run(stats, self._failures, check_mode=bool(command_line_option("check")))
+        check_mode = bool(command_line_option("check"))
+        content = summarize_run(stats, self._failures, self._changes, check_mode=check_mode)
         content.update(mixed=self._mixed, time=time.time())
         write_atomically(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)

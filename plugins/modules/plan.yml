@@ -95,6 +95,20 @@ RETURN:
     type: list
     elements: dict
     sample: [{"tasks": "install"}, {"tasks": "turn", "turn": 0}]
+  changes:
+    description:
+      - The changes that these plans make, as in the file that the callback P(quorum.etcd.outcome#callback) writes.
+    returned: success
+    type: list
+    elements: dict
+    sample:
+      - cluster: etcd
+        code: firewall-open
+        subject: firewall
+        hosts: [etcd1]
+        description: ufw opens 2380/tcp
+        certain: true
+        removes_protection: false
   number:
     description: The number of earlier plans in this run that this plan continues.
     returned: success

@@ -43,10 +43,13 @@ from .._planner.plan import (
     HostPlan,
     Plan,
 )
+from .._planner.planned_changes import PlannedChange
 from .._planner.planner import members_text, plan, plan_text
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
+from .._planner.step_changes import list_step_changes
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
+from .list_changes import PlannedCluster, list_changes
 from .plan_data import encode_host_plan
 from .prepare_tls import (
     OpenDirectory,
@@ -100,11 +103,13 @@ class ClusterPlan(t.NamedTuple):
     :ivar text: the plan, formatted for the terminal.
     :ivar parts: each host's part of the plan, by host. Hosts with nothing to do are left out.
     :ivar client_urls: the client URLs of each host's server, even if nothing changes on the host.
+    :ivar changes: everything that the plan changes, including its steps.
     """
 
     text: str
     parts: dict[str, dict[str, t.Any]]
     client_urls: dict[str, list[str]]
+    changes: tuple[PlannedChange, ...]
 
 
 def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
@@ -194,10 +199,12 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     if cluster.operation == BACKUP and not run.check_mode:
         claim_snapshot_directory(specs[0].backup_fetch_dir, cluster.owner)
     notes = [*cluster_plan.warnings, *list_client_notes(cluster, cluster_plan, running, run.variables)]
-    text = plan_text(cluster_plan, notes) if cluster.operation != USAGE else ""
     cluster = cluster._replace(specs=specs)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
-    return _make_cluster_plan(cluster, run, text, hosts)
+    hosts = list(map(without_users_and_schedule, hosts))
+    changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts))
+    text = plan_text(cluster_plan, notes, changes) if cluster.operation != USAGE else ""
+    return _make_cluster_plan(cluster, text, hosts, (*changes, *list_step_changes(cluster_plan, cluster.observed)))
 
 
 def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
@@ -240,13 +247,21 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     at_once = runs_on_all_hosts_at_once(run.variables, throttle=run.throttle)
     members = collect_members(cluster, desired)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
-    # Later rounds only print a plan if something remains to be done.
-    text = plan_text(cluster_plan, notes, diff=run.diff) if cluster_plan.turns or notes or not cluster.round else ""
     if install_only:
-        return _make_cluster_plan(cluster, run, text, list(map(without_turns, hosts)))
+        hosts = list(map(without_turns, hosts))
+    elif run.operation != CONVERGE and not cluster.round:
+        hosts = list(map(without_users_and_schedule, hosts))  # left to the later rounds
+    changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts))
+    # Later rounds only print a plan if something remains to be done.
+    is_printed = cluster_plan.turns or changes or notes or not cluster.round
+    text = plan_text(cluster_plan, notes, changes, diff=run.diff) if is_printed else ""
+    if install_only:
+        return _make_cluster_plan(cluster, text, hosts, changes)
     ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
-    done = format_final_summary(cluster, desired, cluster_plan, run.variables) if ends else ""
-    return _make_cluster_plan(cluster, run, text, hosts, done)
+    has_summary = ends and run.operation == CONVERGE
+    done = format_final_summary(cluster, desired, cluster_plan, run.variables) if has_summary else ""
+    changes += tuple(list_step_changes(cluster_plan, cluster.observed))
+    return _make_cluster_plan(cluster, text, hosts, changes, done)
 
 
 def _with_kept_names(
@@ -264,18 +279,13 @@ def _with_kept_names(
 
 
 def _make_cluster_plan(
-    cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = ""
+    cluster: Cluster, text: str, hosts: t.Sequence[HostPlan], changes: tuple[PlannedChange, ...], done: str = ""
 ) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
-
-    Unless the run's operation is ``converge``, ``done`` is dropped, and the users and the backup timer are left to the
-    later rounds.
 
     :param done: the summary to print after the last turn. It becomes the key ``done`` of the first part, or is appended
         to ``text`` if all hosts are idle.
     """
-    if run.operation != CONVERGE:
-        hosts, done = hosts if cluster.round else list(map(without_users_and_schedule, hosts)), ""
     parts = {
         plan.desired.host: {**encode_host_plan(plan), "nonce": cluster.observed[plan.desired.host].nonce}
         for plan in hosts
@@ -285,7 +295,7 @@ def _make_cluster_plan(
         next(iter(parts.values()))["done"] = done
     elif done:
         text = "\n".join(filter(None, [text, done]))
-    return ClusterPlan(text, parts, {plan.desired.host: list(plan.desired.client_urls) for plan in hosts})
+    return ClusterPlan(text, parts, {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}, changes)
 
 
 def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:

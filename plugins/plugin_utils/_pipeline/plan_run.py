@@ -18,6 +18,7 @@ from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
 from .._desired.settings.settings_table import NEWEST
+from .._planner.planned_changes import encode_changes, list_warnings
 from .._planner.refusals import refusal_headline
 from .plan_cluster import Run, plan_cluster
 from .split_by_host import list_task_files
@@ -42,9 +43,10 @@ def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_install
     client_urls = dict(previous["client_urls"]) if previous is not None else {}
     if not client_installed and any(host.client_missing for host in run.hosts):
         waiting = {host: previous_parts.get(host, {}) for host in run.variables["ansible_play_batch"]}
-        return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": client_urls}
+        return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": client_urls, "changes": []}
     texts, warnings = _update_controller_directories(run)
     parts = refuse_unlisted_hosts(run.hosts, run.variables)
+    changes: list[dict[str, t.Any]] = []
     for name, members in clusters.items():
         number = count_previous_plans(members, previous_parts) if previous is not None else 0
         if number is None:
@@ -57,11 +59,14 @@ def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_install
             parts.update(planned.parts)
             client_urls.update(planned.client_urls)
             texts += filter(None, [planned.text])
+            changes += encode_changes(name, planned.changes)
+            warnings += list_warnings(name, planned.changes)
     return {
         "msg": "\n".join(texts),
         "hosts": parts,
         "tasks": [_TAKE_PART, *list_task_files([part for part in parts.values() if not part.get("failed")])],
         "client_urls": client_urls,
+        "changes": changes,
         **({"warnings": warnings} if warnings else {}),
     }
 

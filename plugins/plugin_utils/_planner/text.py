@@ -10,20 +10,24 @@ import typing as t
 
 from ...module_utils._core.model import Desired
 from ...module_utils._core.text import format_table
-from .plan import Plan, Step
+from .plan import CONVERGE, Plan, Step
+from .planned_changes import PlannedChange
 
 _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}
 
 
-def plan_text(plan: Plan, warnings: t.Sequence[str] = (), *, diff: bool = False) -> str:
-    """Format a plan: a title with its notes, the ``warnings``, and each turn with its steps and their changes.
+def plan_text(
+    plan: Plan, warnings: t.Sequence[str] = (), changes: t.Sequence[PlannedChange] = (), *, diff: bool = False
+) -> str:
+    """Format a plan: a title with its notes, the ``warnings``, the ``changes`` besides the turns, and each turn.
 
     The changes of a first start are only shown with ``diff``. ``plan.warnings`` are only shown if the caller passes
     them in ``warnings``.
     """
-    title = f"cluster {plan.cluster}: " + ("nothing to do" if not plan.turns else plan.kind)
-    lines = [title + "".join(f", {note}" for note in plan.notes)]
+    summary = plan.kind if plan.turns else CONVERGE if changes else "nothing to do"
+    lines = [f"cluster {plan.cluster}: {summary}" + "".join(f", {note}" for note in plan.notes)]
     lines += [f"  note: {warning}" for warning in dict.fromkeys(warnings)]
+    lines += [f"  {change}" for change in changes]
     for position, part in enumerate((plan, *plan.later), start=1):
         for number, turn in enumerate(part.turns, start=1):
             lines.append(f"  {f'step {position}, ' if plan.later else ''}turn {number}: {turn.reason}")

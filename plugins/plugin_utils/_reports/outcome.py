@@ -22,13 +22,18 @@ def find_mixed_clusters(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[st
 
 
 def summarize_run(
-    stats: t.Any, failures: t.Mapping[str, t.Mapping[str, t.Any]], *, check_mode: bool = False
+    stats: t.Any,
+    failures: t.Mapping[str, t.Mapping[str, t.Any]],
+    changes: t.Sequence[t.Mapping[str, t.Any]] = (),
+    *,
+    check_mode: bool = False,
 ) -> dict[str, t.Any]:
     """Return the outcome of the run with its changed, failed and unreachable hosts, its refusals and its errors.
 
     A host whose failure was rescued does not count as failed.
 
     :param failures: the result of each host's last failed task.
+    :param changes: the changes of all plans. A change that several rounds have announced is returned once.
     """
     results = {host: failures.get(host, {}) for host in sorted(stats.failures)}
     refusals = {
@@ -46,11 +51,14 @@ def summarize_run(
         outcome = "failed"
     elif stats.changed:
         outcome = "pending" if check_mode else "changed"
+    elif check_mode and any(change["certain"] for change in changes):
+        outcome = "pending"  # check mode skips the tasks that depend on earlier changes
     return {
         "outcome": outcome,
         "changed": sorted(stats.changed),
         "failed": sorted(results),
         "unreachable": sorted(stats.dark),
+        "changes": [change for position, change in enumerate(changes) if change not in changes[:position]],
         "refusals": list(refusals.values()),
         "errors": errors,
     }

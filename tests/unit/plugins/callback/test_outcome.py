@@ -99,5 +99,5 @@ def test_a_run_replaces_the_file_of_the_last_one(tmp_path: Path) -> None:
     assert content.pop("time") > 0
     assert content == {
         "outcome": "failed", "changed": [], "failed": ["b"], "unreachable": [], "refusals": [],
-        "errors": {"b": "no space left"}, "mixed": {},
+        "errors": {"b": "no space left"}, "mixed": {}, "changes": [],
     }  # fmt: skip

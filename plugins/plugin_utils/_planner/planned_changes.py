@@ -1,0 +1,100 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Define the changes that a plan announces, for the terminal, for Ansible's warnings and for scripts."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+# Scripts rely on these codes, so a released code cannot be renamed. The manual has the same table in docs/plan.md.
+CODES = {
+    # Servers and members
+    "server-start": "A server starts that is new or down.",
+    "server-restart": "A running server restarts.",
+    "server-stop": "A server stops.",
+    "server-files": "A server's files or their permissions change without a restart.",
+    "server-remove": "A server is decommissioned.",
+    "member-add": "A member is added to the member list.",
+    "member-remove": "A member is removed from the member list.",
+    "member-promote": "A learner becomes a voter.",
+    "member-peer-url": "A member gets new peer URLs.",
+    "cluster-downgrade": "A downgrade is enabled or cancelled.",
+    "alarm-disarm": "The `NOSPACE` alarm is disarmed.",
+    # TLS
+    "certificates": "A host gets new certificates.",
+    # Hosts
+    "firewall-open": "Ports are opened in the firewall.",
+    "release-install": "An etcd release, package or image is installed.",
+    # Authentication and users
+    # Backups
+    # Operations
+    "snapshot": "A snapshot is taken.",
+    "defragment": "A member is defragmented.",
+    "data-restore": "A member's data is replaced by a backup.",
+    "keys-restore": "Keys are written from a backup.",
+    "switchover": "The standby members become the voters.",
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class PlannedChange:
+    """One change that a run makes. No field may contain a secret.
+
+    :ivar code: a key of ``CODES``.
+    :ivar subject: what changes, such as ``user app`` or ``firewall``.
+    :ivar hosts: the hosts that change. Empty if the change is stored in the cluster, as a user is.
+    :ivar description: a phrase that follows the subject and a colon, such as ``may now write /* (was /app/*)``.
+    :ivar certain: false if only the task can find out whether anything changes. The description must say so too.
+    :ivar warning: if the change removes protection, the consequence as one or more sentences; otherwise empty.
+    """
+
+    code: str
+    subject: str
+    hosts: tuple[str, ...]
+    description: str
+    certain: bool = True
+    warning: str = ""
+
+    def __post_init__(self) -> None:
+        if self.code not in CODES:
+            raise ValueError(f"{self.code} is not the code of a change.")
+
+    def __str__(self) -> str:
+        """Format the change as one line of a plan."""
+        return f"{self.subject}{_format_hosts(self.hosts)}: {self.description}"
+
+
+def merge_hosts(changes: t.Iterable[PlannedChange]) -> tuple[PlannedChange, ...]:
+    """Combine the changes that differ only in their hosts, and keep the order."""
+    hosts: dict[PlannedChange, list[str]] = {}
+    for change in changes:
+        hosts.setdefault(dataclasses.replace(change, hosts=()), []).extend(change.hosts)
+    return tuple(dataclasses.replace(change, hosts=tuple(dict.fromkeys(names))) for change, names in hosts.items())
+
+
+def encode_changes(cluster: str, changes: t.Iterable[PlannedChange]) -> list[dict[str, t.Any]]:
+    """Return the changes as the entries of ``changes`` in the outcome file."""
+    return [
+        {
+            "cluster": cluster,
+            "code": change.code,
+            "subject": change.subject,
+            "hosts": list(change.hosts),
+            "description": change.description,
+            "certain": change.certain,
+            "removes_protection": bool(change.warning),
+        }
+        for change in changes
+    ]
+
+
+def list_warnings(cluster: str, changes: t.Iterable[PlannedChange]) -> list[str]:
+    """Return the text of an Ansible warning for each distinct consequence of the changes."""
+    return list(dict.fromkeys(f"cluster {cluster}: {change.warning}" for change in changes if change.warning))
+
+
+def _format_hosts(hosts: t.Sequence[str]) -> str:
+    return f" on {', '.join(hosts)}" if hosts else ""

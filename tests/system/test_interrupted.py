@@ -35,7 +35,7 @@ FIRST = (
     KillPoint("servers were started one by one", text="TASK [quorum.etcd.etcd : Wait for the server]", forks=1),
 )
 RESTART = (
-    KillPoint("the plan is made", text="TASK [quorum.etcd.etcd : Carry out the plan]"),
+    KillPoint("the plan is made", text="TASK [quorum.etcd.etcd : Apply the plan]"),
     KillPoint("the first member's files are being written", test="[ -e /etc/etcd/previous ]", modules=True),
     KillPoint("the first member is down", test="! pidof etcd >/dev/null"),
     KillPoint("the second member is down", test="! pidof etcd >/dev/null", times=2, modules=True),

@@ -446,7 +446,7 @@ def test_no_docker_is_installed_beside_another(engine: str, pulled: dict[str, st
 )
 def test_timers_get_no_password_that_was_not_set(password: str, failed: list[str], schedules: bool) -> None:
     """One host changes the password, and a failure on that host does not stop the other hosts."""
-    (task,) = load_templates(ROLE / "tasks" / "carry_out" / "schedule_backups.yml")
+    (task,) = load_templates(ROLE / "tasks" / "apply" / "schedule_backups.yml")
     hosts = ["a", "b", "c"]
     given: dict[str, t.Any] = {"ansible_play_hosts_all": hosts}
     given["ansible_play_hosts"] = [host for host in hosts if host not in failed]
@@ -460,7 +460,7 @@ def test_timers_get_no_password_that_was_not_set(password: str, failed: list[str
     [("switchover", True, False), ("switchover", False, True), ("restart", True, True)],
 )
 def test_check_mode_contacts_no_members_whose_ports_are_closed(action: str, rehearses: bool, expected: bool) -> None:
-    (task,) = load_templates(ROLE / "tasks" / "carry_out" / "turn.yml")
+    (task,) = load_templates(ROLE / "tasks" / "apply" / "turn.yml")
     assert is_done(task, {"__etcd_step": {"action": action}, "ansible_check_mode": rehearses}) == expected
 
 
@@ -489,8 +489,15 @@ def test_files_are_included_by_paths_that_need_no_results() -> None:
 
 
 def test_each_file_that_a_plan_names_exists() -> None:
-    planned = {*_TASKS, "turn_together", "find", "install_client", "plan", "take_part", "prove_peer_urls"}
-    assert {path.stem for path in (ROLE / "tasks" / "carry_out").iterdir()} == planned
+    planned = {*_TASKS, "turn_together", "bootstrap", "install_client", "plan", "read_host_plan", "prove_peer_urls"}
+    assert {path.stem for path in (ROLE / "tasks" / "apply").iterdir()} == planned
+
+
+def test_the_overview_names_every_bootstrap_method_and_only_files_that_exist() -> None:
+    tasks = ROLE / "tasks"
+    named = {tasks / name for name in re.findall(r"\b\w+/\w+\.yml", (tasks / "main.yml").read_text())}
+    assert named >= set((tasks / "bootstrap").iterdir())
+    assert all(path.is_file() for path in named)
 
 
 def test_a_plan_has_exactly_the_fields_that_the_role_and_its_turns_read() -> None:

@@ -50,7 +50,7 @@ def test_ports_are_verified_unless_a_variable_prevents_it(verifies: t.Any, expec
     peers = {"etcd1": "192.0.2.1:2380"}
     options = roles.options_of(
         "etcd",
-        "carry_out/verify_ports.yml",
+        "apply/verify_ports.yml",
         "Verify that the members reach each other, and test the disk",
         __etcd_plan={
             **roles.plan_of(etcd_verify_ports=verifies),
@@ -76,7 +76,7 @@ def test_a_dry_run_does_not_expect_the_listeners_or_records_of_a_real_run(
     proof = {"resolves": True, "listening": ["etcd1", "failed"]}
     options = roles.options_of(
         "etcd",
-        "carry_out/verify_ports.yml",
+        "apply/verify_ports.yml",
         "Verify that the members reach each other, and test the disk",
         __etcd_plan={**plan, "new_peers": {"etcd1": "http://etcd1:2380"}, "new_log_dir": "", "peer_proof": proof},
         ansible_check_mode=check_mode,
@@ -99,7 +99,7 @@ def test_the_virtual_environment_has_the_libraries_of_the_variable(convert: t.Ca
     """A later run compares the recorded requirements with the variable."""
     libraries = ["etcd3==0.12.0", "grpcio==1.60"]
     given = {"etcd_python_requirements": convert(libraries), "etcd_python_client": "venv"}
-    file = "python_client.yml"
+    file = "install/python_client.yml"
     observed = {"__etcd_observed": roles.plan_of(**given)}
     installed = roles.options_of("etcd", file, "Create a virtual environment with the gRPC client", **observed)
     written = roles.options_of("etcd", file, "Record the requirements of the virtual environment", **observed)
@@ -126,7 +126,7 @@ def test_members_and_the_run_use_the_client_certificate_of_the_registry() -> Non
     variables["etcd_discovery_endpoints"] = "https://192.0.2.21:2379"
     options = roles.options_of(
         "etcd",
-        "find/discovery.yml",
+        "bootstrap/discovery.yml",
         "Start the members with discovery",
         __etcd_plan={"desired": {"discovery": "v3"}, **roles.plan_of(**variables)},
     )

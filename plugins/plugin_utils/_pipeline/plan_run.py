@@ -23,7 +23,7 @@ from .._planner.refusals import refusal_headline
 from .plan_cluster import Run, plan_cluster
 from .split_by_host import list_task_files
 
-_TAKE_PART = {"tasks": "take_part"}
+_READ_HOST_PLAN = {"tasks": "read_host_plan"}
 
 Parts = t.Dict[str, t.Dict[str, t.Any]]  # for each host its plan as plain data, or the refusal of its cluster
 
@@ -64,7 +64,7 @@ def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_install
     return {
         "msg": "\n".join(texts),
         "hosts": parts,
-        "tasks": [_TAKE_PART, *list_task_files([part for part in parts.values() if not part.get("failed")])],
+        "tasks": [_READ_HOST_PLAN, *list_task_files([part for part in parts.values() if not part.get("failed")])],
         "client_urls": client_urls,
         "changes": changes,
         **({"warnings": warnings} if warnings else {}),
@@ -73,7 +73,7 @@ def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_install
 
 def fail_all_hosts(error: QuorumError, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a result in which the error is the plan of every host."""
-    return {"hosts": dict.fromkeys(variables["ansible_play_batch"], to_failed_result(error)), "tasks": [_TAKE_PART]}
+    return {"hosts": dict.fromkeys(variables["ansible_play_batch"], to_failed_result(error)), "tasks": [_READ_HOST_PLAN]}
 
 
 def evaluate_spec_again(

@@ -434,8 +434,8 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
 def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
     """Return the name of the task file for the turn with index ``number`` in the encoded host plans ``parts``."""
     acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
-    if any(part["steps"][number]["action"] == "bootstrap" and part["spec"]["bootstrap"] != "static" for part in acting):
-        return "find"
+    if any(part["steps"][number]["action"] == "bootstrap" for part in acting):
+        return "bootstrap"
     waits = any(part["steps"][number]["simultaneous"] or part["kind"] in (RESTORE, RESTORE_KEYS) for part in acting)
     return "turn_together" if waits else "turn"
 

@@ -20,4 +20,4 @@
 
 # See status.yml for why this is a separate file.
 - name: Write the inventory
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/adopt.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/adopt/write_inventory.yml"

@@ -5,5 +5,5 @@
 - name: Observe the host
   ansible.builtin.import_tasks: observe.yml
 
-- name: Plan the cluster
+- name: Plan the cluster, and apply the plan
   ansible.builtin.import_tasks: plan.yml

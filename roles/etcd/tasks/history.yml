@@ -22,7 +22,7 @@
 
 # See status.yml for why this is a separate file.
 - name: Choose the hosts that read the WAL archives
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/history.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/history/choose_readers.yml"
 
 - name: Read the WAL archive on one host of each cluster
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/history/read.yml"

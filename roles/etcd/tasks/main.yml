@@ -2,6 +2,25 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The role observes every host, makes one plan for each cluster, and applies that plan. The plan selects the files in
+# apply/ that run. A host with nothing to do runs none of these files. For a new cluster, the main steps are:
+#
+#   apply/verify_ports.yml       checks that the members can reach each other
+#   apply/install.yml            installs etcd from one of these sources, as etcd_install and etcd_deployment say:
+#     install/release.yml          the release archive, unpacked into /opt/etcd/VERSION (default)
+#     install/package.yml          the distribution's package
+#     install/existing.yml         binaries that are already on the host
+#     install/image.yml            a container image, for Docker or Podman
+#   apply/bootstrap.yml          starts all members with one of these methods, as etcd_bootstrap says:
+#     bootstrap/static.yml         the members get each other's URLs from the inventory (default)
+#     bootstrap/discovery.yml      the members register at a discovery service
+#     bootstrap/dns.yml            the members look up SRV records
+#   apply/manage_users.yml       creates users, and turns on authentication
+#   apply/schedule_backups.yml   installs the backup timers
+#
+# In a running cluster, apply/turn.yml takes the place of the bootstrap. It adds, restarts or removes one member in each
+# turn.
+
 # Reports tags that would skip the tasks below. This task only runs with --tags or --skip-tags.
 - name: Validate the tags and variables
   quorum.etcd.validate:
@@ -15,7 +34,7 @@
     __etcd_installs_client: true
 
 # With --tags install, the plan has no turns.
-- name: Plan the cluster
+- name: Plan the cluster, and apply the plan
   tags: install
   ansible.builtin.import_tasks: plan.yml
   vars:

@@ -12,7 +12,7 @@
   register: __etcd_plans
   run_once: true
 
-- name: Carry out the plan
+- name: Apply the plan
   module_defaults:
     # These defaults must not use task results: ansible-core before 2.19 evaluates them for all included tasks.
     quorum.etcd.turn:
@@ -25,8 +25,8 @@
   block:
     # All hosts include the same files, and only files that some host needs. A conditional include would be skipped on
     # every other host. The default is for ansible-core before 2.19, which also evaluates this path for nested imports.
-    - name: Carry out the plan
-      ansible.builtin.include_tasks: "{{ role_path }}/tasks/carry_out/{{ __etcd_next.tasks | default('turn') }}.yml"
+    - name: Apply the plan
+      ansible.builtin.include_tasks: "{{ role_path }}/tasks/apply/{{ __etcd_next.tasks | default('turn') }}.yml"
       loop: "{{ __etcd_planned_tasks }}"
       loop_control:
         # Each plan needs its own loop variable, because the tasks that plan again run inside this loop.

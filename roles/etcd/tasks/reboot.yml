@@ -18,7 +18,7 @@
 
 # See status.yml for why this is a separate file.
 - name: Plan the reboots
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/reboot.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/reboot/plan.yml"
 
 - name: Fail if the reboots of the host's cluster were refused
   quorum.etcd.reboots:

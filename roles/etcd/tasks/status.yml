@@ -9,4 +9,4 @@
 
 # A separate file, so that a task that runs once picks a host for which a condition around the role is true.
 - name: Show the status of the clusters
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/status.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/status/show.yml"

@@ -7,7 +7,7 @@
 
 # See status.yml for why this is a separate file.
 - name: Ask for confirmation
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/stop.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/stop/confirm.yml"
 
 # Leaders stop last: a stopping leader waits to transfer leadership, even to a member that is also stopping. The last
 # running server stops immediately.

@@ -119,7 +119,7 @@ __etcd_has_named_peers: >-
   | map('urlsplit', 'hostname') | reject('match', '[0-9.]+$|.*:') | list | length > 0 }}
 __etcd_made_plans: >-
   {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
-# The files in tasks/carry_out that a host runs next. A host with nothing to do is not in __etcd_plans.hosts.
+# The files in tasks/apply that a host runs next. A host with nothing to do is not in __etcd_plans.hosts.
 __etcd_planned_tasks: >-
   {{ [{'tasks': 'plan'}] if __etcd_made_plans is skipped
   else __etcd_plans.tasks if inventory_hostname in __etcd_plans.hosts else [] }}

@@ -749,12 +749,7 @@ def test_turns_of_all_clusters_are_taken_in_the_same_order() -> None:
     turns = [
         (one["tasks"], one["turn"]) for one in list_task_files([*rolled.values(), *created.values()]) if "turn" in one
     ]
-    assert turns == [("turn_together", 0), ("turn", 1), ("turn", 2)]
-    by_dns = {host: {**part, "spec": {**part["spec"], "bootstrap": "dns"}} for host, part in created.items()}
-    turns = [
-        (one["tasks"], one["turn"]) for one in list_task_files([*rolled.values(), *by_dns.values()]) if "turn" in one
-    ]
-    assert turns == [("find", 0), ("turn", 1), ("turn", 2)]
+    assert turns == [("bootstrap", 0), ("turn", 1), ("turn", 2)]
 
 
 def test_an_operation_leaves_users_and_timers_alone() -> None:

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# In check mode, the records may not exist yet.
+# The members find each other through SRV records, which the role dnsmasq or your own nameservers serve. In check mode,
+# the records may not exist yet.
 - name: Check DNS on this host
   when: not ansible_check_mode
   block:
@@ -25,5 +26,5 @@
         wait: true
         wait_timeout: "{{ __etcd_plan.spec.dns_timeout }}"
 
-- name: Take the turn
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/carry_out/turn_together.yml"
+- name: Start the members
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/apply/turn_together.yml"

@@ -4,7 +4,7 @@
 ---
 # etcd may only be reachable through gRPC.
 - name: Install the gRPC client library
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/python_client.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/python_client.yml"
   when: __etcd_observed.client_missing | default(false)
 
 - name: Plan with the gRPC client's observations

@@ -2,6 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The members find each other by registering under one token at a discovery service.
 - name: Start the members with discovery
   module_defaults:
     quorum.etcd.discovery_token:
@@ -25,8 +26,8 @@
         - __etcd_step.first == inventory_hostname
         - not ansible_check_mode
 
-    - name: Take the turn
-      ansible.builtin.include_tasks: "{{ role_path }}/tasks/carry_out/turn_together.yml"
+    - name: Start the members
+      ansible.builtin.include_tasks: "{{ role_path }}/tasks/apply/turn_together.yml"
   always:
     # Runs even after a failure, because a token can only be used once.
     - name: Remove the discovery token

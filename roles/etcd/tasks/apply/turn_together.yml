@@ -9,9 +9,9 @@
   failed_when: __etcd_result is failed and __etcd_result.needs is not defined
   when: __etcd_step | length > 0
 
-# wait.yml waits for members that started together. former.yml installs the release that a point-in-time recovery needs.
 - name: Complete the turn
   ansible.builtin.include_tasks: >-
-    {{ role_path }}/tasks/{{ 'wait' if __etcd_result.needs is not defined else 'former' }}.yml
+    {{ role_path }}/tasks/turn/{{ 'repeat_with_former_release' if __etcd_result.needs is defined
+    else 'wait_for_members' }}.yml
   when: >-
     __etcd_step.two_phase | default(false) or __etcd_result.waiting | default(false) or __etcd_result.needs is defined

@@ -3,10 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Manage etcd clusters
-  hosts: >-
-    {{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true),
-    instead=['dns', 'etcd_dnsmasq', 'etcd_discovery', etcd_dns_group | default('') | string]
-    if __site_has_services | default(false) else []) }}
+  hosts: "{{ lookup('quorum.etcd.site', 'clusters_group') }}"
   gather_facts: false
   tasks:
     - name: Converge the clusters
@@ -14,14 +11,9 @@
         name: quorum.etcd.etcd
         rolespec_validate: false
       vars:
-        __site_selected: "{{ groups[etcd_inventory_group | default('etcd', true)] }}"
-        __site_members: "{{ groups['etcd'] | default([]) }}"
-        # A group that overlaps the group etcd may be only a part of a cluster, so it is treated like --limit.
-        __etcd_hosts: >-
-          {{ (__site_members + __site_selected) | unique if __site_selected | intersect(__site_members)
-          else __site_selected }}
-        __etcd_other_hosts: "{{ [__etcd_discovery_hosts, __site_members | difference(__etcd_hosts)] | flatten }}"
-        __etcd_discovery_hosts: "{{ groups['etcd_discovery'] | default([]) }}"
-        __etcd_dns_hosts: "{{ query('quorum.etcd.dns_hosts') }}"
+        __etcd_hosts: "{{ query('quorum.etcd.site', 'planned_hosts') }}"
+        __etcd_other_hosts: "{{ query('quorum.etcd.site', 'unplanned_hosts') }}"
+        __etcd_discovery_hosts: "{{ query('quorum.etcd.site', 'discovery_hosts') }}"
+        __etcd_dns_hosts: "{{ query('quorum.etcd.site', 'dns_hosts') }}"
         __etcd_omits_services: "{{ not __site_has_services | default(false) }}"
         __etcd_selected_group: "{{ etcd_inventory_group | default('') }}"

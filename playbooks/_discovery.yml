@@ -2,10 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The discovery service is an etcd cluster of its own, which is bootstrapped statically and has no TLS.
 - name: Manage discovery services
-  hosts: >-
-    {{ groups['etcd_discovery'] | default([]) if etcd_inventory_group | default('') != 'etcd_discovery'
-    else lookup('quorum.etcd.required_group', 'etcd_discovery') }}
+  hosts: "{{ query('quorum.etcd.site', 'discovery_hosts') }}"
   gather_facts: false
   tags: install
   tasks:

@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# With etcd_inventory_group, only the hosts of that group are changed. Without DNS hosts and discovery services, the
-# plays in _services.yml would only print "no hosts matched". They are still used if the group etcd is missing, because
-# an earlier play may add all hosts during the run.
-- name: Manage etcd clusters
-  ansible.builtin.import_playbook: >-
-    {{ '_discovery.yml' if etcd_inventory_group | default('') == 'etcd_discovery'
-    else '_clusters.yml' if etcd_inventory_group | default('etcd', true) != 'etcd'
-    or (groups['etcd'] is defined and etcd_dns_group is not defined
-    and not ['dns', 'etcd_dnsmasq', 'etcd_discovery'] | select('in', groups) | list)
-    else '_services.yml' }}
+# Creates or changes everything in the inventory, in this order:
+#
+#   _dns.yml           the role dnsmasq on the group dns, which serves the SRV records for etcd_bootstrap: dns
+#   _discovery.yml     the role etcd on the group etcd_discovery, the service for etcd_bootstrap: discovery
+#   _clusters.yml      the role etcd on the group etcd
+#   _dns_cleanup.yml   the role dnsmasq again, to remove the records that members no longer use
+#
+# _all.yml imports these four playbooks. The scope is "clusters" if the inventory has no group for DNS or discovery, so
+# that the run prints no empty plays. With -e etcd_inventory_group=GROUP, the scope is only the playbook for that group.
+- name: Manage DNS, the discovery service and the etcd clusters
+  ansible.builtin.import_playbook: "_{{ lookup('quorum.etcd.site', 'scope') }}.yml"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The variables that the DNS plays in _services.yml share.
+# The variables that the plays in _dns.yml and _dns_cleanup.yml share.
 __site_dns_hosts: "{{ query('quorum.etcd.dns_hosts') }}"
 __site_own_domains: "{{ dnsmasq_etcd_domains | default([]) | quorum.etcd.typed('list') }}"
 __site_domains: "{{ groups['etcd'] | default([]) | quorum.etcd.dns_domains(hostvars) }}"

@@ -24,8 +24,8 @@ PLAYBOOKS = sorted((ROOT / "playbooks").glob("*.yml"))
 ROLES = ("ansible.builtin.include_role", "ansible.builtin.import_role")
 
 
-# site only chooses one of the others, the hosts for adopt may be in any group, and a discovery service is optional
-WITH_PLAYS = [playbook for playbook in PLAYBOOKS if playbook.stem not in ("site", "adopt", "_discovery")]
+# site and _all only import others, the hosts for adopt may be in any group, and a discovery service is optional
+WITH_PLAYS = [playbook for playbook in PLAYBOOKS if playbook.stem not in ("site", "_all", "adopt", "_discovery")]
 EMPTY: dict[str, list[str]] = {"all": [], "ungrouped": []}
 
 
@@ -85,9 +85,9 @@ def test_syntax_is_checked_without_an_inventory(playbook: Path, monkeypatch: pyt
     ("groups", "playbook"),
     [
         ({"etcd": ["etcd1"]}, "_clusters.yml"),
-        ({"etcd": ["etcd1"], "dns": ["ns1"]}, "_services.yml"),
-        ({"etcd": ["etcd1"], "etcd_discovery": []}, "_services.yml"),
-        (EMPTY, "_services.yml"),  # an earlier play may add the hosts
+        ({"etcd": ["etcd1"], "dns": ["ns1"]}, "_all.yml"),
+        ({"etcd": ["etcd1"], "etcd_discovery": []}, "_all.yml"),
+        (EMPTY, "_all.yml"),  # an earlier play may add the hosts
     ],
 )
 def test_plays_for_services_are_left_out_where_there_are_none(groups: dict[str, list[str]], playbook: str) -> None:

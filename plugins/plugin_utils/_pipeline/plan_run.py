@@ -73,7 +73,10 @@ def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_install
 
 def fail_all_hosts(error: QuorumError, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a result in which the error is the plan of every host."""
-    return {"hosts": dict.fromkeys(variables["ansible_play_batch"], to_failed_result(error)), "tasks": [_READ_HOST_PLAN]}
+    return {
+        "hosts": dict.fromkeys(variables["ansible_play_batch"], to_failed_result(error)),
+        "tasks": [_READ_HOST_PLAN],
+    }
 
 
 def evaluate_spec_again(

@@ -1,0 +1,70 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide which plays ``quorum.etcd.site`` has, and on which hosts each play runs."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+MEMBERS_GROUP = "etcd"
+DISCOVERY_GROUP = "etcd_discovery"
+_SERVICE_GROUPS = ("dns", "etcd_dnsmasq", DISCOVERY_GROUP)
+
+
+@dataclasses.dataclass(frozen=True)
+class Site:
+    """The groups of an inventory, and the user's selection from these groups.
+
+    :ivar selected_group: the value of ``etcd_inventory_group``, or its default.
+    :ivar dns_group: the value of ``etcd_dns_group``, or ``None`` if that variable is not set.
+    """
+
+    groups: t.Mapping[str, t.Sequence[str]]
+    selected_group: str = MEMBERS_GROUP
+    dns_group: str | None = None
+
+    @property
+    def scope(self) -> str:
+        """Return which plays the run needs: ``clusters``, ``discovery`` or ``all``."""
+        if self.selected_group == DISCOVERY_GROUP:
+            return "discovery"
+        if self.selected_group != MEMBERS_GROUP:
+            return "clusters"
+        has_services = self.dns_group is not None or any(group in self.groups for group in _SERVICE_GROUPS)
+        # Without the group etcd, an earlier play may still add all hosts, including the hosts of services.
+        return "all" if has_services or MEMBERS_GROUP not in self.groups else "clusters"
+
+    @property
+    def service_groups(self) -> list[str]:
+        """Return the groups on whose hosts the run may have work, even if the inventory has no members."""
+        return [*_SERVICE_GROUPS, self.dns_group or ""] if self.scope == "all" else []
+
+    @property
+    def members(self) -> list[str]:
+        """Return the hosts of the group ``etcd``."""
+        return list(self.groups.get(MEMBERS_GROUP, ()))
+
+    @property
+    def discovery_hosts(self) -> list[str]:
+        """Return the hosts of the self-hosted discovery service."""
+        return list(self.groups.get(DISCOVERY_GROUP, ()))
+
+    @property
+    def planned_hosts(self) -> list[str]:
+        """Return the hosts whose members the plans of the selected clusters must know.
+
+        A group that overlaps the group ``etcd`` may be only a part of a cluster, so it is treated like ``--limit``.
+        """
+        selected = self.groups.get(self.selected_group, ())
+        if set(selected).isdisjoint(self.members):
+            return list(selected)
+        return list(dict.fromkeys([*self.members, *selected]))
+
+    @property
+    def unplanned_hosts(self) -> list[str]:
+        """Return the other hosts that run etcd, whose servers must not conflict with the planned servers."""
+        planned = set(self.planned_hosts)
+        return [*self.discovery_hosts, *(host for host in self.members if host not in planned)]

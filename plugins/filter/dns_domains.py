@@ -15,7 +15,7 @@ description:
     https) that the members serve. Otherwise, the records are for TLS, unless C(etcd_tls) is V(false), or the
     certificates or URLs in C(etcd_settings) imply another scheme.
   - The filter reads C(etcd_dns_domain), C(etcd_dns_service_name), C(etcd_dns_addresses), C(etcd_address), C(etcd_name),
-    C(etcd_peer_port), C(etcd_client_port), C(etcd_tls), C(etcd_settings) and C(ansible_host).
+    C(etcd_peer_port), C(etcd_client_port), C(etcd_tls), C(etcd_settings), and C(ansible_host) or C(ansible_ssh_host).
     Defaults are those of the role P(quorum.etcd.etcd#role).
 positional: hostvars
 options:
@@ -62,15 +62,14 @@ from ansible.errors import AnsibleUndefinedVariable
 def dns_domains(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
     """Return the DNS domains and servers of the given hosts, as a value for ``dnsmasq_etcd_domains``."""
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
-    from ..module_utils._core.errors import InvalidInput
+    from ..module_utils._core.errors import QuorumError
     from ..plugin_utils._ansible.compat import FilterFailed, mark_unsafe
+    from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
     from ..plugin_utils._desired.dns_records import build_domain_records
 
     try:
-        entries: list[dict[str, t.Any]] = mark_unsafe(
-            build_domain_records([(str(host), hostvars[host]) for host in hosts])
-        )
-    except InvalidInput as error:
+        entries: list[dict[str, t.Any]] = mark_unsafe(build_domain_records(read_trusted_hosts(hosts, hostvars)))
+    except QuorumError as error:
         raise FilterFailed(str(error)) from None
     except AnsibleUndefinedVariable as error:
         raise FilterFailed(

@@ -61,12 +61,22 @@ def nameservers(
     """Return the addresses of the given DNS hosts."""
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.address import is_loopback, parse_ip
+    from ..module_utils._core.errors import QuorumError
+    from ..plugin_utils._ansible.compat import FilterFailed
+    from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
+    from ..plugin_utils._desired.host_addresses import connection_address
 
-    if without_absent:
-        hosts = [host for host in hosts if hostvars[host].get("dnsmasq_state") != "absent"]
-    variables_by_host = {host: hostvars[host] for host in sorted(hosts, key=lambda host: host != container_on)}
-    addresses = [variables["ansible_host"] for variables in variables_by_host.values() if "ansible_host" in variables]
-    addresses += [host for host, variables in variables_by_host.items() if "ansible_host" not in variables]
+    try:
+        trusted = read_trusted_hosts(sorted(hosts, key=lambda host: host != container_on), hostvars)
+    except QuorumError as error:
+        raise FilterFailed(str(error)) from None
+    serving = {
+        host: variables
+        for host, variables in trusted
+        if not (without_absent and variables.get("dnsmasq_state") == "absent")
+    }
+    ordered = sorted(serving, key=lambda host: not connection_address("", serving[host]))
+    addresses = [connection_address(host, serving[host]) for host in ordered]
     if not container_on:
         return addresses
     return [address for address in dict.fromkeys(map(str, addresses)) if parse_ip(address) and not is_loopback(address)]

@@ -39,7 +39,7 @@ import typing as t
 from ansible.errors import AnsibleUndefinedVariable
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils._core.errors import InvalidInput
+from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.compat import LookupFailed, is_extra_variable, raw_variables
 from ..plugin_utils._ansible.dns_group import DEDICATED_GROUP, VARIABLE, choose_group
 from ..plugin_utils._pipeline.dns.selection import select_dns_hosts
@@ -64,9 +64,9 @@ class LookupModule(LookupBase):
             self._refuse_inventory_variable(hostvars, [*current, *members[:1]])
         try:
             group = choose_group(groups, self._evaluate(variables, VARIABLE))
-        except InvalidInput as error:
+            return select_dns_hosts(group, members, variables, functools.partial(self._evaluate, variables))
+        except QuorumError as error:
             raise LookupFailed(str(error)) from None
-        return select_dns_hosts(group, members, variables, functools.partial(self._evaluate, variables))
 
     def _evaluate(self, variables: t.Mapping[str, t.Any], name: str) -> t.Any:
         """Return the value of a variable, or ``None`` if the variable or a variable that it uses is undefined."""

@@ -89,8 +89,9 @@ PURE = {
     "urllib.parse",
     "yaml",
 }
-# Filters need these imports to raise Ansible's own error, and to keep their results from being templated.
-FILTER_IMPORTS = {"ansible.errors", f"{PREFIX}plugin_utils._ansible.compat"}
+# Filters need these imports to raise Ansible's own error, to keep their results from being templated, and to refuse
+# facts that replace variables.
+FILTER_IMPORTS = {"ansible.errors", *(f"{PREFIX}plugin_utils._ansible.{name}" for name in ("compat", "injected_facts"))}
 
 # The only files that may use undocumented parts of ansible-core.
 COMPATIBILITY_FILES = (PLUGINS / "module_utils/_module_support/compat.py", PLUGINS / "plugin_utils/_ansible/compat.py")

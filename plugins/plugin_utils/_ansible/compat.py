@@ -101,8 +101,9 @@ def raw_variables(hostvars: t.Any, host: str) -> t.Mapping[str, t.Any]:
     """Return the variables of a host without evaluating them.
 
     ``hostvars[host]`` searches every value for templates, which for registered results takes most of a plan's time.
+    A plain dictionary, which a user may pass to a filter instead of ``hostvars``, has only evaluated variables.
     """
-    return t.cast("t.Mapping[str, t.Any]", hostvars.raw_get(host))
+    return t.cast("t.Mapping[str, t.Any]", hostvars.raw_get(host) if hasattr(hostvars, "raw_get") else hostvars[host])
 
 
 def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
@@ -131,7 +132,8 @@ def is_extra_variable(loader: DataLoader, name: str) -> bool:
 
 def is_set_by_task(hostvars: t.Any, host: str, name: str) -> bool:
     """Return whether ``set_fact`` or ``register``, as opposed to a module's facts, has set a variable in this run."""
-    return name in hostvars._variable_manager._nonpersistent_fact_cache.get(host, {})
+    manager = getattr(hostvars, "_variable_manager", None)  # a plain dictionary has none
+    return manager is not None and name in manager._nonpersistent_fact_cache.get(host, {})
 
 
 def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

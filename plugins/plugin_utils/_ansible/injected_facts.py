@@ -70,6 +70,18 @@ def read_trusted_variables(hostvars: t.Any, host: str) -> t.Mapping[str, t.Any]:
     return variables
 
 
+def read_trusted_hosts(hosts: t.Iterable[str], hostvars: t.Any) -> list[tuple[str, t.Mapping[str, t.Any]]]:
+    """Return each host's name and evaluated variables, after verifying that no fact replaces a variable of the roles.
+
+    :param hostvars: Ansible's ``hostvars``, or a dictionary that a user passes to a filter instead.
+    :raises Refused: a host has such a fact.
+    """
+    names = [str(host) for host in hosts]
+    for name in names:
+        read_trusted_variables(hostvars, name)
+    return [(name, hostvars[name]) for name in names]
+
+
 def _describe_injected_facts(host: str, variables: t.Mapping[str, t.Any], hostvars: t.Any) -> str:
     """Name the facts that replace variables and are not from ``set_fact``, or return an empty string without any.
 

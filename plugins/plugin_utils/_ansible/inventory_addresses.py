@@ -13,6 +13,7 @@ import typing as t
 
 from ...module_utils._core.address import is_host_name, parse_ip
 from ...module_utils._machine.waiting import start_in_thread
+from .._desired.host_addresses import connection_address
 from .compat import raw_variables
 
 _LOOKUP_TIMEOUT_SECONDS = 2.0
@@ -31,8 +32,7 @@ def find_hosts_by_address(variables: t.Mapping[str, t.Any], addresses: t.Collect
     hosts_by_name: dict[str, str] = {}
     for host in map(str, variables["groups"]["all"]):
         own = raw_variables(variables["hostvars"], host)
-        target = own.get("ansible_host") or host
-        target = target if isinstance(target, str) else host
+        target = connection_address(host, own)
         facts = own.get("ansible_facts") or {}
         for address in (target, *facts.get("all_ipv4_addresses", ()), *facts.get("all_ipv6_addresses", ())):
             hosts_by_address.setdefault(str(parse_ip(str(address))), host)

@@ -32,6 +32,7 @@ from ...module_utils._instance.tls.lock_file import locked_directory
 from ...module_utils._machine.files import list_directory, read_text, write_atomically
 from .._ansible.inventory_dir import HIDDEN, existing_path, locked_against_move
 from .._ansible.team_access import make_secret_directory
+from .._desired.host_addresses import connection_address
 from .._planner.refusals import refusal_headline
 from .ownership_evidence import (
     Directory,
@@ -162,7 +163,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
     owners = {directory: owner for directory, owner in recorded.items() if owner and is_default_directory(path, owner)}
     if not owners.keys() - {path} or (path in owners and os.path.basename(path) != owners[path].cluster):
         return path
-    reached = {str(variables.get("ansible_host", host)) for host, variables in hostvars.items()}
+    reached = {connection_address(host, variables) for host, variables in hostvars.items()}
     files = {os.path.basename(str(variables.get("inventory_file") or "")) for variables in hostvars.values()}
     found = [each for each in owners if not reached.isdisjoint(map(url_host, owners[each].addresses))]
     listed_there = [each for each in found if not files.isdisjoint(owners[each].inventories)]

@@ -15,17 +15,15 @@ import re
 import typing as t
 
 from ...module_utils._core.errors import InvalidInput
-from ...module_utils._core.model import ObservedHost, ValidationError, decode
+from ...module_utils._core.model import ValidationError
 from .errors import make_validation_error
+from .host_addresses import connection_address, dns_name, list_peer_names, read_observation
 from .parse import tls_mode, to_dict, to_list
 from .tls import NONE, SCHEMES, TLS, list_user_tls_settings, server_environment
 from .validation.validate_host import check_dns_variables
 from .variables import choose_record_addresses, normalize_host_name, str_list
 
 Variables = t.Mapping[str, t.Any]
-
-# The host variable in which the role stores the observed state.
-_OBSERVED = "__etcd_observed"
 
 
 def build_domain_records(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
@@ -36,10 +34,10 @@ def build_domain_records(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[
     """
     servers_by_domain: dict[tuple[str, str], list[tuple[Variables, dict[str, t.Any]]]] = {}
     errors: list[ValidationError] = []
+    hosts = [(host, variables) for host, variables in hosts if str(variables.get("etcd_bootstrap")) == "dns"]
+    names_in_use = list_peer_names(filter(None, (read_observation(variables) for _host, variables in hosts)))
     for host, variables in hosts:
-        if str(variables.get("etcd_bootstrap", "static")) != "dns":
-            continue
-        wrong, domain, service_name, server = _read_server_entry(host, variables)
+        wrong, domain, service_name, server = _read_server_entry(host, variables, names_in_use)
         errors += (dataclasses.replace(error, subject=f"{host}: {error.subject}") for error in wrong)
         servers_by_domain.setdefault((domain, service_name), []).append((variables, server))
     if errors:
@@ -85,8 +83,8 @@ def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
 
 def _environment(variables: Variables) -> t.Mapping[str, str]:
     """Return the environment of a host's server, or an empty mapping if this run has observed no server there."""
-    server = (variables.get(_OBSERVED) or {}).get("server")
-    return server_environment(decode(ObservedHost, server)) if server else {}
+    observed = read_observation(variables)
+    return server_environment(observed) if observed is not None else {}
 
 
 def _majority_scheme(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
@@ -116,12 +114,14 @@ def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
     return value if isinstance(value, dict) else to_dict(value)
 
 
-def _read_server_entry(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
+def _read_server_entry(
+    host: str, variables: Variables, names_in_use: t.Container[str]
+) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
     """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records."""
     # Empty variables count as unset, as in the role.
     domain = normalize_host_name(str(variables.get("etcd_dns_domain") or ""))
     service_name = str(variables.get("etcd_dns_service_name") or "")
-    name = str(variables.get("etcd_address") or f"{variables.get('etcd_name') or host}.{domain}")
+    name = dns_name(host, variables, names_in_use)
     listed = variables.get("etcd_dns_addresses") or ()
     errors: list[ValidationError] = []
     try:
@@ -145,10 +145,9 @@ def _read_server_entry(host: str, variables: Variables) -> tuple[list[Validation
             reader(variables.get(variable))
         except ValueError:
             errors.append(ValidationError(variable, f"{variables.get(variable)!r} is not {kind}."))
-    reached_at = str(variables.get("ansible_host") or host)
     server = {
-        "name": normalize_host_name(name),
-        "addresses": list(choose_record_addresses(addresses, reached_at)),
+        "name": name,
+        "addresses": list(choose_record_addresses(addresses, connection_address(host, variables))),
         **ports,
     }
     return errors, domain, service_name, server

@@ -78,7 +78,7 @@ __etcd_takes_its_name: "{{ __etcd_plan.spec.service == 'etcd' and __etcd_plan.sp
 __etcd_addresses:
   static: "{{ __etcd_observed.address }}"
   discovery: "{{ __etcd_observed.address }}"
-  dns: "{{ etcd_name }}.{{ etcd_dns_domain }}"
+  dns: ""  # quorum.etcd.observe derives the name from etcd_name and etcd_dns_domain
 # The client URLs of the discovery hosts, on which the role has run earlier in the same run.
 __etcd_registry_urls: >-
   {{ __etcd_discovery_hosts | map('extract', hostvars) | selectattr('__etcd_plans.client_urls', 'defined')

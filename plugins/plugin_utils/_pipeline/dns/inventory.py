@@ -18,6 +18,7 @@ from ....module_utils._discovery.dns.usage import Usage
 from ..._ansible.dns_group import choose_group
 from ..._ansible.hosts import OBSERVED
 from ..._ansible.injected_facts import read_trusted_variables
+from ..._desired.host_addresses import connection_address
 from ..._desired.parse import to_list
 from .usage import InventoryHost, describe_clusters
 
@@ -46,7 +47,7 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
         other_nameservers=_find_other_nameservers(variables, dns_hosts, hosts) if state == "absent" else (),
         is_site=dns_hosts is not None,
         can_defer=can_defer,
-        address=str(_evaluate(hostvars[own_name], "ansible_host") or own_name),
+        address=_connection_address(own_name, hostvars[own_name]),
         can_probe=all(_verifies_ports(hostvars[name]) for name in (own_name, *groups.get("etcd", ()))),
     )
 
@@ -69,7 +70,7 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
     spec, variables = result.get("spec") or {}, hostvars[name]
     cluster = spec.get("cluster") or _evaluate(variables, "etcd_cluster_name") or "etcd"
     port = str(spec.get("peer_port") or _evaluate(variables, "etcd_peer_port"))
-    addresses = [str(_evaluate(variables, "ansible_host") or name)]
+    addresses = [_connection_address(name, variables)]
     with contextlib.suppress(ValueError):
         addresses += map(str, to_list(spec.get("dns_addresses") or _evaluate(variables, "etcd_dns_addresses") or []))
     nameservers = (registered.get(_RESOLVER) or {}).get("effective_nameservers")
@@ -96,11 +97,18 @@ def _find_other_nameservers(
         known = (*choose_group(variables["groups"], None).hosts, *(host.name for host in members))
         candidates = [name for name in known if not is_for_play or name not in variables["ansible_play_hosts_all"]]
     addresses = [
-        str(_evaluate(hostvars[name], "ansible_host") or name)
+        _connection_address(name, hostvars[name])
         for name in candidates
         if _evaluate(hostvars[name], "dnsmasq_state") != "absent"
     ]
     return tuple(address for address in dict.fromkeys(addresses) if parse_ip(address) and not is_loopback(address))
+
+
+def _connection_address(host: str, variables: Variables) -> str:
+    """Return the address at which Ansible reaches a host, or the host's name if that address needs missing facts."""
+    with contextlib.suppress(AnsibleError):
+        return connection_address(host, variables)
+    return host
 
 
 def _evaluate(variables: Variables, name: str) -> t.Any:

@@ -10,6 +10,7 @@ import os
 import typing as t
 
 from ..._ansible.dns_group import REQUESTS, DnsGroup, asks_for_dns, marker_path
+from ..._ansible.injected_facts import read_trusted_hosts
 
 
 def select_dns_hosts(
@@ -19,11 +20,13 @@ def select_dns_hosts(
 
     :param members: the hosts of the etcd clusters.
     :param evaluate: returns the value of a variable of the play, or ``None`` if the variable is undefined.
+    :raises Refused: a host has facts that replace variables of the roles.
     """
     hostvars = variables.get("hostvars")
     if group.is_explicit or not group.hosts or hostvars is None:
         return list(group.hosts)
     in_play = {name: evaluate(name) for name in REQUESTS}
-    if asks_for_dns(in_play) or any(asks_for_dns(hostvars[host]) for host in (*members, *group.hosts)):
+    hosts = read_trusted_hosts(dict.fromkeys((*members, *group.hosts)), hostvars)
+    if asks_for_dns(in_play) or any(asks_for_dns(host_variables) for _host, host_variables in hosts):
         return list(group.hosts)
     return [host for host in group.hosts if os.path.exists(marker_path(variables, host))]

@@ -19,7 +19,8 @@ from ...module_utils._core.model import ValidationError
 from .errors import make_validation_error
 from .host_addresses import connection_address, dns_name, list_peer_names, read_observation
 from .parse import tls_mode, to_dict, to_list
-from .tls import NONE, SCHEMES, TLS, list_user_tls_settings, server_environment
+from .tls import NONE, SCHEMES, TLS, server_environment
+from .tls_settings import turns_managed_tls_off
 from .validation.validate_host import check_dns_variables
 from .variables import choose_record_addresses, normalize_host_name, str_list
 
@@ -64,7 +65,7 @@ def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     """
     settings = [_settings(variables.get("etcd_settings")) for variables in members]
     running = list(filter(None, map(_environment, members)))
-    own = any(map(list_user_tls_settings, settings))
+    own = any(map(turns_managed_tls_off, settings))
     # Without etcd_tls, only a new cluster changes to TLS.
     mode = tls_mode(members[0].get("etcd_tls")) or (NONE if own or running else TLS)
 

@@ -309,8 +309,12 @@ etcd_switchover_to:
     remedy: Use {names}.
 
 etcd_tls:
-  problem: sets {settings}, which etcd_settings also sets.
-  remedy: Remove them from etcd_settings, or leave etcd_tls unset to keep your own certificates.
+  conflict:
+    problem: needs other values for {settings} than etcd_settings has.
+    remedy: Remove these settings from etcd_settings.
+  own:
+    problem: sets {settings}, which etcd_settings also sets.
+    remedy: Remove them from etcd_settings, or leave etcd_tls unset to keep your own certificates.
 
 etcd_tls_authorities:
   problem: The CAs have to change, but they come from etcd_tls_authorities, which a run cannot update.
@@ -462,6 +466,19 @@ successor:
 timeout:
   problem: "{seconds} s is not a valid timeout."
   remedy: Set {least} or more.
+
+tls-setting:
+  own:
+    problem: "{settings} cannot take effect, because no URL in {listener} uses https."
+    remedy: Use https in {listener}, with {certificate} and {key}. For a port without TLS, remove {settings}.
+  plain:
+    problem: "{settings} cannot take effect, because no URL in {listener} uses https."
+    remedy: >-
+      Set etcd_tls to true, and remove any http URLs from etcd_settings. For a cluster without TLS, remove {settings}.
+  replaces:
+    problem: The collection manages the certificates, and needs its own values for {settings}.
+    remedy: >-
+      Remove {settings}. To accept clients of another CA, put its certificate into accepted/ in etcd_tls_dir.
 
 tls-min-version:
   problem: "{lowest} is higher than tls-max-version, {highest}."

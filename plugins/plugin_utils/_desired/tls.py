@@ -14,13 +14,14 @@ from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings import certificate_names as _certificate_names
 from .errors import make_validation_error
 from .parse import is_off
+from .tls_settings import check_agreement_with_managed_tls, turns_managed_tls_off
 from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source, connect_options
 
 TLS, OPTIONAL, NONE = "true", "optional", "false"
 
 # The URL schemes that members offer to clients in each mode.
 SCHEMES = {TLS: ("https",), OPTIONAL: ("http", "https"), NONE: ("http",)}
-# Settings that indicate that the user provides the certificates.
+# The settings that describe a server's certificates and URL schemes.
 USER_TLS_SETTINGS = (
     "cert-file",
     "key-file",
@@ -88,7 +89,7 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     running = {host: environment for host, environment in environments.items() if environment}
     any_source = _needs_any_source(specs, observed, running)
     managed = [spec.host for spec in specs if is_managed(spec, environments[spec.host])]
-    mode = _choose_mode(specs, running, managed)
+    mode = _choose_mode(specs, observed, running, managed)
     if mode == NONE:
         secure = [host for host in managed if "https:" in running[host].get("ETCD_LISTEN_PEER_URLS", "")]
         cut_off = [host for host in managed if "http:" not in running[host].get("ETCD_LISTEN_CLIENT_URLS", "")]
@@ -156,13 +157,17 @@ def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
     return "https:" in environment.get("ETCD_LISTEN_CLIENT_URLS", "") and not checks
 
 
-def list_user_tls_settings(settings: t.Mapping[str, object]) -> list[str]:
-    """Return the names of the settings that indicate that the user provides the certificates.
+def had_no_tls_by_default(specs: Specs) -> bool:
+    """Return whether earlier versions of the collection created a cluster with these settings without managed TLS.
 
-    Turning automatic TLS off does not indicate that. It is etcd's default, which security audits ask to set explicitly.
+    They did so for any setting in ``USER_TLS_SETTINGS``, even for ``client-cert-auth: true``.
     """
-    present = [name for name in USER_TLS_SETTINGS if settings.get(name) is not None]
-    return [name for name in present if not (name in _AUTO_TLS_SETTINGS and is_off(settings[name]))]
+    return any(
+        value is not None and not (name in _AUTO_TLS_SETTINGS and is_off(value))
+        for spec in specs
+        for name, value in spec.settings.items()
+        if name in USER_TLS_SETTINGS
+    )
 
 
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
@@ -170,9 +175,8 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield make_validation_error("etcd_tls_names", name=name)
-    own = list_user_tls_settings(spec.settings)
-    if spec.tls in (TLS, OPTIONAL) and own:
-        yield make_validation_error("etcd_tls", settings=", ".join(own))
+    if spec.tls in (TLS, OPTIONAL):
+        yield from check_agreement_with_managed_tls(spec.settings, is_optional=spec.tls == OPTIONAL)
     files = {f"etcd_connect_{option}": path for option, path in connect_options(vars(spec)).items()}
     for variable, path in files.items():
         if not path.startswith("/"):
@@ -185,7 +189,9 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
         yield make_validation_error("etcd_connect/managed", ", ".join(files))
 
 
-def _choose_mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
+def _choose_mode(
+    specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]
+) -> str:
     """Return the cluster's TLS mode: the first host's ``etcd_tls``, or a default if that is unset.
 
     :param running: the environment of each existing server, by host.
@@ -200,9 +206,17 @@ def _choose_mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], man
         if not advertised or any("https:" not in urls for urls in advertised):
             return NONE
         return OPTIONAL if any("http:" in urls for urls in advertised) else TLS
-    own = any(list_user_tls_settings(spec.settings) for spec in specs)
+    if had_no_tls_by_default(specs) and any(_has_data_without_tls(observed[spec.host]) for spec in specs):
+        return NONE
+    is_turned_off = any(turns_managed_tls_off(spec.settings) for spec in specs)
     local = all(is_loopback(spec.address) or is_loopback(spec.listen_address or spec.address) for spec in specs)
-    return NONE if own or local else TLS
+    return NONE if is_turned_off or local else TLS
+
+
+def _has_data_without_tls(observed: ObservedHost) -> bool:
+    """Return whether a host has the data of a cluster whose members connect to each other without TLS."""
+    urls = [url for listed in observed.data.peer_urls.values() for url in listed]
+    return not observed.unused and bool(urls) and not any(url.startswith("https:") for url in urls)
 
 
 def _healthy_hosts(hosts: t.Iterable[str], observed: ObservedHosts) -> tuple[str, ...]:

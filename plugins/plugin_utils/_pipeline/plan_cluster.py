@@ -58,6 +58,7 @@ from .prepare_tls import (
     update_operator_files,
     with_own_backup_directory,
     with_own_ca_directory,
+    with_tls_mode_of_original,
 )
 from .recorded_ids import list_recorded_ids, remember_ids
 from .restore_source import find_source
@@ -215,6 +216,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
     now = dt.datetime.now(dt.timezone.utc)
+    cluster = with_tls_mode_of_original(cluster, open_directory)
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
     if cluster.specs[0].datacenter:
         cluster = cluster._replace(absent=tuple(with_datacenters(cluster.absent, run.variables["hostvars"])))

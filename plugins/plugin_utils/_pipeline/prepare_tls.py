@@ -28,7 +28,8 @@ from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_conne
 from .._controller_state.tls.shared import find_ca_directory
 from .._desired.backup import check_foreign_units
 from .._desired.member import desired_member
-from .._desired.tls import NONE, TlsChange, inventory_address, next_change
+from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, inventory_address, next_change, server_environment
+from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
 from .._desired.variables import MemberSpec, cluster_identity
 from .._planner.datacenters.lost_members import find_lost_members
@@ -100,6 +101,7 @@ def plan_with_tls(
         return secured, desired, make_plan(cluster, secured, desired, others, check_mode=check_mode)
 
     secured, desired, cluster_plan = secured_and_planned()
+    notes += _refuse_or_note_ineffective_settings(cluster, cluster_plan)
     if secured.update is not None and cluster_plan.turns and not check_mode:
         # Claim the directory first, because a later run does not use CAs in a directory without an owner.
         claim(spec.tls_dir, cluster.owner, complete=complete)
@@ -108,6 +110,34 @@ def plan_with_tls(
         secured, desired, cluster_plan = secured_and_planned()
     notes += secured.update_notes
     return SecuredPlan(dataclasses.replace(secured, notes=(*notes, *secured.notes)), desired, cluster_plan, directory)
+
+
+def _refuse_or_note_ineffective_settings(cluster: Cluster, cluster_plan: Plan) -> list[str]:
+    """Return a note for each TLS setting that cannot take effect in an existing or restored cluster.
+
+    :raises InvalidInput: the plan would create an empty cluster with such a setting.
+    """
+    errors = check_tls_settings_take_effect(cluster.specs)
+    if cluster_plan.kind == "bootstrap":
+        raise_if_invalid(cluster, errors)
+    return [f"{error.subject}: {error.problem}" for error in errors]
+
+
+def with_tls_mode_of_original(cluster: Cluster, open_directory: OpenDirectory) -> Cluster:
+    """Return the cluster with TLS turned off if it restores, on empty hosts, what an earlier version created that way.
+
+    A backup does not say whether its cluster used TLS, but a cluster with managed TLS has left its CAs.
+    """
+    spec = cluster.specs[0]
+    if cluster.operation != RESTORE or spec.tls or not had_no_tls_by_default(cluster.specs):
+        return cluster
+    hosts = [host for host in cluster.observed.values() if not host.unused]
+    if any(server_environment(host) or host.data.peer_urls for host in hosts):
+        return cluster
+    directory = open_directory(spec.tls_dir)
+    if directory.is_named and directory.trusts() is not None:
+        return cluster
+    return cluster._replace(specs=tuple(dataclasses.replace(member, tls=NONE) for member in cluster.specs))
 
 
 def make_plan(

@@ -256,7 +256,8 @@ argument_specs:
           - V(optional) also accepts clients without TLS on the same port. Use it as an intermediate step when you
             enable or disable TLS in a running cluster.
           - If it is empty, a running cluster keeps its current mode. A new cluster uses TLS, unless its members only
-            listen on loopback addresses, or O(etcd_settings) contains your own URLs or certificates.
+            listen on loopback addresses, or O(etcd_settings) contains C(http) URLs, your own certificates or
+            C(auto-tls=true).
         type: raw
         default: ""
       etcd_tls_dir:

@@ -21,7 +21,7 @@ import typing as t
 
 from ....module_utils._core.address import addresses_overlap, certificate_name, is_loopback, parse_ip, url_host
 from ....module_utils._core.model import ObservedHost
-from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
+from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory, str_list
 from . import certificates
 from .directory import Trusts
 from .evidence import majority_cas, trusted_files, verified_names
@@ -107,6 +107,8 @@ def _member_names(
     # With discovery, a host may run a proxy for the members.
     configured = {address, *_LOOPBACK, *spec.tls_names, *(addresses.values() if spec.discovery_size else ())}
     configured |= {spec.dns_domain} if spec.bootstrap == "dns" else set()
+    advertised = [url.strip() for url in str_list(spec.settings.get("advertise-client-urls"))]
+    configured |= {url_host(url) for url in advertised if url.startswith("https:")}
     own_names = {name for name in _normalize_names([address, spec.reached_at, spec.host]) if not is_loopback(name)}
 
     def kept_from(text: str) -> frozenset[str]:

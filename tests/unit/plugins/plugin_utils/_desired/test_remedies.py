@@ -47,9 +47,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Update,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import with_connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_foreign_units
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls_settings import check_tls_settings_take_effect
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
     check_cluster,
     check_conflicts_between_clusters,
@@ -67,6 +70,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_plan 
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_reboots as machines
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_turn as turns
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import test_own as own
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import blank_host
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
     CA,
     IDENTIFIER,
@@ -99,6 +103,13 @@ class Case(t.NamedTuple):
 
 def host(**variables: t.Any) -> t.Iterable[object]:
     return check_cluster([spec(**variables)])
+
+
+def new_member(**variables: t.Any) -> t.Iterable[object]:
+    """Return the errors for the only member of a new cluster, with the TLS mode that it would get."""
+    specs = [spec(**variables)]
+    connected = with_connections(specs, next_change(specs, {"etcd1": blank_host()}), {})
+    return [*check_cluster(connected), *check_tls_settings_take_effect(connected)]
 
 
 def hosts(**variables: Values) -> t.Iterable[object]:
@@ -736,7 +747,30 @@ CASES: dict[str, Case] = {
         {"to": "lon"},
         {"Use `fra`": lambda name: {"to": name}, "Use `ams`": lambda name: {"to": name}},
     ),
-    "etcd_tls": Case(
+    "etcd_tls/conflict": Case(
+        host,
+        {"tls": "true", "settings": {"client-cert-auth": False}},
+        {"Remove these settings from `etcd_settings`": {"settings": {}}},
+    ),
+    "tls-setting/own": Case(
+        new_member,
+        {"settings": {"cert-file": "/c", "key-file": "/k"}},
+        {
+            "Use `https` in `listen-client-urls`": {
+                "settings": {"cert-file": "/c", "key-file": "/k", "listen-client-urls": "https://0.0.0.0:2379"}
+            },
+            "remove `cert-file`": {"settings": {}},
+        },
+    ),
+    "tls-setting/plain": Case(
+        new_member,
+        {"tls": "false", "settings": {"client-cert-auth": True}},
+        {"Set `etcd_tls` to `true`": {"tls": "true"}, "remove `client-cert-auth`": {"settings": {}}},
+    ),
+    "tls-setting/replaces": Case(
+        new_member, {"settings": {"trusted-ca-file": "/ca"}}, {"Remove `trusted-ca-file`": {"settings": {}}}
+    ),
+    "etcd_tls/own": Case(
         host,
         {"tls": "true", "settings": {"auto-tls": True}},
         {"Remove them from `etcd_settings`": {"settings": {}}, "leave `etcd_tls` unset": {"tls": ""}},

@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test that settings that ask for protection never turn managed TLS off, and never change an existing cluster."""
+
+from __future__ import annotations
+
+import dataclasses
+import random
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import (
+    SecuredPlan,
+    plan_with_tls,
+    with_tls_mode_of_original,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions
+from ansible_collections.quorum.etcd.tests.unit.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_plan import observe
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
+    NOW,
+    blank_host,
+    ca_texts,
+)
+from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+
+Values = t.Dict[str, t.Any]
+
+HARDENING = {"client-cert-auth": True, "peer-client-cert-auth": "true"}
+HTTPS_URLS = {
+    "listen-client-urls": ["https://0.0.0.0:2379"],
+    "advertise-client-urls": "https://kv.example.com:2379",
+    "listen-peer-urls": ["https://0.0.0.0:2380"],
+}
+OWN_CERTIFICATE = {"cert-file": "/own.crt", "key-file": "/own.key"}
+AGREEING = [HARDENING, HTTPS_URLS, {"client-crl-file": "/revoked.crl"}, {"peer-crl-file": "/revoked.crl"}]
+
+
+def empty_cluster(**variables: t.Any) -> Cluster:
+    return Cluster("etcd", (spec(1, **variables),), {"etcd1": blank_host()}, (), ())
+
+
+def plan(cluster: Cluster) -> SecuredPlan:
+    return plan_with_tls(cluster, lambda _path: Directory("/pki", texts=ca_texts()), NOW, (), check_mode=True)
+
+
+def mode_of(cluster: Cluster) -> str:
+    return next_change(cluster.specs, cluster.observed).mode
+
+
+@pytest.mark.parametrize("tls", ["", "true"])
+@pytest.mark.parametrize("settings", AGREEING)
+def test_a_new_cluster_keeps_managed_tls_with_settings_that_agree(tls: str, settings: Values) -> None:
+    planned = plan(empty_cluster(tls=tls, settings=settings))
+    (member,) = planned.desired
+    assert {url.partition(":")[0] for url in (*member.client_urls, *member.peer_urls)} == {"https"}
+    assert member.environment["ETCD_CLIENT_CERT_AUTH"] == "true"
+    assert member.environment["ETCD_CERT_FILE"] == "/etc/etcd/tls/server.crt"
+    assert planned.secured.notes == ()
+
+
+def test_the_certificate_covers_an_advertised_name() -> None:
+    assert "kv.example.com" in plan(empty_cluster(settings=HTTPS_URLS)).secured.needed.names["etcd1"].signed
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"tls": "false"},
+        {"address": "127.0.0.1"},
+        {"settings": {"listen-client-urls": "http://0.0.0.0:2379"}},
+        {"settings": {"listen-peer-urls": ["http://0.0.0.0:2380"]}},
+        {"settings": {"auto-tls": True}},
+        {"settings": {**OWN_CERTIFICATE, "client-cert-auth": True, "listen-client-urls": "https://0.0.0.0:2379"}},
+        {"tls": "false", "settings": {"client-cert-auth": False, "auto-tls": False}},
+    ],
+)
+def test_the_user_can_turn_managed_tls_off(variables: Values) -> None:
+    planned = plan(empty_cluster(**variables))
+    assert planned.plan.kind == "bootstrap"
+    assert not planned.secured.specs[0].connections.files
+
+
+@pytest.mark.parametrize(
+    ("variables", "setting"),
+    [
+        ({"tls": "false", "settings": {"client-cert-auth": True}}, "client-cert-auth"),
+        ({"address": "127.0.0.1", "settings": {"peer-client-cert-auth": True}}, "peer-client-cert-auth"),
+        ({"settings": {"client-crl-file": "/a", "listen-client-urls": "http://0.0.0.0:2379"}}, "client-crl-file"),
+        ({"settings": OWN_CERTIFICATE}, "cert-file"),
+        ({"settings": {"trusted-ca-file": "/ca.crt"}}, "trusted-ca-file"),
+        ({"settings": {"peer-trusted-ca-file": "/ca.crt"}}, "peer-trusted-ca-file"),
+        ({"settings": {"client-cert-auth": False}}, "client-cert-auth"),
+    ],
+)
+def test_a_new_cluster_is_refused_if_a_setting_cannot_take_effect(variables: Values, setting: str) -> None:
+    with pytest.raises(InvalidInput) as caught:
+        plan(empty_cluster(**variables))
+    (refusal,) = caught.value.details["refusals"]
+    assert refusal["code"] == "variable-invalid"
+    assert setting in refusal["reason"]
+
+
+@pytest.mark.parametrize("members", [3, 2], ids=["running", "join"])
+@pytest.mark.parametrize("settings", [HARDENING, {"trusted-ca-file": "/ca.crt"}])
+def test_an_existing_cluster_stays_without_tls_and_gets_a_warning(members: int, settings: Values) -> None:
+    world = World(3, random.Random(3))
+    run(world, [make_desired(number) for number in range(1, members + 1)], PlanOptions("etcd"))
+    specs = tuple(spec(number, settings=settings) for number in (1, 2, 3))
+    planned = plan(Cluster("etcd", specs, observe(world), (), ()))
+    assert {url.partition(":")[0] for member in planned.desired for url in member.client_urls} == {"http"}
+    assert all(any(name in note for note in planned.secured.notes) for name in settings)
+
+
+def test_a_cluster_with_such_settings_can_enable_tls() -> None:
+    planned = plan(empty_cluster(tls="optional", settings=HARDENING))
+    assert planned.secured.specs[0].connections.clients == ("http", "https")
+
+
+@pytest.mark.parametrize(("scheme", "mode"), [("http", NONE), ("https", TLS)])
+def test_data_without_a_configuration_keeps_its_scheme(scheme: str, mode: str) -> None:
+    data = ObservedData("/var/lib/etcd", "", "initialised", peer_urls={"1": (f"{scheme}://10.0.0.1:2380",)})
+    observed = {"etcd1": dataclasses.replace(blank_host(), data=data)}
+    cluster = empty_cluster(settings=HARDENING)._replace(observed=observed, operation=RESTORE)
+    assert mode_of(with_tls_mode_of_original(cluster, Directory)) == mode
+
+
+@pytest.mark.parametrize(
+    ("variables", "has_cas", "mode"),
+    [
+        ({"settings": HARDENING}, False, NONE),
+        ({"settings": HARDENING}, True, TLS),
+        ({"settings": HARDENING, "tls": "true"}, False, TLS),
+        ({"settings": {"auto-tls": False}}, False, TLS),
+    ],
+)
+def test_a_restore_on_empty_hosts_has_the_tls_mode_of_its_original(variables: Values, has_cas: bool, mode: str) -> None:
+    cluster = empty_cluster(**variables)._replace(operation=RESTORE)
+    directory = Directory("/missing/pki", texts=ca_texts() if has_cas else None)
+    assert mode_of(with_tls_mode_of_original(cluster, lambda _path: directory)) == mode

@@ -45,7 +45,7 @@ GROUPS = {
         "The cluster": "",
         "For one run, with -e": (
             "allow_|auth_new_|destroy|history_|inventory_file|reboot|remove_|replace_members|restore|status_file|stop|"
-            "tls_new_|usage_"
+            "tls_new_|usage_|switchover_|failover_"
         ),
         "Addresses and ports": "address|client_port|firewall|listen_|peer_port|verify_ports",
         "TLS": "tls",

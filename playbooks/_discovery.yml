@@ -15,5 +15,6 @@
       vars:
         __etcd_hosts: "{{ groups['etcd_discovery'] }}"
         __etcd_other_hosts: "{{ groups['etcd'] | default([]) }}"
+        __etcd_discovery_hosts: "{{ groups['etcd_discovery'] }}"
         __etcd_bootstrap: static
         __etcd_tls: false

@@ -7,10 +7,12 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
+import yaml
 
-from ansible_collections.quorum.etcd.tests.system.harness import VERSION, Cluster, Host, MakeCluster
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Cluster, Host, MakeCluster
 
 PASSWORD = "rather-secret-7319"
 AUTHORITY = "/etc/ssl/registry.pem"
@@ -109,3 +111,20 @@ def test_members_before_3_6_use_v2_discovery(cluster: Cluster) -> None:
     assert not cluster.site().changes
     keys = json.loads(registry.run(f"curl --silent http://{registry.address}:2379/v2/keys/_etcd/registry"))
     assert not keys["node"].get("nodes"), "no token is left"
+
+
+def test_the_plays_in_the_readme_of_the_role_use_their_own_service(cluster: Cluster) -> None:
+    cluster.reset()
+    for name in [name for name in cluster.variables if name.startswith(("etcd_discovery_", "etcd_bootstrap"))]:
+        del cluster.variables[name]
+    cluster.variables["etcd_version"] = VERSION
+    cluster.inventory["etcd_discovery"] = {
+        "hosts": {"registry": {"ansible_host": cluster.hosts["etcd4"].address}},
+        "vars": cluster.variables,
+    }
+    examples = re.findall(r"```yaml\n(.*?)```", (ROOT / "roles/etcd/README.md").read_text(), re.DOTALL)
+    (plays,) = (yaml.safe_load(example) for example in examples if "etcd_discovery_hosts" in example)
+    cluster.play(plays)
+    for server in cluster.servers().values():
+        assert cluster.hosts["etcd4"].address in server.environment["ETCD_DISCOVERY_ENDPOINTS"]
+    assert not cluster.play(plays).changes

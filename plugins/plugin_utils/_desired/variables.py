@@ -106,6 +106,7 @@ class MemberSpec:
     verify_ports: bool = True
     proxy_kind: str = "gateway"
     discovery_protocol: str = ""
+    discovery_hosts: tuple[str, ...] = ()
     discovery_endpoints: tuple[str, ...] = ()
     discovery_size: int = 0
     discovery_user: str = ""
@@ -119,6 +120,7 @@ class MemberSpec:
     dns_timeout: int = 30
     reached_at: str = ""
     token: str = ""
+    has_ignored_token: bool = False
     release: str
     release_dir: str = ""
     release_sources: tuple[str, ...] = ()

@@ -295,8 +295,9 @@ Hosts:
       The cluster has `etcd_bootstrap: discovery`, but no [discovery service](discovery.md#the-discovery-service).
     reason: "{subject}: etcd_discovery_endpoints is empty, so members cannot find each other"
     remedy: >-
-      Add a host to the group etcd_discovery and include it in the run, or set etcd_discovery_endpoints to the client
-      URLs of your own or a public discovery service.
+      With quorum.etcd.site, add a host to the group etcd_discovery and include it in the run. In your own playbook, set
+      etcd_discovery_hosts to the hosts on which an earlier play has set up the service, with etcd_tls set to false. Or
+      set etcd_discovery_endpoints to the client URLs of an existing or a public discovery service.
 
   members-not-observable:
     page: |

@@ -150,6 +150,8 @@ __etcd_python_packages:
   venv: [python3-venv, python3-packaging]
 __etcd_python_dir: /opt/etcd/python
 __etcd_token_setting: "{{ etcd_discovery_token if __etcd_bootstrap == 'discovery' else etcd_bootstrap_token }}"
+__etcd_has_ignored_token: >-
+  {{ (etcd_bootstrap_token if __etcd_bootstrap == 'discovery' else etcd_discovery_token) | default('', true) != '' }}
 __etcd_release: "{{ etcd_image if __etcd_in_container else etcd_release_path }}"
 __etcd_reached_at: "{{ ansible_host | default(inventory_hostname) }}"
 # Converted variables for tasks that run without a plan.
@@ -171,5 +173,7 @@ __etcd_spec:
   dns_hosts: __etcd_dns_hosts
   reached_at: __etcd_reached_at
   token: __etcd_token_setting
+  has_ignored_token: __etcd_has_ignored_token
+  discovery_hosts: __etcd_discovery_hosts
   release: __etcd_release
   backup_restic: __etcd_restic_names

@@ -33,6 +33,7 @@ from ..variables import (
     role_settings,
     str_list,
 )
+from .ignored_variables import note_ignored_variables
 from .validate_host import as_directory, check_host, effective_data_dir, is_inside
 
 # The fields that must be equal on all members of a cluster.
@@ -134,6 +135,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
     """
     if members % 2 == 0:
         yield f"{members} members tolerate no more failures than {members - 1}"
+    yield from note_ignored_variables(specs)
     yield from user_warnings(specs[0].users)
     plain = [spec.host for spec in specs if _serves_without_tls(spec)]
     if plain and "https" in specs[0].connections.clients:

@@ -20,7 +20,9 @@ WITH_DISCOVERY = {**STATIC, "etcd_discovery": ["registry"]}
 
 def ask(question: str, groups: dict[str, list[str]], **variables: t.Any) -> list[str]:
     everyone = sorted({host for hosts in groups.values() for host in hosts})
-    templar = Templar(DataLoader(), {"groups": {"all": everyone, **groups}, "ansible_inventory_sources": [__file__], **variables})
+    templar = Templar(
+        DataLoader(), {"groups": {"all": everyone, **groups}, "ansible_inventory_sources": [__file__], **variables}
+    )
     return list(templar.template(trust_as_template(f"{{{{ query('quorum.etcd.site', '{question}') }}}}")))
 
 

@@ -694,7 +694,10 @@ CASES: dict[str, Case] = {
     ),
     "registry-missing": Case(
         lambda: discovering(3).set_desired(2, bootstrap="discovery", discovery="v3", registry=False),
-        {"set `etcd_discovery_endpoints`": desired(2, bootstrap="discovery", discovery="v3")},
+        {
+            "set `etcd_discovery_endpoints`": desired(2, bootstrap="discovery", discovery="v3"),
+            "`etcd_discovery_hosts`": desired(2, bootstrap="discovery", discovery="v3"),
+        },
     ),
     "members-not-observable/query": Case(
         lambda: denying(Scene()),

@@ -291,6 +291,33 @@ def test_risky_variables_cause_warnings(changes: dict[str, t.Any], members: int,
     assert any(re.search(pattern, warning) for warning in warnings([spec(**changes)], members))
 
 
+@pytest.mark.parametrize(
+    ("variables", "ignored"),
+    [
+        ({}, []),
+        ({"etcd_discovery_size": 4, "etcd_dns_domain": "etcd.test"}, ["etcd_discovery_size", "etcd_dns_domain"]),
+        ({"etcd_discovery_endpoints": ["http://192.0.2.21:2379"]}, ["etcd_discovery_endpoints"]),
+        ({"etcd_discovery_token": "first", "etcd_bootstrap_token": "second"}, ["etcd_discovery_token"]),
+        ({"etcd_discovery_token": None, "etcd_proxy_kind": "gateway"}, []),
+        ({"etcd_bootstrap": "discovery", "etcd_discovery_size": 3, "etcd_discovery_token": "first"}, []),
+        ({"etcd_bootstrap": "discovery", "etcd_bootstrap_token": "second"}, ["etcd_bootstrap_token"]),
+        (
+            {"etcd_bootstrap": "dns", "etcd_dns_domain": "etcd.test", "etcd_proxy_kind": "grpc-proxy"},
+            ["etcd_proxy_kind"],
+        ),
+    ],
+)
+def test_variables_of_another_bootstrap_method_are_named(variables: dict[str, t.Any], ignored: list[str]) -> None:
+    notes = [note for note in warnings([member_spec(**variables)], 3) if note.startswith("etcd_bootstrap")]
+    assert re.findall(r"etcd_\w+_\w+", " ".join(notes)) == ignored
+
+
+def test_a_discovery_service_in_the_inventory_causes_no_note() -> None:
+    served = {"address": "127.0.0.1", "discovery_endpoints": ("http://192.0.2.21:2379",)}
+    assert not list(warnings([spec(**served, discovery_hosts=("registry",))], 3))
+    assert not list(warnings([spec(**served, discovery_hosts=("etcd1",), discovery_size=3)], 3))
+
+
 def test_loopback_members_cause_no_warning() -> None:
     assert not list(warnings([spec(address="127.0.0.1"), spec(2, address="::1")], 3))
 

@@ -13,9 +13,9 @@ etcd:
     etcd_version: 3.6.16
     etcd_bootstrap: dns
     etcd_dns_domain: etcd.example.com
-    dnsmasq_manage_resolv_conf: true
+    dnsmasq_manage_resolv_conf: true  # makes the members resolve their names with dnsmasq
 
-# The hosts that serve the records. Remove this group if your own DNS has them.
+# The hosts that serve the records. If your own DNS has them, remove this group and dnsmasq_manage_resolv_conf.
 dns:
   hosts:
     etcd1:

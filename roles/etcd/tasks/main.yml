@@ -11,12 +11,14 @@
 #     install/package.yml          the distribution's package
 #     install/existing.yml         binaries that are already on the host
 #     install/image.yml            a container image, for Docker or Podman
-#   apply/bootstrap.yml          starts all members with one of these methods, as etcd_bootstrap says:
+#   apply/turn.yml               installs the members' certificates, unless TLS is off
+#   apply/bootstrap.yml          prepares one of these methods, as etcd_bootstrap says:
 #     bootstrap/static.yml         the members get each other's URLs from the inventory (default)
 #     bootstrap/discovery.yml      the members register at a discovery service
 #     bootstrap/dns.yml            the members look up SRV records
-#   apply/manage_users.yml       creates users, and turns on authentication
-#   apply/schedule_backups.yml   installs the backup timers
+#   apply/turn_together.yml      writes each member's settings and systemd unit, and starts all members at once
+#   apply/manage_users.yml       creates users and turns on authentication, if configured
+#   apply/schedule_backups.yml   installs the backup timers, if configured
 #
 # In a running cluster, apply/turn.yml takes the place of the bootstrap. It adds, restarts or removes one member in each
 # turn.
@@ -33,7 +35,7 @@
   vars:
     __etcd_installs_client: true
 
-# With --tags install, the plan has no turns.
+# With --tags install, the plan only installs etcd, and starts, restarts and removes no member.
 - name: Plan the cluster, and apply the plan
   tags: install
   ansible.builtin.import_tasks: plan.yml

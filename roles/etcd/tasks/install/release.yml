@@ -2,6 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Downloads the release archive, verifies its checksum, and unpacks it into etcd_release_dir/VERSION, which is
+# /opt/etcd/VERSION by default.
 - name: Unpack the release
   quorum.etcd.release:
     version: "{{ __etcd_installed.version }}"

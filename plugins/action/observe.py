@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ..plugin_utils._ansible.action import Result
 from ..plugin_utils._ansible.arguments import VERSION, ValidatingAction
+from ..plugin_utils._ansible.task_variables import make_variables_getter
 from ..plugin_utils._observation.observe_host import observe_host
 from ..plugin_utils._observation.observer import Observer
 from ..plugin_utils._observation.request import read_request
@@ -27,7 +28,8 @@ class ActionModule(ValidatingAction):
             if validation.get("failed"):
                 return validation
         observer = Observer(self._connection, self.call)
-        observed = observe_host(request, observer, host_variables, variables.get(VERSION))
+        variables_of = make_variables_getter(self._task, self._templar, variables.get("hostvars"))
+        observed = observe_host(request, observer, host_variables, variables.get(VERSION), variables_of)
         result = observed if observed.get("failed") else {**validation, **observed}
         # A failure keeps the validation's warnings, because a misspelled variable may be the cause.
         warnings = [*validation.get("warnings", ()), *observed.get("warnings", ())]

@@ -33,7 +33,7 @@ class ActionModule(Action):
 
         A ``QuorumError`` that concerns all clusters is not raised: it becomes the failed result of every host.
         """
-        continues = arguments["again"] or arguments["client_installed"]
+        continues = arguments["again"] or arguments["client_installed"] or arguments["users_read"]
         result = {"changed": False, "number": variables[arguments["plans"]]["number"] + 1 if continues else 0}
         try:
             return {**result, **self._plan_all(arguments, variables)}
@@ -45,7 +45,10 @@ class ActionModule(Action):
         require_linear_strategy(self._task)
         previous = variables[arguments["plans"]] if arguments["again"] else None
         result = plan_run(
-            self._build_run(arguments, variables), previous, client_installed=arguments["client_installed"]
+            self._build_run(arguments, variables),
+            previous,
+            client_installed=arguments["client_installed"],
+            has_tried_fallbacks=arguments["users_read"] and "users_fallbacks" in variables[arguments["plans"]],
         )
         if result.get("msg"):
             show(result["msg"])

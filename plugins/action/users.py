@@ -23,17 +23,18 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Run the module ``auth`` to apply ``users``, and to enable or disable authentication as ``enabled`` says.
 
-        If ``enabled`` is ``None``, authentication stays as it is.
+        Only the users that the plan names are passed on. If ``enabled`` is ``None``, authentication stays as it is.
         """
-        member = variables[arguments["plan"]]["member"]
+        plan = variables[arguments["plan"]]
+        member, planned = plan["member"], set(plan["user_names"])
         options = {name: member[name] for name in _CONNECTION if name in member}
         options.update({name: arguments[name] for name in ("user", "password", "new_password") if arguments[name]})
         if arguments["enabled"] is not None:
             options["state"] = "enabled" if arguments["enabled"] else "disabled"
-        options["users"] = list_users(arguments["users"])
+        options["users"] = [user for user in list_users(arguments["users"]) if user["name"] in planned]
         result = self.call("auth", options, variables)
         if result.get("changed") and result.get("enabled"):
-            observed = read_observations(variables[arguments["plan"]]["members"], variables["hostvars"])
+            observed = read_observations(plan["members"], variables["hostvars"])
             names = functools.partial(find_hosts_by_address, variables)
             warnings = warn_of_changed_users(observed, names, enables_authentication=not result.get("was_enabled"))
             if warnings:

@@ -149,19 +149,16 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.auto import check_certificate
 from ..module_utils._cluster.users.accounts import open_accounts
-from ..module_utils._cluster.users.authentication import AuthRequest, ListedUser, converge_authentication
+from ..module_utils._cluster.users.authentication import converge_authentication
 from ..module_utils._cluster.users.changes import ACCESS, ROOT
+from ..module_utils._cluster.users.comparison import AuthRequest, ListedUser
 from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
 def build_request(params: t.Mapping[str, t.Any]) -> AuthRequest:
     """Build the request from the module's options."""
-    users = (
-        dataclass_from_mapping(ListedUser, user, access={kind: user.get(kind) for kind in ACCESS})
-        for user in params["users"]
-    )
-    return dataclass_from_mapping(AuthRequest, params, users=tuple(users))
+    return dataclass_from_mapping(AuthRequest, params, users=tuple(map(ListedUser.from_options, params["users"])))
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

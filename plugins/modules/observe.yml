@@ -60,6 +60,17 @@ DOCUMENTATION:
           version.
       type: bool
       default: false
+    reads_users:
+      description:
+        - Whether to read the authentication and the users that the variables manage. Only the first member of each
+          cluster reads them.
+      type: bool
+      default: false
+    users_fallback:
+      description:
+        - Makes this host read the users, even if it is not the first member. See
+          RV(quorum.etcd.plan#module:users_fallbacks).
+      type: dict
     restic:
       description: The environment variables of restic. They are needed to check whether the backup timer is up to date.
       type: dict

@@ -61,6 +61,10 @@ DOCUMENTATION:
           lacks the library, RV(tasks) installs it, and nothing else is planned yet.
       type: bool
       default: false
+    users_read:
+      description: Whether the hosts in RV(users_fallbacks) of an earlier result have been observed again.
+      type: bool
+      default: false
   author:
     - The quorum.etcd authors (@quorum-etcd)
   seealso:
@@ -74,6 +78,14 @@ EXAMPLES: |
     register: __etcd_plans
     run_once: true
 RETURN:
+  users_fallbacks:
+    description:
+      - The hosts that must be observed again to read their cluster's users. Nothing else is planned yet.
+      - For each host, C(endpoints) has the client URLs to ask instead of the host's own server, and C(with_passwords)
+        says whether the host may get the users' passwords.
+    returned: if the first member of a cluster could not read the users
+    type: dict
+    sample: {"etcd2": {"endpoints": [], "with_passwords": true}}
   msg:
     description: The printed plans.
     returned: success

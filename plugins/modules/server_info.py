@@ -114,6 +114,32 @@ options:
     type: bool
     version_added: 1.3.0
     default: false
+  users:
+    description:
+      - If set, the module also reads whether authentication is enabled, and these etcd users, see RV(server.accounts).
+      - O(user), or else V(root), is always read too. If O(new_password) is set, the module tests a login with it.
+    type: list
+    elements: dict
+    version_added: 1.3.0
+    suboptions:
+      name:
+        description: The name of the user.
+        type: str
+        required: true
+      password:
+        description: A password with which the module tests a login.
+        type: str
+      certificate:
+        description: Whether to test that the user has no password.
+        type: bool
+        default: false
+  users_endpoints:
+    description:
+      - The client URLs of other members through which to read O(users). By default, the server of this host is asked.
+    type: list
+    elements: str
+    version_added: 1.3.0
+    default: []
   python_requirements:
     description:
       - If set, the module also checks whether the Python library C(etcd3) for gRPC is installed, see
@@ -1067,6 +1093,58 @@ server:
           description: The repair that helps.
           type: str
           sample: Restore /etc/etcd/tls/peer.key.
+    accounts:
+      description:
+        - The authentication and the users of the cluster.
+        - V(null) without O(users), or if neither a healthy voter on this host nor O(users_endpoints) can be asked.
+      type: dict
+      version_added: 1.3.0
+      contains:
+        enabled:
+          description: Whether authentication is enabled.
+          type: bool
+          sample: true
+        problem:
+          description: Why the users could not be read. If it is not empty, the other values mean nothing.
+          type: str
+          sample: ""
+        users:
+          description: The users that were asked for.
+          type: list
+          elements: dict
+          contains:
+            name:
+              description: The name of the user.
+              type: str
+              sample: app
+            roles:
+              description: The roles of the user, or V(null) if the user does not exist.
+              type: list
+              elements: str
+              sample: [app]
+            login:
+              description:
+                - The outcome of the test login, which is V(accepted), V(refused), or V(certificate) if the user has no
+                  password. Empty if no login was tested, as when authentication is disabled.
+              type: str
+              sample: accepted
+            permissions:
+              description: The permissions of the role that has the user's name, or V(null) if there is no such role.
+              type: list
+              elements: dict
+              contains:
+                access:
+                  description: V(read), V(write) or V(readwrite).
+                  type: str
+                  sample: readwrite
+                key:
+                  description: The first key, in Base64.
+                  type: str
+                  sample: L2FwcC8=
+                range_end:
+                  description: The end of the range, in Base64. Empty for a single key.
+                  type: str
+                  sample: L2FwcDA=
     certificates:
       description:
         - The certificate files in the server's settings, in O(tls_files), and in the directory C(tls) next to the
@@ -1570,8 +1648,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import encode
+from ..module_utils._client.client import Client
+from ..module_utils._core.accounts import ObservedAccounts
+from ..module_utils._core.model import ObservedHost, encode
 from ..module_utils._instance.instance import (
+    Instance,
     build_connect_function,
     build_service,
     host_path_mapper,
@@ -1622,6 +1703,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         from ..module_utils._instance.restartability import observe_obstacles  # imported late: few runs need it
 
         observed = dataclasses.replace(observed, obstacles=observe_obstacles(instance, observed, run))
+    if params["users"] is not None:
+        observed = dataclasses.replace(observed, accounts=read_users(module, instance, observed))
     warnings = []
     if observed.process is not None and not observed.process.executable:
         warnings.append(
@@ -1647,8 +1730,26 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     return {"server": server, "services": services, "client_missing": missing, "warnings": warnings}
 
 
+def read_users(module: AnsibleModule, instance: Instance, observed: ObservedHost) -> ObservedAccounts | None:
+    """Read the users in the option ``users`` from the cluster that the observed instance belongs to."""
+    from ..module_utils._instance.accounts import observe_accounts  # imported late: one host of a cluster needs it
+
+    params = module.params
+
+    def connect(endpoint: str, cluster_id: str) -> Client:
+        connection = dataclasses.replace(connection_from_params(params), cluster_id=cluster_id)
+        return build_connect_function(instance, connection, module.run_command, transport=params["transport"])(endpoint)
+
+    return observe_accounts(observed, params, connect)
+
+
 def main() -> None:
     """Parse the module's options, run ``act``, and exit with its result or error."""
+    user = {
+        "name": {"type": "str", "required": True},
+        "password": {"type": "str", "no_log": True},
+        "certificate": {"type": "bool", "default": False},
+    }
     own = {
         "any_service": {"type": "bool", "default": False},
         "version": {"type": "str"},
@@ -1667,6 +1768,8 @@ def main() -> None:
         "ports": {"type": "list", "elements": "int", "default": []},
         "verify_ports": {"type": "bool", "default": False},
         "check_start": {"type": "bool", "default": False},
+        "users": {"type": "list", "elements": "dict", "options": user},
+        "users_endpoints": {"type": "list", "elements": "str", "default": []},
         "python_requirements": {"type": "list", "elements": "str"},
     }
     run_module(with_controller_parser(act), ArgumentSpec(own, instance_spec(), connection_spec()))

@@ -28,7 +28,9 @@ DOCUMENTATION:
       description: Whether authentication is enabled. If not set, the current state is kept.
       type: bool
     users:
-      description: The users, keyed by name, in the format of the variable C(etcd_users).
+      description:
+        - The users, keyed by name, in the format of the variable C(etcd_users). Only the users that the plan names are
+          changed.
       type: dict
       default: {}
     user:

@@ -24,6 +24,7 @@ import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
     APT,
+    LAB,
     VERSION,
     Cluster,
     Host,
@@ -131,6 +132,15 @@ def test_the_members_reject_cbc_and_old_tls_versions(
 ) -> None:
     reasons = {offer_tls(machine, port, version, suite) for machine in machines for port in (CLIENT_PORT, PEER_PORT)}
     assert reasons == {expected}
+
+
+def test_a_run_without_changes_runs_one_module_on_each_host(reader: Reader, tmp_path: Path) -> None:
+    record = f"RECORD_FILE={tmp_path}/results ANSIBLE_CALLBACKS_ENABLED=record ANSIBLE_CALLBACK_PLUGINS={LAB}/callbacks"
+    output = reader.run(f"{record} ansible-playbook -i inventory.yml -vvv quorum.etcd.site")
+    results = map(json.loads, (tmp_path / "results").read_text().splitlines())
+    assert "cluster etcd: nothing to do" in output
+    assert sorted(result["host"] for result in results if result["remote"]) == ["etcd1", "etcd2", "etcd3"]
+    assert re.findall(r"(?m)^Using module file .*/(\w+)\.py$", output) == ["server_info"] * 3
 
 
 def test_the_application_can_only_use_its_prefix(reader: Reader, machines: list[Host]) -> None:

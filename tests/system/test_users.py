@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, Writer, soak
 
 PASSWORD, NEW_PASSWORD, APP_PASSWORD = "rather-secret-7193", "newly-secret-5520", "app-secret-2048"
 # Tokens expire after a second, so most requests meet an expired token.
@@ -42,6 +42,17 @@ def allowed(cluster: Cluster, command: str, user: str = "") -> bool:
     return "exit 0" in found
 
 
+def announced(run: Run) -> list[tuple[str, str, bool]]:
+    """Return the code, the subject and the certainty of each planned change of authentication and users."""
+    return [
+        (change["code"], change["subject"], change["certain"])
+        for result in run.results
+        if result.action == "plan"
+        for change in result.result["changes"]
+        if change["code"].startswith(("auth-", "user-"))
+    ]
+
+
 def test_the_first_run_enables_authentication_with_users(cluster: Cluster) -> None:
     app = f"app:{APP_PASSWORD}"
     assert allowed(cluster, "put /app/colour blue", app)
@@ -49,7 +60,41 @@ def test_the_first_run_enables_authentication_with_users(cluster: Cluster) -> No
     assert not allowed(cluster, "put /common x", app)
     assert not allowed(cluster, "get --prefix /", app)
     assert not allowed(cluster, "get /app/colour")
-    assert not cluster.site().changes
+    again = cluster.site()
+    assert not again.changes
+    assert "nothing to do" in again.output
+    assert [len(again.remote_tasks(host)) for host in cluster.members] == [1, 1, 1]
+
+
+@soak
+def test_a_changed_user_is_announced_and_then_changed(cluster: Cluster) -> None:
+    users = {**USERS, "app": {**USERS["app"], "password": NEW_PASSWORD, "readwrite": ["*"]}}
+    expected = [("user-permissions", "user app", True), ("user-password", "user app", True)]
+    checked = cluster.site("--check", etcd_users=users)
+    assert announced(checked) == expected
+    assert "[WARNING]: cluster etcd: The user app" in checked.output
+    assert not allowed(cluster, "put /other x", f"app:{APP_PASSWORD}")
+    assert announced(cluster.site("--limit=etcd2,etcd3", etcd_users=users)) == expected
+    assert allowed(cluster, "put /other x", f"app:{NEW_PASSWORD}")
+    assert announced(cluster.site()) == expected
+
+
+@soak
+def test_users_are_read_through_other_members_if_the_first_member_is_down(cluster: Cluster) -> None:
+    cluster.host("etcd1").run("systemctl stop etcd")
+    run = cluster.site(etcd_users={**USERS, "backup": {"certificate": True, "read": ["/backup/*"]}})
+    assert announced(run) == [("user-permissions", "user backup", True)]
+    assert [len(run.remote_tasks(host)) for host in ("etcd2", "etcd3")] == [1, 1]
+
+
+@soak
+def test_users_that_cannot_be_read_do_not_block_a_cold_start(cluster: Cluster) -> None:
+    for member in cluster.members:
+        cluster.host(member).run("systemctl stop etcd")
+    changes = announced(cluster.site())
+    assert ("user-set", "user backup", False) in changes
+    assert [change for change in changes if change[2]] == [("user-permissions", "user backup", True)]
+    assert not announced(cluster.site("--check"))
 
 
 @soak
@@ -96,6 +141,7 @@ def test_a_member_joins_and_leaves(cluster: Cluster, writer: Writer) -> None:
 def test_root_gets_another_password(cluster: Cluster) -> None:
     run = cluster.site("-vvv", etcd_auth_new_password=NEW_PASSWORD)
     assert len(run.changes) == 1
+    assert announced(run) == [("user-password", "user root", True)]
     # Repeat the run, as after a kill. The inventory still has the previous password.
     again = cluster.site(etcd_auth_new_password=NEW_PASSWORD)
     assert not again.changes
@@ -108,7 +154,10 @@ def test_root_gets_another_password(cluster: Cluster) -> None:
 def test_authentication_is_disabled(cluster: Cluster) -> None:
     cluster.variables["etcd_auth"] = False
     cluster.variables["etcd_users"] = {"app": USERS["app"], "backup": {"state": "absent"}}
-    assert len(cluster.site("--check").changes) == 1
+    checked = cluster.site("--check")
+    assert len(checked.changes) == 1
+    assert announced(checked) == [("user-remove", "user backup", True), ("auth-disable", "authentication", True)]
+    assert "[WARNING]: cluster etcd: Authentication" in checked.output
     assert not allowed(cluster, "get /app/colour")
     assert len(cluster.site().changes) == 1
     assert allowed(cluster, "get /app/colour")

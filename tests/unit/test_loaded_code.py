@@ -29,6 +29,7 @@ NOT_FOR_OBSERVATION = (
     "_deployment.relocation",
     "_discovery",
     "_host_tool",
+    "_instance.accounts",
     "_instance.backups",
     "_instance.diagnosis",
     "_instance.fencing",

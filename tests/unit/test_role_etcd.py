@@ -489,7 +489,8 @@ def test_files_are_included_by_paths_that_need_no_results() -> None:
 
 
 def test_each_file_that_a_plan_names_exists() -> None:
-    planned = {*_TASKS, "turn_together", "bootstrap", "install_client", "plan", "read_host_plan", "prove_peer_urls"}
+    before_planning = {"install_client", "read_users", "plan"}
+    planned = {*_TASKS, *before_planning, "turn_together", "bootstrap", "read_host_plan", "prove_peer_urls"}
     assert {path.stem for path in (ROLE / "tasks" / "apply").iterdir()} == planned
 
 
@@ -504,10 +505,11 @@ def test_a_plan_has_exactly_the_fields_that_the_role_and_its_turns_read() -> Non
     files = [path for folder in ("roles", "playbooks") for path in (ROLE.parents[1] / folder).rglob("*.yml")]
     read_by_role = set(re.findall(r"\b__etcd_plan\.(\w+)", "\n".join(path.read_text() for path in files)))
     turn = (ROLE.parents[1] / "plugins/plugin_utils/_pipeline/turn").glob("*.py")
-    read_by_turn = set(re.findall(r"\bplan\.(\w+)", "\n".join(path.read_text() for path in turn)))
+    actions = [*turn, ROLE.parents[1] / "plugins/action/users.py"]
+    read_by_actions = set(re.findall(r'\bplan(?:\.|\[")(\w+)', "\n".join(path.read_text() for path in actions)))
     fields = {field.name for field in dataclasses.fields(HostPlan)}
     assert read_by_role - {"restic"} <= fields
-    assert fields - read_by_role - read_by_turn == set()
+    assert fields - read_by_role - read_by_actions == set()
 
 
 def test_no_result_takes_the_name_of_a_variable() -> None:

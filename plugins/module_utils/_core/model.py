@@ -17,6 +17,7 @@ import posixpath
 import types
 import typing as t
 
+from .accounts import ObservedAccounts
 from .clients import ObservedClients
 from .identity import Identity
 from .links import ObservedLink
@@ -596,6 +597,7 @@ class ObservedHost:
     links: t.Tuple[ObservedLink, ...] = ()
     disks: t.Tuple[ObservedDisk, ...] = ()
     obstacles: t.Tuple[ObservedObstacle, ...] = ()
+    accounts: t.Optional[ObservedAccounts] = None
 
     def find_disk(self, directory: str) -> t.Optional[ObservedDisk]:
         """Return the file system of a present or desired data directory or WAL directory, or ``None`` if unknown."""

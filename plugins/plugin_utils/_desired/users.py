@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._cluster.users.changes import ACCESS, ROOT, parse_permissions
+from ...module_utils._cluster.users.comparison import AuthRequest, ListedUser
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.url_passwords import without_password
@@ -67,6 +68,40 @@ def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str,
         ranges = {access: [str(keys) for keys in to_list(options[access])] for access in ACCESS if access in options}
         users.append({**options, **ranges, "name": str(name)})
     return users
+
+
+def list_users_to_read(value: t.Any, *, with_passwords: bool) -> list[dict[str, t.Any]] | None:
+    """Convert the value of ``etcd_users`` to the option ``users`` of ``server_info``.
+
+    Return ``None`` if the value is not valid, which the plan reports.
+    """
+    try:
+        named = to_dict(value)
+    except ValueError:
+        return None
+    if any(problem for name, options in named.items() for problem in _user_problems(name, options)):
+        return None
+    users: list[dict[str, t.Any]] = []
+    for name, options in named.items():
+        users.append({"name": str(name)})
+        if options.get("state") == "absent":
+            continue
+        if options.get("certificate"):
+            users[-1]["certificate"] = True
+        elif with_passwords:
+            users[-1]["password"] = str(options["password"])
+    return users
+
+
+def build_auth_request(spec: MemberSpec) -> AuthRequest:
+    """Return what the role asks of the module ``auth``, with masked passwords. The variables must be valid."""
+    return AuthRequest(
+        state=None if spec.auth is None else "enabled" if spec.auth else "disabled",
+        user=spec.auth_user or (ROOT if spec.auth_password else None),
+        password=spec.auth_password,
+        new_password=spec.auth_new_password,
+        users=tuple(map(ListedUser.from_options, list_users(spec.users))),
+    )
 
 
 def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:

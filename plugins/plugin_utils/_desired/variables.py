@@ -181,7 +181,7 @@ class MemberSpec:
     @property
     def manages_users(self) -> bool:
         """Whether the variables ask to turn authentication on or off, manage users, or change the password."""
-        return self.auth is not None or bool(self.users) or bool(self.auth_password and self.auth_new_password)
+        return manages_users(vars(self))
 
     @property
     def runs_in_container(self) -> bool:
@@ -428,6 +428,12 @@ def cluster_identity(specs: Specs, observed: ObservedHosts) -> Identity:
             urls += [url for member in members for url in member.peer_urls]
             names += [member.name for member in members if member.name]
     return Identity(known_ids(ids), tuple(sorted(peer_addresses(urls))), tuple(sorted(set(names))))
+
+
+def manages_users(spec: t.Mapping[str, t.Any]) -> bool:
+    """Return ``MemberSpec.manages_users`` for the evaluated fields of a spec."""
+    changes_password = spec.get("auth_password") and spec.get("auth_new_password")
+    return spec.get("auth") is not None or bool(spec.get("users") or changes_password)
 
 
 def observed_cluster_id(host: ObservedHost) -> str:

@@ -20,10 +20,18 @@ from .._desired.settings.settings_table import NEWEST
 from .module_options import OBSERVATION_FIELDS, server_info_options, with_secrets
 from .observer import Observer
 from .request import ObservationRequest
+from .user_options import user_options
+
+# Fields that do not depend on the observation, and that may have hundreds of templates or encrypted values.
+_EVALUATED_ONCE = ("users",)
 
 
 def observe_host(
-    request: ObservationRequest, observer: Observer, variables: TaskVariables, written_version: t.Any
+    request: ObservationRequest,
+    observer: Observer,
+    variables: TaskVariables,
+    written_version: t.Any,
+    variables_of: t.Callable[[str], TaskVariables],
 ) -> Result:
     """Return the result of ``server_info`` with the host's evaluated ``spec``, or the module's failed result.
 
@@ -32,6 +40,7 @@ def observe_host(
 
     :param variables: the host's variables, in which the newest release has replaced an empty ``etcd_version``.
     :param written_version: the raw value of ``etcd_version`` before that replacement.
+    :param variables_of: returns the variables of another host.
     :raises InvalidInput: the option ``spec`` refers to an undefined variable.
     """
     unknown = sorted({request.spec_variable, *request.computed.values()} - set(variables))
@@ -39,7 +48,10 @@ def observe_host(
         raise InvalidInput(f"spec: there is no variable {', '.join(unknown)}.", remedy="Define it.")
     known = evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, OBSERVATION_FIELDS)
     has_version = variables.raw.get(VERSION) is written_version
-    options = _build_options(request, known, has_version=has_version)
+    options = {
+        **_build_options(request, known, has_version=has_version),
+        **user_options(request, variables, variables_of),
+    }
 
     server = decode(ObservedHost, request.earlier["server"]) if request.earlier.get("server") else None
     if server is not None and _is_up_to_date(server, options):
@@ -48,13 +60,22 @@ def observe_host(
         observed = observer.observe(options, dict(variables.raw))
         if observed.get("failed"):
             return observed
+        if "users" not in options:  # only the host that was asked may say what the users are
+            observed["server"] = {**observed["server"], "accounts": None}
         server = decode(ObservedHost, observed["server"])
     version = current_member_version(server)
     observed.update(follows=False, version=version, address=observer.choose_default_address(server, known))
 
     changes = {OBSERVED: mark_unsafe(observed), **({} if has_version else {VERSION: written_version})}
-    spec, follows = _evaluate_spec(variables.with_overrides(changes), request.computed, request.needed_fields, version)
-    return {**observed, "spec": spec, "follows": follows, "for_status": request.for_status}
+    early = {field for field in _EVALUATED_ONCE if field in request.needed_fields}
+    late = {field for field in request.needed_fields if field not in early}
+    spec, follows = _evaluate_spec(variables.with_overrides(changes), request.computed, late, version)
+    return {
+        **observed,
+        "spec": {**evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, early), **spec},
+        "follows": follows,
+        "for_status": request.for_status,
+    }
 
 
 def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *, has_version: bool) -> Result:
@@ -77,6 +98,8 @@ def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> boo
     The host's ``/etc/hosts`` must not have mapped any host name to a loopback address, because a DNS play may have
     changed such entries since.
     """
+    if "users" in options and (earlier.accounts is None or earlier.accounts.problem):
+        return False
     return earlier.service.name == options.get("service") and bool(earlier.process) and not earlier.system.own_names
 
 

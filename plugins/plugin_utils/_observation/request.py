@@ -14,7 +14,15 @@ from .._desired.variables import MemberSpec
 from .module_options import OBSERVATION_FIELDS
 
 # The options of this action. All other options are passed to the module.
-_ACTION_OPTIONS = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
+_ACTION_OPTIONS = (
+    "spec",
+    "earlier",
+    "restic",
+    "installs_client",
+    "validated",
+    "for_status",
+    *("reads_users", "users_fallback"),
+)
 # What a status also needs: the fields that identify a member, whose name may depend on the version, and the variables
 # that the status tasks use in their options.
 _STATUS_FIELDS = ("cluster", "version", "name")
@@ -44,9 +52,11 @@ class ObservationRequest:
     installs_client: bool
     validated: bool
     for_status: bool
+    reads_users: bool
+    users_fallback: t.Mapping[str, t.Any]
 
     @property
-    def needed_fields(self) -> t.Container[str]:
+    def needed_fields(self) -> t.Collection[str]:
         """The fields of the spec to evaluate after the observation."""
         return _STATUS_FIELDS if self.for_status else MemberSpec.__dataclass_fields__
 
@@ -71,4 +81,6 @@ def read_request(options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any
         installs_client=bool(options.get("installs_client")),
         validated=bool(options.get("validated")),
         for_status=bool(options.get("for_status")),
+        reads_users=bool(options.get("reads_users")),
+        users_fallback=options.get("users_fallback") or {},
     )

@@ -51,6 +51,7 @@ from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
 from .list_changes import PlannedCluster, list_changes
 from .plan_data import encode_host_plan
+from .plan_users import note_unread_users, with_planned_users
 from .prepare_tls import (
     OpenDirectory,
     plan_options,
@@ -233,6 +234,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,
+        *note_unread_users(cluster, cluster_plan),
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
     if run.operation == FAILOVER and cluster.round and cluster.absent:
@@ -253,6 +255,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         hosts = list(map(without_turns, hosts))
     elif run.operation != CONVERGE and not cluster.round:
         hosts = list(map(without_users_and_schedule, hosts))  # left to the later rounds
+    hosts = with_planned_users(hosts, cluster, cluster_plan)
     changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts))
     # Later rounds only print a plan if something remains to be done.
     is_printed = cluster_plan.turns or changes or notes or not cluster.round

@@ -22,13 +22,16 @@ from .._planner.planned_changes import encode_changes, list_warnings
 from .._planner.refusals import refusal_headline
 from .plan_cluster import Run, plan_cluster
 from .split_by_host import list_task_files
+from .users_fallback import choose_users_fallback
 
 _READ_HOST_PLAN = {"tasks": "read_host_plan"}
 
 Parts = t.Dict[str, t.Dict[str, t.Any]]  # for each host its plan as plain data, or the refusal of its cluster
 
 
-def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_installed: bool) -> dict[str, t.Any]:
+def plan_run(
+    run: Run, previous: t.Mapping[str, t.Any] | None, *, client_installed: bool, has_tried_fallbacks: bool = False
+) -> dict[str, t.Any]:
     """Plan each cluster, and return the result that ``modules/plan.yml`` documents, except for ``number``.
 
     An error in one cluster only fails the hosts of that cluster.
@@ -36,25 +39,34 @@ def plan_run(run: Run, previous: t.Mapping[str, t.Any] | None, *, client_install
     :param previous: the last result, if the run plans again. Only the clusters that were observed again are planned.
     :param client_installed: whether the role has installed the gRPC client library. Until then, nothing is planned if
         a host lacks the library.
+    :param has_tried_fallbacks: whether hosts have just been observed again to read the users. Users that are still
+        unread are then planned as unknown.
     :raises QuorumError: an error prevents planning for all clusters.
     """
     clusters = _group_by_cluster(run)
     previous_parts = previous["hosts"] if previous is not None else {}
     client_urls = dict(previous["client_urls"]) if previous is not None else {}
+    waiting = {host: previous_parts.get(host, {}) for host in run.variables["ansible_play_batch"]}
+    postponed = {"hosts": waiting, "client_urls": client_urls, "changes": []}
     if not client_installed and any(host.client_missing for host in run.hosts):
-        waiting = {host: previous_parts.get(host, {}) for host in run.variables["ansible_play_batch"]}
-        return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": client_urls, "changes": []}
+        return {**postponed, "tasks": [{"tasks": "install_client"}]}
+    rounds = _count_rounds(clusters, previous)
+    fallbacks = {
+        host: fallback
+        for name, number in rounds.items()
+        if not has_tried_fallbacks
+        for host, fallback in choose_users_fallback(clusters[name], run, number).items()
+    }
+    if fallbacks:
+        return {**postponed, "tasks": [{"tasks": "read_users"}], "users_fallbacks": fallbacks}
     texts, warnings = _update_controller_directories(run)
     parts = refuse_unlisted_hosts(run.hosts, run.variables)
     changes: list[dict[str, t.Any]] = []
-    for name, members in clusters.items():
-        number = count_previous_plans(members, previous_parts) if previous is not None else 0
-        if number is None:
-            continue
+    for name, number in rounds.items():
         try:
             planned = plan_cluster(name, run, number)
         except Exception as error:  # noqa: BLE001 - a mistake in one cluster must not end the run for others
-            parts.update(refusal_results(name, members, error, again=number > 0))
+            parts.update(refusal_results(name, clusters[name], error, again=number > 0))
         else:
             parts.update(planned.parts)
             client_urls.update(planned.client_urls)
@@ -102,6 +114,16 @@ def _group_by_cluster(run: Run) -> dict[str, list[PlayHost]]:
     if not clusters:
         raise make_fatal_error("etcd_hosts/absent", Refused, host=run.variables["inventory_hostname"])
     return clusters
+
+
+def _count_rounds(
+    clusters: t.Mapping[str, t.Sequence[PlayHost]], previous: t.Mapping[str, t.Any] | None
+) -> dict[str, int]:
+    """Return the number of earlier plans for each cluster that is to be planned now."""
+    if previous is None:
+        return dict.fromkeys(clusters, 0)
+    counts = {name: count_previous_plans(members, previous["hosts"]) for name, members in clusters.items()}
+    return {name: count for name, count in counts.items() if count is not None}
 
 
 def _update_controller_directories(run: Run) -> tuple[list[str], list[str]]:

@@ -160,8 +160,8 @@ def build_host_plan(
         steps=tuple(steps),
         upgrade=_find_upgrade_step(cluster),
         releases=tuple(list_releases_to_install(desired, cluster_plan, cluster, replaces=replaces)),
-        # The settings are in the desired environment.
-        spec={name: value for name, value in encode(spec).items() if name != "settings"},
+        # The settings are in the desired environment, and the task that manages users needs them unmasked.
+        spec={name: value for name, value in encode(spec).items() if name not in ("settings", "users")},
         closed_ports=closed_ports(spec, cluster, cluster_plan),
         new_peers=proof.urls_to_test(spec),
         peer_proof=proof.module_options(spec),
@@ -404,7 +404,7 @@ def without_turns(plan: HostPlan) -> HostPlan:
 
 def without_users_and_schedule(plan: HostPlan) -> HostPlan:
     """Return a host's plan without user management, and without changes to the backup timer."""
-    return dataclasses.replace(plan, users=False, schedule={})
+    return dataclasses.replace(plan, users=False, user_names=(), schedule={})
 
 
 def is_idle(plan: HostPlan) -> bool:

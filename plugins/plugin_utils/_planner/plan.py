@@ -372,7 +372,8 @@ class HostPlan:
     :ivar new_log_dir: the directory that will hold the WAL of a new member.
     :ivar proxy: whether the host is to run a proxy.
     :ivar has_proxy: whether the host runs a proxy now, which must stop before a member starts there.
-    :ivar users: whether this host manages the cluster's users.
+    :ivar users: whether this host changes the cluster's authentication or users.
+    :ivar user_names: the users in ``etcd_users`` that this host changes, or may have to change.
     :ivar users_through: the host through which the cluster's users are managed.
     :ivar schedule: the options of the backup timer, if the timer must be written or removed.
     :ivar expected: the members that SRV records should contain.
@@ -408,6 +409,7 @@ class HostPlan:
     proxy_endpoints: tuple[str, ...] = ()
     proxy_certificates: dict[str, str] = dataclasses.field(default_factory=dict)
     users: bool = False
+    user_names: tuple[str, ...] = ()
     users_through: str = ""
     schedule: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     expected: tuple[dict[str, t.Any], ...] = ()

@@ -29,6 +29,15 @@ CODES = {
     "firewall-open": "Ports are opened in the firewall.",
     "release-install": "An etcd release, package or image is installed.",
     # Authentication and users
+    "auth-enable": "Authentication is turned on.",
+    "auth-disable": "Authentication is turned off.",
+    "user-add": "A user is created, with its role.",
+    "user-remove": "A user is removed, with its role.",
+    "user-permissions": "A user's permissions change.",
+    "user-roles": "A user gets its own role, or loses other roles.",
+    "user-password": "A user's password changes.",
+    "user-login": "A user is recreated with another login method.",
+    "user-set": "A user that could not be read is created or corrected.",
     # Backups
     # Operations
     "snapshot": "A snapshot is taken.",

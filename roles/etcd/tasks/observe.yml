@@ -9,6 +9,8 @@
     earlier: "{{ __etcd_earlier | default(omit) if not __etcd_again | default(false) else omit }}"
     for_status: "{{ __etcd_for_status | default(false) }}"
     installs_client: "{{ __etcd_installs_client | default(false) }}"
+    reads_users: "{{ __etcd_reads_users }}"
+    users_fallback: "{{ __etcd_users_fallback | default(omit) }}"
     restic: "{{ __etcd_restic }}"
     password: "{{ etcd_auth_password | default(omit, true) }}"
     new_password: "{{ etcd_auth_new_password | default(omit, true) }}"

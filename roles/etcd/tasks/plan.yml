@@ -9,6 +9,7 @@
     other_hosts: "{{ __etcd_other_hosts }}"
     again: "{{ __etcd_again | default(false) }}"
     client_installed: "{{ __etcd_client_installed | default(false) }}"
+    users_read: "{{ __etcd_users_read | default(false) }}"
   register: __etcd_plans
   run_once: true
 

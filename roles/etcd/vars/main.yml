@@ -154,6 +154,10 @@ __etcd_has_ignored_token: >-
   {{ (etcd_bootstrap_token if __etcd_bootstrap == 'discovery' else etcd_discovery_token) | default('', true) != '' }}
 __etcd_release: "{{ etcd_image if __etcd_in_container else etcd_release_path }}"
 __etcd_reached_at: "{{ ansible_host | default(inventory_hostname) }}"
+# Only a convergence manages users: the role's main entry point, and the later rounds of operations such as a restore.
+__etcd_reads_users: >-
+  {{ (__etcd_installs_client | default(false) or __etcd_again | default(false))
+  and 'install' not in ansible_run_tags | default([]) }}
 # Converted variables for tasks that run without a plan.
 __etcd_user: "{{ etcd_auth_user | quorum.etcd.typed('text') }}"
 __etcd_status_file: "{{ etcd_status_file | quorum.etcd.typed('text') }}"

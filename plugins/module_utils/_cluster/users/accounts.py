@@ -47,7 +47,7 @@ class Accounts:
 
         :raises Unauthenticated: authentication is enabled, and the clients cannot log in.
         """
-        if self._log_in("", "") == "off":
+        if self.log_in("", "") == "off":
             return False
         self.roles_of(ROOT)
         return True
@@ -88,17 +88,11 @@ class Accounts:
         """
         login = ""
         if roles is not None and (user.certificate or user.password is not None):
-            login = self._log_in(user.name, user.password or "")
+            login = self.log_in(user.name, user.password or "")
             if login == "off":
                 login = "refused" if set_unseen and not user.certificate else ""
         calls = user_calls(user, roles, login)
-        needed = user.name in (ROOT, self._own_name())  # etcd needs root, and this run needs its own user
-        if needed and any(map(_removes_root_role, calls)) and self._log_in("", "") != "off":
-            raise Refused(
-                f"{user.name} would lose the role root, which it needs while authentication is on.",
-                remedy="Keep its role and its login method unchanged"
-                + ("." if user.name == ROOT else ", or log in as another user."),
-            )
+        self.refuse_loss_of_root(user.name, calls)
         # In check mode, an earlier task has not really created its roles.
         missing = [] if self._dry else self._missing_roles(calls)
         if missing:
@@ -106,7 +100,16 @@ class Accounts:
                 f"{user.name} was not changed, as there is no role {', '.join(missing)}.", remedy="Create it first."
             )
         self.apply_calls(calls)
-        return any(call.name in ("UserAdd", "UserChangePassword") for call in calls)
+        return sets_login(calls)
+
+    def refuse_loss_of_root(self, user: str, calls: t.Iterable[Call]) -> None:
+        """Raise ``Refused`` if the calls take the role root from root, or from the user that the clients log in as."""
+        if any(map(_removes_root_role, calls)) and user in (ROOT, self._own_name()) and self.log_in("", "") != "off":
+            raise Refused(
+                f"{user} would lose the role root, which it needs while authentication is on.",
+                remedy="Keep its role and its login method unchanged"
+                + ("." if user == ROOT else ", or log in as another user."),
+            )
 
     def remove_user(self, user: str, roles: t.Collection[str] | None) -> None:
         """Delete a user. Do nothing if its current ``roles`` are ``None``, which means that it does not exist."""
@@ -189,7 +192,7 @@ class Accounts:
                 return None
             raise
 
-    def _log_in(self, user: str, password: str) -> str:
+    def log_in(self, user: str, password: str) -> str:
         """Try to log in, and return the outcome.
 
         The outcome is ``accepted``, ``refused``, ``off`` if authentication is disabled, or ``certificate`` if the user
@@ -206,6 +209,11 @@ class Accounts:
                 raise
             return outcome
         return "accepted"
+
+
+def sets_login(calls: t.Iterable[Call]) -> bool:
+    """Return whether the calls create or recreate a user, or change a password."""
+    return any(call.name in ("UserAdd", "UserChangePassword") for call in calls)
 
 
 def _removes_root_role(call: Call) -> bool:

@@ -6,36 +6,21 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
+from ..._core.accounts import ObservedAccounts, ObservedUser
 from ..._core.errors import InvalidInput
-from .accounts import Accounts
-from .changes import ROOT, User, group_permissions_by_access, parse_permissions
-
-UserDiff = t.Dict[str, t.Any]
-
-
-@dataclasses.dataclass(frozen=True)
-class ListedUser:
-    """An element of the option ``users``. ``access`` has the user's key ranges by kind of access, such as ``read``."""
-
-    name: str
-    password: str | None = dataclasses.field(default=None, repr=False)
-    certificate: bool = False
-    state: str = "present"
-    access: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
-
-
-@dataclasses.dataclass(frozen=True)
-class AuthRequest:
-    """The options of the module ``auth``, which documents them. ``user`` and ``password`` are the login."""
-
-    state: str | None = None
-    user: str | None = None
-    password: str = dataclasses.field(default="", repr=False)
-    new_password: str = dataclasses.field(default="", repr=False)
-    users: tuple[ListedUser, ...] = ()
+from .accounts import Accounts, sets_login
+from .changes import ROOT, User, group_permissions_by_access
+from .comparison import (
+    AuthRequest,
+    ListedUser,
+    UserDifference,
+    compare_accounts,
+    compare_user,
+    decode_permissions,
+    encode_permissions,
+)
 
 
 def converge_authentication(accounts: Accounts, request: AuthRequest, check: t.Callable[[], None]) -> dict[str, t.Any]:
@@ -47,31 +32,47 @@ def converge_authentication(accounts: Accounts, request: AuthRequest, check: t.C
         not log in afterwards.
     """
     validate_users(request.users, request.user)
-    before = accounts.enabled()
-    after = before if request.state is None else request.state == "enabled"
+    difference = compare_accounts(request, read_accounts(accounts, request))
     password = request.new_password or request.password
-    if after and not before:
+    if difference.enables:
         if request.user != ROOT or not password:
             raise InvalidInput(
                 "Only root can enable authentication.",
                 remedy="Set user to root, and password to the password that root should have.",
             )
         check()
-    users = [_converge_user(accounts, listed) for listed in request.users]
-    if after and not before:
+    users = {user.listed.name: user for user in difference.users}  # a user may be listed twice
+    for user in users.values():
+        _apply_difference(accounts, user)
+    if difference.enables:
         accounts.enable(password)
-        for listed in request.users:  # etcd checks passwords only once authentication is enabled
-            _converge_user(accounts, listed)
-    elif request.new_password:
-        _change_password(accounts, request.user or "", request.new_password)
-    if before and not after:
+        for listed in (user.listed for user in users.values() if user.has_untested_login):
+            observed = _read_user(accounts, listed, can_log_in=True)
+            _apply_difference(accounts, compare_user(listed, observed, can_log_in=True))
+    elif difference.sets_new_password:
+        _change_password(accounts, difference.own_user, request.new_password)
+    if difference.disables:
         accounts.disable()
-    sides: dict[str, dict[str, t.Any]] = {"before": {"enabled": before}, "after": {"enabled": after}}
-    for listed, shown in zip(request.users, users):
-        for side, user in zip(sides.values(), shown):
-            if user is not None:
-                side[listed.name] = user
-    return {"changed": accounts.changed, "enabled": after, "was_enabled": before, "diff": sides}
+    return {
+        "changed": accounts.changed,
+        "enabled": difference.enabled,
+        "was_enabled": difference.was_enabled,
+        "diff": {
+            "before": {"enabled": difference.was_enabled, **_show_observed(users.values())},
+            "after": {"enabled": difference.enabled, **_show_desired(users.values())},
+        },
+    }
+
+
+def read_accounts(accounts: Accounts, request: AuthRequest) -> ObservedAccounts:
+    """Read whether authentication is enabled, the listed users, and the request's own user or else root.
+
+    The test logins take most of the time, because etcd hashes each password with bcrypt.
+    """
+    enabled = accounts.enabled()
+    own_user = ListedUser(request.user or ROOT, request.new_password if request.user else None)
+    users = {user.name: user for user in (*request.users, own_user)}
+    return ObservedAccounts(enabled, tuple(_read_user(accounts, user, can_log_in=enabled) for user in users.values()))
 
 
 def validate_users(users: t.Sequence[ListedUser], login: str | None) -> None:
@@ -96,29 +97,44 @@ def validate_users(users: t.Sequence[ListedUser], login: str | None) -> None:
             raise InvalidInput(f"{user.name} needs a way to log in.", remedy="Set either password or certificate.")
 
 
-def _converge_user(accounts: Accounts, listed: ListedUser) -> tuple[UserDiff | None, UserDiff | None]:
-    """Create, update or remove one user together with the role of the same name.
-
-    The user loses any other role. Return the user's permissions before and after the change, for the diff. Each is
-    ``None`` if the user does not exist at that time.
-    """
-    name = listed.name
-    desired = parse_permissions(listed.access) if listed.state == "present" else None
-    roles, permissions = accounts.roles_of(name), accounts.permissions_of(name)
-    before = None if roles is None else group_permissions_by_access(permissions)
-    if desired is None:
-        accounts.remove_user(name, roles)
-        accounts.change_role(name, permissions, None)
-        return before, None
-    accounts.change_role(name, permissions, desired)
-    user = User(name, listed.password, certificate=listed.certificate, roles=(name,))
-    renewed = accounts.change_user(user, roles)
-    return before, {**group_permissions_by_access(desired), **({"login": "changed"} if renewed else {})}
+def _read_user(accounts: Accounts, listed: ListedUser, *, can_log_in: bool) -> ObservedUser:
+    """Read a user and the role of the same name, and test the user's desired login if possible."""
+    roles, permissions = accounts.roles_of(listed.name), accounts.permissions_of(listed.name)
+    has_login = listed.state == "present" and (listed.certificate or listed.password)
+    login = (
+        accounts.log_in(listed.name, listed.password or "") if can_log_in and has_login and roles is not None else ""
+    )
+    return ObservedUser(listed.name, roles, encode_permissions(permissions), "" if login == "off" else login)
 
 
-def _change_password(accounts: Accounts, user: str, password: str) -> None:
+def _apply_difference(accounts: Accounts, user: UserDifference) -> None:
+    if user.listed.state == "present":
+        accounts.refuse_loss_of_root(user.listed.name, user.calls)
+    accounts.apply_calls(user.calls)
+
+
+def _show_observed(users: t.Iterable[UserDifference]) -> dict[str, t.Any]:
+    """Return the permissions of each user that existed, for the diff."""
+    return {
+        user.listed.name: group_permissions_by_access(decode_permissions(user.observed.permissions))
+        for user in users
+        if user.observed.roles is not None
+    }
+
+
+def _show_desired(users: t.Iterable[UserDifference]) -> dict[str, t.Any]:
+    """Return the permissions of each user that is to exist, and whether its login has changed, for the diff."""
+    return {
+        user.listed.name: {
+            **group_permissions_by_access(user.listed.permissions),
+            **({"login": "changed"} if sets_login(user.calls) else {}),
+        }
+        for user in users
+        if user.listed.state == "present"
+    }
+
+
+def _change_password(accounts: Accounts, user: ObservedUser, password: str) -> None:
     """Set the password of an existing user, and log in with the new password."""
-    roles = accounts.roles_of(user)
-    if roles is not None:
-        accounts.change_user(User(user, password, append=True), roles, set_unseen=True)
-        accounts.roles_of(user)  # any request logs in with the new password
+    accounts.change_user(User(user.name, password, append=True), user.roles, set_unseen=True)
+    accounts.roles_of(user.name)  # any request logs in with the new password

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs on one host of each cluster.
+# Runs on one host of a cluster, if the plan changes authentication or users.
 - name: Manage authentication and users
   quorum.etcd.users:
     plan: __etcd_plan
@@ -14,5 +14,7 @@
   when:
     - __etcd_plan.users
     - not __etcd_plans_again
-    # In check mode, a new cluster does not exist yet, so its users cannot be compared.
-    - not ansible_check_mode or __etcd_plan.kind in ['converge', 'nothing']
+    # In check mode, a cluster that is new or down does not answer, and a new member has no certificates yet.
+    - >-
+      not ansible_check_mode
+      or (__etcd_plan.kind in ['converge', 'nothing'] and __etcd_observed.server.data.state == 'initialised')

@@ -15,12 +15,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users import accounts as accounts_module
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.accounts import Accounts, login_name
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authentication import (
-    AuthRequest,
-    ListedUser,
-    converge_authentication,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authentication import converge_authentication
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.changes import Call, User
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.comparison import AuthRequest, ListedUser
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.single_user import UserRequest, converge_user
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     InvalidInput,
@@ -168,6 +165,15 @@ def test_passwords_of_listed_users_are_corrected_once_authentication_is_enabled(
     assert (cluster.users, cluster.accounts["web"].password) == ({}, "old")
     change_authentication(cluster, state="enabled", users=users)
     assert cluster.users["web"] == "new"
+
+
+@pytest.mark.parametrize(("exists", "logins"), [(True, 1), (False, 0)])
+def test_enabling_tests_only_the_passwords_that_it_has_not_just_set(exists: bool, logins: int) -> None:
+    cluster = ClusterWithUsers()
+    cluster.accounts.update({"app": FakeUser("p")} if exists else {})
+    with mock.patch.object(Accounts, "log_in", autospec=True, side_effect=Accounts.log_in) as log_in:
+        change_authentication(cluster, state="enabled", users=(APP,))
+    assert [call.args[1] for call in log_in.call_args_list].count("app") == logins
 
 
 def test_nothing_changes_if_the_module_could_not_log_in_afterwards() -> None:

@@ -1,0 +1,62 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find what a run knows about a cluster's users, and limit the task that manages them to the planned changes."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._core.accounts import ObservedAccounts
+from .._desired.users import build_auth_request
+from .._desired.variables import observed_cluster_id
+from .._planner.plan import RESTORE, SWITCHOVER, HostPlan, Plan
+from .._planner.planned_changes import PlannedChange
+from .._planner.users import UsersPlan, empty_accounts, plan_users
+from .split_by_host import Cluster
+
+
+def with_planned_users(hosts: t.Sequence[HostPlan], cluster: Cluster, cluster_plan: Plan) -> list[HostPlan]:
+    """Return the hosts' plans, in which a host only manages users if something may change, and only those users."""
+    if not any(host.users for host in hosts):
+        return list(hosts)
+    planned = _plan_cluster_users(cluster, cluster_plan)
+    return [
+        dataclasses.replace(host, users=bool(planned.changes), user_names=planned.names) if host.users else host
+        for host in hosts
+    ]
+
+
+def list_user_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[HostPlan]) -> tuple[PlannedChange, ...]:
+    """Return the changes of authentication and users that follow the turns of this plan.
+
+    A restore and a switchover leave these changes to their next round, which check mode never reaches.
+    """
+    follows_later = cluster.operation in (RESTORE, SWITCHOVER) and any(host.again for host in hosts)
+    if follows_later or any(host.users for host in hosts):
+        return _plan_cluster_users(cluster, cluster_plan).changes
+    return ()
+
+
+def note_unread_users(cluster: Cluster, cluster_plan: Plan) -> list[str]:
+    """Return a note with the reason if a host has tried to read the users, and has failed."""
+    accounts = _find_accounts(cluster, cluster_plan)
+    return [f"the users could not be read: {accounts.problem}"] if accounts is not None and accounts.problem else []
+
+
+def _plan_cluster_users(cluster: Cluster, cluster_plan: Plan) -> UsersPlan:
+    request = build_auth_request(cluster.specs[0])
+    is_new = cluster_plan.kind == "bootstrap"
+    return plan_users(request, empty_accounts(request) if is_new else _find_accounts(cluster, cluster_plan))
+
+
+def _find_accounts(cluster: Cluster, cluster_plan: Plan) -> ObservedAccounts | None:
+    """Return the last reading of the planned cluster's users, or ``None`` if no host has read them."""
+    readings = [
+        observed.accounts
+        for observed in cluster.observed.values()
+        if observed.accounts is not None and observed_cluster_id(observed) == cluster_plan.cluster_id != ""
+    ]
+    return next((accounts for accounts in readings if not accounts.problem), readings[0] if readings else None)

@@ -10,6 +10,7 @@ etcd:
     etcd3: {ansible_host: 192.0.2.13}
   vars:
     etcd_address: "{{ ansible_host }}"
+    etcd_tls: true
     etcd_version: 3.5.35
 
     etcd_bootstrap: discovery

@@ -11,6 +11,7 @@ etcd_discovery:
   hosts:
     registry1: {ansible_host: 192.0.2.21}
   vars:
+    etcd_address: "{{ ansible_host }}"
     etcd_cluster_name: registry
     etcd_version: 3.7.3
 
@@ -23,6 +24,7 @@ etcd:
     etcd5: {ansible_host: 192.0.2.15}
   vars:
     etcd_address: "{{ ansible_host }}"
+    etcd_tls: true
     etcd_version: 3.7.3
 
     etcd_bootstrap: discovery

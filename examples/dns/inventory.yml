@@ -11,6 +11,7 @@ etcd:
     etcd3: {ansible_host: 10.20.30.3}
   vars:
     etcd_version: 3.6.16
+    etcd_tls: true
     etcd_bootstrap: dns
     etcd_dns_domain: etcd.example.com
     dnsmasq_manage_resolv_conf: true  # makes the members resolve their names with dnsmasq

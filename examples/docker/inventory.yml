@@ -11,6 +11,7 @@ etcd:
     etcd-node-2: {ansible_host: 10.20.30.3}
   vars:
     etcd_address: "{{ ansible_host }}"
+    etcd_tls: true
     etcd_version: 3.6.16
     etcd_bootstrap_token: my-etcd-token
 

@@ -10,9 +10,14 @@ etcd:
     etcd3: {ansible_host: 192.0.2.13}
   vars:
     etcd_version: 3.6.16
+    # The filter quorum.etcd.endpoints needs these two variables in runs that skip the members.
+    etcd_address: "{{ ansible_host }}"
+    etcd_tls: true
 
 control_plane:
   hosts:
     control1: {ansible_host: 192.0.2.21}
     control2: {ansible_host: 192.0.2.22}
     control3: {ansible_host: 192.0.2.23}
+  vars:
+    control_plane_endpoint: kubernetes.example.org:6443

@@ -15,3 +15,18 @@
         path: /etc/kubernetes/pki
         file: apiserver-etcd-client
         ca_file: etcd/ca.crt
+
+    - name: Write a configuration for kubeadm init
+      ansible.builtin.copy:
+        dest: /etc/kubernetes/kubeadm-etcd.yaml
+        mode: "0644"
+        content: |
+          apiVersion: kubeadm.k8s.io/v1beta4
+          kind: ClusterConfiguration
+          controlPlaneEndpoint: {{ control_plane_endpoint | to_json }}
+          etcd:
+            external:
+              endpoints: {{ groups['etcd'] | quorum.etcd.endpoints(hostvars, scheme='https') | to_json }}
+              caFile: /etc/kubernetes/pki/etcd/ca.crt
+              certFile: /etc/kubernetes/pki/apiserver-etcd-client.crt
+              keyFile: /etc/kubernetes/pki/apiserver-etcd-client.key

@@ -21,6 +21,7 @@ etcd:
     etcd_procfile_runner: "{{ ansible_playbook_python | dirname }}/honcho"
 
     etcd_address: 127.0.0.1
+    etcd_tls: false
     etcd_bootstrap_token: etcd-cluster-1
     etcd_settings:
       enable-pprof: true

@@ -10,6 +10,9 @@ etcd:
     db3: {ansible_host: 192.0.2.13}
   vars:
     etcd_version: 3.6.16
+    # The filter quorum.etcd.endpoints needs these two variables in runs that skip the members.
+    etcd_address: "{{ ansible_host }}"
+    etcd_tls: true
     etcd_auth: true
     etcd_users:
       patroni: {password: "{{ patroni_etcd_password }}", readwrite: [/service/*]}

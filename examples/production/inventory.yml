@@ -14,6 +14,9 @@ etcd:
     etcd3: {ansible_host: 192.0.2.13}
   vars:
     etcd_version: 3.6.16
+    # The filter quorum.etcd.endpoints needs these two variables in runs that skip the members.
+    etcd_address: "{{ ansible_host }}"
+    etcd_tls: true
 
     etcd_auth: true
     etcd_auth_password: "{{ vault_root_password }}"

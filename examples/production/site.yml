@@ -19,6 +19,12 @@
         owner: app
         user: app
 
+    - name: Write the endpoints
+      ansible.builtin.copy:
+        dest: /etc/app/etcd-endpoints
+        mode: "0644"
+        content: "{{ groups['etcd'] | quorum.etcd.endpoints(hostvars, scheme='https') | join(',') }}"
+
 - name: Connect Prometheus
   hosts: monitoring
   gather_facts: false

@@ -14,10 +14,11 @@ description:
   - Targets have the labels C(cluster) and C(instance), which the alert rules and the dashboard of this collection need.
   - Prometheus needs a client certificate to scrape members with TLS, unless C(etcd_settings) sets
     C(listen-metrics-urls). M(quorum.etcd.client_certificate) creates such a certificate.
-  - The filter reads C(etcd_cluster_name), C(etcd_name), C(etcd_address), C(etcd_listen_address), C(ansible_host),
-    C(etcd_client_port), C(etcd_tls) and C(etcd_settings).
-  - If C(etcd_tls) is not set, the filter assumes TLS, which is the default for new clusters. Set C(etcd_tls) to
-    V(false) for a cluster that was created without TLS.
+  - The filter reads C(etcd_cluster_name), C(etcd_name), C(etcd_address), C(etcd_listen_address),
+    C(etcd_client_port), C(etcd_tls) and C(etcd_settings). Without C(etcd_address), it uses C(ansible_host),
+    C(ansible_ssh_host) or the inventory name.
+  - If C(etcd_tls) is not set, and the same run has not managed the member, the filter assumes TLS, which is the default
+    for new clusters. Set C(etcd_tls) to V(false) for a cluster that was created without TLS.
 positional: hostvars
 options:
   _input:
@@ -61,15 +62,14 @@ def scrape_targets(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[st
     Hosts beyond ``etcd_discovery_size``, which run a proxy, are skipped.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
-    from ..module_utils._core.errors import InvalidInput
+    from ..module_utils._core.errors import QuorumError
     from ..plugin_utils._ansible.compat import FilterFailed, mark_unsafe
+    from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
     from ..plugin_utils._desired.scrape_targets import build_target_groups
 
     try:
-        entries: list[dict[str, t.Any]] = mark_unsafe(
-            build_target_groups([(str(host), hostvars[host]) for host in hosts])
-        )
-    except InvalidInput as error:
+        entries: list[dict[str, t.Any]] = mark_unsafe(build_target_groups(read_trusted_hosts(hosts, hostvars)))
+    except QuorumError as error:
         raise FilterFailed(str(error)) from None
     return entries
 

@@ -131,3 +131,9 @@ RETURN:
     returned: success
     type: dict
     sample: {"etcd1": ["http://192.0.2.11:2379"]}
+  endpoints:
+    description: What the filter P(quorum.etcd.endpoints#filter) needs to know about each host of a converged cluster.
+    returned: success
+    type: dict
+    sample:
+      etcd1: {cluster: etcd, client_urls: ["http://192.0.2.11:2379"], is_proxy: false, is_removed: false}

@@ -10,7 +10,10 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 
+from ansible_collections.quorum.etcd.plugins.filter.endpoints import endpoints
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import load_inventory
 from ansible_collections.quorum.etcd.tests.system.tutorial import page
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
@@ -31,5 +34,7 @@ def test_the_tutorial_uses_one_etcd_version() -> None:
 
 
 @pytest.mark.parametrize("inventory", sorted(EXAMPLES.glob("*/inventory.yml")), ids=lambda path: path.parent.name)
-def test_no_example_disables_tls(inventory: Path) -> None:
-    assert not re.search(r"(?m)^ *etcd_tls: (?!true)", inventory.read_text())
+def test_the_inventory_determines_the_endpoints_and_has_tls_beyond_loopback(inventory: Path) -> None:
+    urls = endpoints(*load_inventory(str(inventory), DataLoader(), "etcd"))
+    assert len(urls) == 3
+    assert all(url.startswith(("https://", "http://127.0.0.1:")) for url in urls)

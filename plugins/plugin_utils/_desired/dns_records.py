@@ -18,7 +18,7 @@ from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
 from .errors import make_validation_error
 from .host_addresses import connection_address, dns_name, list_peer_names, read_observation
-from .parse import tls_mode, to_dict, to_list
+from .parse import tls_mode, to_list, to_mapping
 from .tls import NONE, SCHEMES, TLS, server_environment
 from .tls_settings import turns_managed_tls_off
 from .validation.validate_host import check_dns_variables
@@ -63,7 +63,7 @@ def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
 
     :param members: the variables of each host that has records for one domain and service name.
     """
-    settings = [_settings(variables.get("etcd_settings")) for variables in members]
+    settings = [to_mapping(variables.get("etcd_settings")) for variables in members]
     running = list(filter(None, map(_environment, members)))
     own = any(map(turns_managed_tls_off, settings))
     # Without etcd_tls, only a new cluster changes to TLS.
@@ -105,16 +105,6 @@ def _schemes(urls: t.Iterable[str]) -> set[str]:
     return {url.strip().partition(":")[0] for url in urls}
 
 
-def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
-    """Return the value of ``etcd_settings`` as a mapping, without copying a dictionary.
-
-    Ansible templates each value when it is read, and a copy would read settings that use facts that are not known yet.
-
-    :raises ValueError: the value is not a dictionary.
-    """
-    return value if isinstance(value, dict) else to_dict(value)
-
-
 def _read_server_entry(
     host: str, variables: Variables, names_in_use: t.Container[str]
 ) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
@@ -140,7 +130,7 @@ def _read_server_entry(
             errors.append(make_validation_error("port", f"etcd_{kind}", port=repr(text)))
     for variable, reader, kind in (
         ("etcd_tls", tls_mode, "true, optional or false"),
-        ("etcd_settings", _settings, "a dictionary of etcd's settings"),
+        ("etcd_settings", to_mapping, "a dictionary of etcd's settings"),
     ):
         try:
             reader(variables.get(variable))

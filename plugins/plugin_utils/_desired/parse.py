@@ -54,6 +54,16 @@ def to_dict(value: t.Any) -> dict[str, t.Any]:
     return dict(value)
 
 
+def to_mapping(value: t.Any) -> t.Mapping[str, t.Any]:
+    """Return the value of ``etcd_settings`` as a mapping, without copying a dictionary.
+
+    Ansible templates each value when it is read, and a copy would read settings that use facts that are not known yet.
+
+    :raises ValueError: the value is not a dictionary.
+    """
+    return value if isinstance(value, dict) else to_dict(value)
+
+
 def to_text(value: t.Any) -> str:
     """Convert a variable's value to a string, which is empty if the value means "off" (see ``is_off``).
 

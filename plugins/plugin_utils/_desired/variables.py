@@ -250,9 +250,11 @@ def role_settings(spec: MemberSpec) -> dict[str, object]:
     return {
         "name": spec.name,
         "data-dir": spec.data_dir,
-        "listen-client-urls": [_url(address, spec.client_port, scheme) for address in listens for scheme in schemes],
-        "advertise-client-urls": [_url(spec.address, spec.client_port, scheme) for scheme in schemes],
-        "listen-peer-urls": [_url(listen, spec.peer_port, spec.connections.peers)],
+        "listen-client-urls": [
+            build_url(address, spec.client_port, scheme) for address in listens for scheme in schemes
+        ],
+        "advertise-client-urls": [build_url(spec.address, spec.client_port, scheme) for scheme in schemes],
+        "listen-peer-urls": [build_url(listen, spec.peer_port, spec.connections.peers)],
         **(_tls_settings(spec) if spec.connections.files else {}),
         **({READS_NEWER_DATA: True} if spec.newer_data else {}),
         # A member replays its WAL when it starts, and exits if that has more learners than the limit allows.
@@ -275,7 +277,7 @@ def member_settings(spec: MemberSpec) -> dict[str, object]:
     own = _LOOPBACK[6 if ":" in listen_address(spec) else 4]
     if spec.runs_in_container and spec.container_network == "bridge":
         own = "::" if ":" in own else "0.0.0.0"  # inside the container; the unit publishes the ports
-    urls = [_url(own, spec.client_port, scheme) for scheme in spec.connections.clients]
+    urls = [build_url(own, spec.client_port, scheme) for scheme in spec.connections.clients]
     return {**merged, "listen-client-urls": urls, "quota-backend-bytes": -1}
 
 
@@ -324,7 +326,7 @@ def peer_url(spec: MemberSpec) -> str:
         key=lambda listener: (listener.host != spec.address, is_loopback(listener.host)),
         default=None,
     )
-    return _url(spec.address, spec.peer_port, "http" if best is None else best.scheme)
+    return build_url(spec.address, spec.peer_port, "http" if best is None else best.scheme)
 
 
 def normalize_host_name(name: str) -> str:
@@ -386,7 +388,7 @@ def peer_listeners(spec: MemberSpec) -> list[DesiredListener]:
     return [listener for listener in parse_listeners(spec, "listen-peer-urls") if listener.port == spec.peer_port]
 
 
-def _url(address: str, port: int, scheme: str = "http") -> str:
+def build_url(address: str, port: int, scheme: str = "http") -> str:
     """Build ``SCHEME://ADDRESS:PORT``, with an IP address normalized and an IPv6 address in brackets."""
     ip = parse_ip(address)
     return f"{scheme}://{address if ip is None else bracketed(str(ip))}:{port}"

@@ -27,6 +27,7 @@ from .._controller_state.tls.secure import with_connections
 from .._desired.datacenters import check_failover, check_switchover
 from .._desired.member import desired_member
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
+from .._desired.serving_hosts import PlannedHost
 from .._desired.tls import next_change
 from .._desired.validation.validate_cluster import check_proxies, warnings
 from .._desired.variables import MemberSpec
@@ -105,12 +106,14 @@ class ClusterPlan(t.NamedTuple):
     :ivar text: the plan, formatted for the terminal.
     :ivar parts: each host's part of the plan, by host. Hosts with nothing to do are left out.
     :ivar client_urls: the client URLs of each host's server, even if nothing changes on the host.
+    :ivar endpoints: each host's ``PlannedHost``, for the filters. It is empty unless the plan converges the cluster.
     :ivar changes: everything that the plan changes, including its steps.
     """
 
     text: str
     parts: dict[str, dict[str, t.Any]]
     client_urls: dict[str, list[str]]
+    endpoints: dict[str, dict[str, t.Any]]
     changes: tuple[PlannedChange, ...]
 
 
@@ -261,12 +264,12 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     is_printed = cluster_plan.turns or changes or notes or not cluster.round
     text = plan_text(cluster_plan, notes, changes, diff=run.diff) if is_printed else ""
     if install_only:
-        return _make_cluster_plan(cluster, text, hosts, changes)
+        return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies)
     ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
     has_summary = ends and run.operation == CONVERGE
     done = format_final_summary(cluster, desired, cluster_plan, run.variables) if has_summary else ""
     changes += tuple(list_step_changes(cluster_plan, cluster.observed))
-    return _make_cluster_plan(cluster, text, hosts, changes, done)
+    return _make_cluster_plan(cluster, text, hosts, changes, done, proxies=cluster_plan.proxies)
 
 
 def _with_kept_names(
@@ -284,7 +287,13 @@ def _with_kept_names(
 
 
 def _make_cluster_plan(
-    cluster: Cluster, text: str, hosts: t.Sequence[HostPlan], changes: tuple[PlannedChange, ...], done: str = ""
+    cluster: Cluster,
+    text: str,
+    hosts: t.Sequence[HostPlan],
+    changes: tuple[PlannedChange, ...],
+    done: str = "",
+    *,
+    proxies: t.Container[str] = (),
 ) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
@@ -300,7 +309,13 @@ def _make_cluster_plan(
         next(iter(parts.values()))["done"] = done
     elif done:
         text = "\n".join(filter(None, [text, done]))
-    return ClusterPlan(text, parts, {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}, changes)
+    client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}
+    endpoints = {
+        spec.host: dataclasses.asdict(PlannedHost.from_spec(spec, is_proxy=spec.host in proxies))
+        for spec in cluster.specs
+        if cluster.operation == CONVERGE
+    }
+    return ClusterPlan(text, parts, client_urls, endpoints, changes)
 
 
 def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:

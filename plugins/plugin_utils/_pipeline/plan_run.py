@@ -46,8 +46,9 @@ def plan_run(
     clusters = _group_by_cluster(run)
     previous_parts = previous["hosts"] if previous is not None else {}
     client_urls = dict(previous["client_urls"]) if previous is not None else {}
+    endpoints = dict(previous.get("endpoints", {})) if previous is not None else {}
     waiting = {host: previous_parts.get(host, {}) for host in run.variables["ansible_play_batch"]}
-    postponed = {"hosts": waiting, "client_urls": client_urls, "changes": []}
+    postponed = {"hosts": waiting, "client_urls": client_urls, "endpoints": endpoints, "changes": []}
     if not client_installed and any(host.client_missing for host in run.hosts):
         return {**postponed, "tasks": [{"tasks": "install_client"}]}
     rounds = _count_rounds(clusters, previous)
@@ -70,6 +71,7 @@ def plan_run(
         else:
             parts.update(planned.parts)
             client_urls.update(planned.client_urls)
+            endpoints.update(planned.endpoints)
             texts += filter(None, [planned.text])
             changes += encode_changes(name, planned.changes)
             warnings += list_warnings(name, planned.changes)
@@ -78,6 +80,7 @@ def plan_run(
         "hosts": parts,
         "tasks": [_READ_HOST_PLAN, *list_task_files([part for part in parts.values() if not part.get("failed")])],
         "client_urls": client_urls,
+        "endpoints": endpoints,
         "changes": changes,
         **({"warnings": warnings} if warnings else {}),
     }

@@ -69,7 +69,7 @@ def test_invalid_variables_are_reported(name: str, value: str) -> None:
     with pytest.raises(AnsibleError, match=f"n1: .*{name}.* is not valid"):
         scrape_targets(["n1"], {"n1": {"etcd_bootstrap": "discovery", name: value}})
     tried(
-        "plugin_utils/_desired/scrape_targets.py",
+        "plugin_utils/_desired/serving_hosts.py",
         lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: value})]),
         lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: "1"})]),
     )

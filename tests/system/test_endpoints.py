@@ -102,7 +102,7 @@ def test_a_client_connects_to_a_cluster_with_dns_bootstrap(make_cluster: MakeClu
 
 
 @pytest.fixture(scope="module")
-def ipv6_cluster(make_cluster: MakeCluster, tmp_path_factory: pytest.TempPathFactory) -> Cluster:
+def ipv6_cluster(make_cluster: MakeCluster) -> Cluster:
     """Return a cluster whose members have no IPv4 address except on loopback. The client has both kinds of addresses.
 
     Ansible reaches etcd3 by a name, so that the member gets the address of its default route.
@@ -111,7 +111,7 @@ def ipv6_cluster(make_cluster: MakeCluster, tmp_path_factory: pytest.TempPathFac
         spares=1,
         rolled_out=False,
         etcd_tls="",
-        etcd_release_cache=str(tmp_path_factory.mktemp("releases")),
+        etcd_release_sources=[f"controller://{ROOT}/.cache/mirror"],
         etcd_backup_every="1h",
     )
     add_client(cluster)

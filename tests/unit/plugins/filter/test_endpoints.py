@@ -51,7 +51,9 @@ def after_plan(operation: str = "converge", **spec: t.Any) -> dict[str, Variable
         "groups": {"all": plans.HOSTS, "etcd": plans.HOSTS},
     }
     run = plans.run_of(plans.HOSTS, known, operation=operation, check_mode=True)
-    result = plan_run(run._replace(open_directory=lambda *_: plans.Directory("")), None, client_installed=True)
+    result = plan_run(
+        run._replace(open_directory=lambda _host, _path: plans.Directory("")), None, client_installed=True
+    )
     assert not [part for part in result["hosts"].values() if part.get("failed")]
     return {host: {"__etcd_plans": result} for host in plans.HOSTS}
 
@@ -175,7 +177,7 @@ def test_an_operation_on_the_running_servers_does_not_override_the_inventory() -
 @pytest.mark.parametrize("function", [endpoints, scrape_targets])
 def test_a_fact_cannot_replace_an_inventory_variable(function: t.Callable[..., object]) -> None:
     hostvars = plans.HostVars(n1={**KNOWN, "ansible_facts": {"etcd_address": "192.0.2.1"}})
-    with pytest.raises(AnsibleError, match="facts that replace .* etcd_address"):
+    with pytest.raises(AnsibleError, match=r"facts that replace .* etcd_address"):
         function(["n1"], hostvars)
 
 

@@ -74,6 +74,17 @@ options:
     description: A digest of the desired backup timer, see RV(server.backup.current).
     type: str
     default: ""
+  schedule_digests:
+    description:
+      - The digests of the desired backup schedule's files and variables, see RV(server.schedule.differences).
+      - Requires O(backup_dir). The role sets this option. You do not need to set it.
+    type: dict
+    version_added: 1.3.0
+  schedule_keep_seconds:
+    description: The retention of the desired backup schedule, see RV(server.schedule.expiring).
+    type: int
+    default: 0
+    version_added: 1.3.0
   host_tool_checksum:
     description:
       - The checksum of the collection's host tool. The installed tool is compared with it, see RV(server.files.away).
@@ -822,7 +833,7 @@ server:
           type: bool
           sample: true
         current:
-          description: Whether the backup timer is up to date, see O(backup_digest).
+          description: Whether the backup timer is up to date, see O(schedule_digests) and O(backup_digest).
           type: bool
           sample: true
         failed:
@@ -1079,6 +1090,62 @@ server:
           description: The bytes that are allocated for the WAL files in the directory.
           type: int
           sample: 128000000
+    schedule:
+      description:
+        - The backup schedule that is installed for the instance. V(null) if there is no schedule.
+        - A setting that the host's files lack is V(0) or empty.
+      type: dict
+      version_added: 1.3.0
+      contains:
+        cluster:
+          description: The name of the cluster in the backups.
+          type: str
+          sample: etcd
+        every:
+          description: The interval between snapshots, in seconds.
+          type: int
+          sample: 3600
+        log_every:
+          description: The interval at which the WAL is archived, in seconds. V(0) if it is not archived.
+          type: int
+          sample: 60
+        keep:
+          description: The retention, in seconds.
+          type: int
+          sample: 604800
+        directory:
+          description: The backup directory.
+          type: str
+          sample: /var/backups/etcd
+        metrics_dir:
+          description: The directory for the backup metrics.
+          type: str
+          sample: /var/lib/prometheus/node-exporter
+        variables:
+          description:
+            - The environment variables of restic and etcdctl in C(backup.env). Values and parts of the repository's
+              location that may be secret are masked.
+          type: dict
+          sample: {RESTIC_REPOSITORY: "s3:https://s3.example.com/etcd", RESTIC_PASSWORD: "********"}
+        differences:
+          description:
+            - The files and variables that differ from O(schedule_digests). V(null) without that option.
+            - The list also has V(stopped) if a unit is not running or not enabled, V(host_tool) if the units run an
+              outdated host tool, and V(directory_owner) if O(backup_dir) must be given to root.
+          type: list
+          elements: str
+          sample: [environment, environment.RESTIC_PASSWORD]
+        expiring:
+          description:
+            - How many of the cluster's snapshots in O(backup_dir) are older than O(schedule_keep_seconds).
+            - V(null) unless that is shorter than RV(server.schedule.keep), and the directory can be read.
+          type: int
+          sample: 48
+    has_restic:
+      description: Whether C(restic) is in C(/usr/local/bin) or C(/usr/bin).
+      type: bool
+      version_added: 1.3.0
+      sample: true
     obstacles:
       description: With O(check_start=true), the proven reasons why the running server would not start again.
       type: list
@@ -1681,7 +1748,13 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     instance = match_running_server(instance, servers)
     connect = build_connect_function(instance, connection_from_params(params), run, transport=params["transport"])
     backup = BackupQuery(
-        *(params[name] for name in ("backup_dir", "cluster", "backup_digest", "verify_backup", "moment"))
+        directory=params["backup_dir"],
+        cluster=params["cluster"],
+        digest=params["backup_digest"],
+        verifies=params["verify_backup"],
+        moment=params["moment"],
+        schedule_digests=params["schedule_digests"],
+        keep_seconds=params["schedule_keep_seconds"],
     )
     wanted: dict[str, t.Any] = {name: params[name] or "" for name in ("version", "release_path", "package", "wal_dir")}
     observed = observe(
@@ -1761,6 +1834,8 @@ def main() -> None:
         "backup_dir": {"type": "path"},
         "cluster": {"type": "str", "default": "etcd"},
         "backup_digest": {"type": "str", "default": "", "no_log": True},
+        "schedule_digests": {"type": "dict", "no_log": True},
+        "schedule_keep_seconds": {"type": "int", "default": 0},
         "host_tool_checksum": {"type": "str"},
         "verify_backup": {"type": "bool", "default": False},
         "moment": {"type": "float"},

@@ -82,6 +82,14 @@ def test_the_password_is_only_in_a_file_for_root(cluster: Cluster) -> None:
     assert "the root password" not in cluster.site("-vvv").output
 
 
+@soak
+def test_the_plan_warns_before_backups_end(cluster: Cluster) -> None:
+    output = cluster.site("--check", etcd_backup_every="").output
+    assert "nothing to do" not in output
+    assert re.search(r"WARNING.*/etc/etcd/backup\.env.*ETCDCTL_PASSWORD", output)
+    assert "the root password" not in output
+
+
 def test_a_failed_backup_is_reported_and_leaves_no_file(cluster: Cluster) -> None:
     before = backups(cluster)
     for name in cluster.members:

@@ -35,6 +35,7 @@ NOT_FOR_OBSERVATION = (
     "_instance.fencing",
     "_instance.performance",
     "_instance.restartability",
+    "_instance.schedule_comparison",
     "_instance.start_check",
     "_machine.firewall",
     "_rollout",

@@ -20,7 +20,16 @@ import contextlib
 import hashlib
 import json
 import os
+import typing as t
 
+from .._core.backup_schedule import (
+    HOST_TOOL,
+    STOPPED,
+    ObservedSchedule,
+    compare_digests,
+    compute_digests,
+    describe_schedule,
+)
 from .._core.model import RunCommand
 from .._deployment.host_tool.installer import HostTool, is_stable_interpreter
 from .._machine.files import read_text
@@ -33,7 +42,7 @@ _LEGACY_SCRIPTS = (
     *("backup_repository", "backup_metrics", "log_record", "log_times", "log_errors", "log_database", "log_pieces"),
     *("log_growth", "log_archive"),
 )
-_MANAGED = "# Managed by quorum.etcd"  # the first line of units
+_MANAGED = "# Managed by quorum.etcd"  # the first line of units and of backup.env
 
 
 def is_managed_unit(unit_path: str) -> bool:
@@ -75,19 +84,42 @@ class InstalledSchedule:
         """Whether the timer unit has this collection's header, unlike another tool's, and ``backup.json`` exists."""
         return is_managed_unit(self._paths["timer"]) and os.path.exists(self._paths["config"])
 
+    @property
+    def has_files(self) -> bool:
+        """Whether the schedule exists, or an interrupted installation or removal has left its secrets behind."""
+        return self.exists or read_text(self._paths["environment"]).startswith(_MANAGED)
+
+    def describe(self) -> ObservedSchedule:
+        """Return the settings of the installed schedule, with its secrets masked."""
+        return describe_schedule(self._read_files())
+
+    def compare(self, desired_digests: t.Mapping[str, str]) -> tuple[str, ...]:
+        """Return the differences from the desired schedule. Both the plan and ``Schedule.write`` rely on this result.
+
+        :param desired_digests: the result of ``compute_digests`` for the desired files.
+        """
+        return (
+            *compare_digests(compute_digests(self._read_files()), desired_digests),
+            *([] if self._is_running else [STOPPED]),
+            *([HOST_TOOL] if self._is_outdated() else []),
+        )
+
+    def _read_files(self) -> dict[str, str]:
+        """Return the content of each of the schedule's files that exists, by kind."""
+        return {name: read_text(path) for name, path in self._paths.items() if os.path.exists(path)}
+
     def foreign_units(self) -> list[str]:
         """Return the paths of unit files that have the schedule's names, but that another tool has written."""
         return [path for path in self._unit_paths if read_text(path) and not is_managed_unit(path)]
 
     def digest(self) -> str:
-        """Return a SHA-256 digest of the installed units, configuration and secrets, to compare with the desired state.
+        """Return a SHA-256 digest of the installed units, configuration and secrets, for the option ``backup_digest``.
 
         The result is empty if the units are not running properly, or if they run another version of the host tool.
         """
         if not self._is_running or self._is_outdated():
             return ""
-        files = {name: read_text(path) for name, path in self._paths.items() if os.path.exists(path)}
-        return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest()
+        return hashlib.sha256(json.dumps(self._read_files(), sort_keys=True).encode()).hexdigest()
 
     def _is_outdated(self) -> bool:
         """Return whether any script of an earlier release still exists, or the units do not run the desired host tool.

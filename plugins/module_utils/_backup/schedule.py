@@ -12,6 +12,7 @@ import os
 import sys
 import typing as t
 
+from .._core.backup_schedule import compute_digests
 from .._core.errors import Refused, ServiceError
 from .._deployment.host_tool.installer import stable_interpreter_path
 from .._machine.files import read_text, remove_file, write_atomically
@@ -121,10 +122,11 @@ class Schedule(InstalledSchedule):
                 f"Another tool has written {', '.join(foreign)}.",
                 remedy="Disable its timer and remove these files, or rename them.",
             )
-        changed = [name for name, text in files.items() if read_text(self._paths[name]) != text]
-        unused = [path for name, path in self._paths.items() if name not in files and os.path.exists(path)]
+        differences = self.compare(compute_digests(files))
+        changed = [name for name in files if name in differences]
+        unused = [path for name, path in self._paths.items() if name in differences and name not in files]
         actions = _secure_backup_directory(files, service_user, check_mode=check_mode)
-        if not changed and not unused and self._is_running and not self._is_outdated():
+        if not differences:
             return actions
         if not check_mode:
             self._install_tool(service_user)

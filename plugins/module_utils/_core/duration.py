@@ -31,6 +31,12 @@ def parse_duration(text: str) -> int:
     return int(match.group(1)) * _SECONDS_PER_UNIT[match.group(2)]
 
 
+def format_duration(seconds: int) -> str:
+    """Format whole minutes as ``parse_duration`` reads them, in the largest exact unit up to days, such as ``36h``."""
+    unit = next((unit for unit in "dh" if seconds % _SECONDS_PER_UNIT[unit] == 0), "m")
+    return f"{seconds // _SECONDS_PER_UNIT[unit]}{unit}"
+
+
 def duration_text(seconds: float) -> str:
     """Format a number of seconds as a rounded duration, such as ``42 min`` or ``3 days``."""
     for unit, length in (("days", DAY_SECONDS), ("h", HOUR_SECONDS), ("min", 60)):

@@ -18,6 +18,7 @@ import types
 import typing as t
 
 from .accounts import ObservedAccounts
+from .backup_schedule import ObservedSchedule
 from .clients import ObservedClients
 from .identity import Identity
 from .links import ObservedLink
@@ -598,6 +599,8 @@ class ObservedHost:
     disks: t.Tuple[ObservedDisk, ...] = ()
     obstacles: t.Tuple[ObservedObstacle, ...] = ()
     accounts: t.Optional[ObservedAccounts] = None
+    schedule: t.Optional[ObservedSchedule] = None
+    has_restic: bool = False
 
     def find_disk(self, directory: str) -> t.Optional[ObservedDisk]:
         """Return the file system of a present or desired data directory or WAL directory, or ``None`` if unknown."""

@@ -23,6 +23,7 @@ from .._backup.installed_schedule import InstalledSchedule
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
+from .._core.backup_schedule import ObservedSchedule
 from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
 from .._core.identity import Identity
@@ -39,6 +40,7 @@ from .._core.model import (
     ObservedFirewall,
     ObservedHost,
     ObservedPath,
+    ObservedPolicy,
     ObservedProcess,
     ObservedRelease,
     RunCommand,
@@ -82,13 +84,15 @@ from .tls.certificates import Reader, observed_certificates
 _FENCE_TIMEOUT_SECONDS = 2.0
 _MAX_WAL_NEIGHBOURS = 3
 _MAX_OTHER_FILES = 3
+_RESTIC_PATHS = ("/usr/local/bin/restic", "/usr/bin/restic")
 
 
 class BackupQuery(t.NamedTuple):
     """The backups to observe: the backups of ``cluster`` in ``directory``.
 
     ``digest`` is the digest of the desired backup timer. With ``verifies``, the content of the newest snapshot is
-    verified. ``moment`` is the point in time to restore, in seconds since the epoch.
+    verified. ``moment`` is the point in time to restore, in seconds since the epoch. ``schedule_digests`` and
+    ``keep_seconds`` describe the desired schedule, if the installed schedule is to be compared with it.
     """
 
     directory: str
@@ -96,6 +100,8 @@ class BackupQuery(t.NamedTuple):
     digest: str
     verifies: bool
     moment: float | None = None
+    schedule_digests: t.Mapping[str, str] | None = None
+    keep_seconds: int = 0
 
 
 class _Backups(t.NamedTuple):
@@ -212,11 +218,8 @@ def observe(
         data = dataclasses.replace(data, problem=" ".join((*hidden, data.problem)).strip())
     uses = process.environment if process is not None else files.environment or {}
     owner = _server_user(instance)
-    programs = [*(release.path for release in releases), release_path or instance.release_dir] if engine is None else []
-    policy = _policy.observe([f"{path}/etcd" for path in programs], instance.data_dir, wal_dir if engine else "")
-    if policy is not None and policy.beside_log and engine is not None and not engine.relabels():
-        policy = dataclasses.replace(policy, beside_log=())
     backups = _read_backups(instance, backup, data) if backup else _Backups()
+    schedule = _observe_schedule(instance, run, backup, backups, data)
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(peer_urls=[url for urls in data.peer_urls.values() for url in urls]),
@@ -235,11 +238,13 @@ def observe(
             [uses, {**uses, **_tls_variables(tls_files or {})}], instance.config_dir, on_host, owner
         ),
         clock=time.time(),
-        backup=_observe_backup(instance, run, backup, backups) if backup else None,
+        backup=_observe_backup(instance, run, backup, backups, schedule) if backup else None,
+        schedule=schedule,
+        has_restic=any(map(os.path.exists, _RESTIC_PATHS)),
         other_backups=backups.others,
         backup_parts=backups.parts,
         firewall=_observe_firewall(ports) if ports else None,
-        policy=policy,
+        policy=_observe_policy(instance, engine, releases, release_path, wal_dir),
         fence=_observe_fence(instance, files, data, process, run),
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
         wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
@@ -261,6 +266,21 @@ def _with_planned_moves(data: ObservedData, instance: Instance, wal_dir: str) ->
     except OSError:  # only root may read the directories
         return data
     return dataclasses.replace(data, moves=moves)
+
+
+def _observe_policy(
+    instance: Instance,
+    engine: _containers.Engine | None,
+    releases: t.Iterable[ObservedRelease],
+    release_path: str,
+    wal_dir: str,
+) -> ObservedPolicy | None:
+    """Observe what SELinux and fapolicyd allow for the instance's binaries and directories."""
+    programs = [*(release.path for release in releases), release_path or instance.release_dir] if engine is None else []
+    policy = _policy.observe([f"{path}/etcd" for path in programs], instance.data_dir, wal_dir if engine else "")
+    if policy is not None and policy.beside_log and engine is not None and not engine.relabels():
+        return dataclasses.replace(policy, beside_log=())
+    return policy
 
 
 def _observe_firewall(ports: t.Sequence[int]) -> ObservedFirewall | None:
@@ -371,8 +391,24 @@ def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedDa
     return read_in_child(wanted.directory, read)
 
 
+def _observe_schedule(
+    instance: Instance, run: RunCommand, wanted: BackupQuery | None, backups: _Backups, data: ObservedData
+) -> ObservedSchedule | None:
+    """Return the installed backup schedule, compared with the desired schedule if ``wanted`` describes it."""
+    schedule = InstalledSchedule(instance.service, instance.config_dir, run, tool=instance.tool)
+    if not schedule.has_files:
+        return None
+    if wanted is None or not wanted.schedule_digests:
+        return schedule.describe()
+    from .schedule_comparison import DesiredSchedule, compare_schedule
+
+    directory = "" if backups.problem else wanted.directory
+    desired = DesiredSchedule(wanted.schedule_digests, wanted.keep_seconds, directory, instance.owner)
+    return compare_schedule(schedule, desired, data.cluster_id)
+
+
 def _observe_backup(
-    instance: Instance, run: RunCommand, wanted: BackupQuery, backups: _Backups
+    instance: Instance, run: RunCommand, wanted: BackupQuery, backups: _Backups, compared: ObservedSchedule | None
 ) -> ObservedBackup | None:
     """Return the backups of the host's cluster, combined with the state of the backup timer and of the last upload.
 
@@ -382,13 +418,17 @@ def _observe_backup(
     foreign_units = tuple(schedule.foreign_units())
     if backups.own is None and not backups.problem and not schedule.exists and not foreign_units:
         return None
+    if compared is not None and compared.differences is not None:
+        is_current = not compared.differences
+    else:
+        is_current = schedule.exists and schedule.digest() == wanted.digest
     return dataclasses.replace(
         backups.own or ObservedBackup(),
         stored=backups.stored,
         not_stored=backups.not_stored,
         problem=backups.problem,
         scheduled=schedule.exists,
-        current=schedule.exists and schedule.digest() == wanted.digest,
+        current=is_current,
         failed=schedule.exists and schedule.has_failed(),
         foreign_units=foreign_units,
     )

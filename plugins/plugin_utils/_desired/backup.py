@@ -124,7 +124,7 @@ def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     names.update({name: f"backup_{name}" for name in ("every", "log_every", "keep")})
     names.update({name: name for name in ("cluster", "service", "config_dir")})
     options = {option: spec.get(field, "") for option, field in names.items()}
-    # The digest of the files is computed before the host is observed, and must not depend on the deployed spelling.
+    # The digests of the files are computed before the host is observed, and must not depend on the deployed spelling.
     return {**options, "config_dir": str(options["config_dir"]).rstrip("/")}
 
 
@@ -197,8 +197,3 @@ def _quote(path: str) -> str:
     for special, escaped in (("\\", "\\\\"), ('"', '\\"'), ("%", "%%"), ("\n", "\\n")):
         path = path.replace(special, escaped)
     return f'"{path}"'
-
-
-def digest(files: t.Mapping[str, str]) -> str:
-    """Return the SHA-256 digest of the files from ``render_schedule_files``, or an empty string without files."""
-    return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest() if files else ""

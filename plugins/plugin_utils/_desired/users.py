@@ -10,6 +10,7 @@ import typing as t
 
 from ...module_utils._cluster.users.changes import ACCESS, ROOT, parse_permissions
 from ...module_utils._cluster.users.comparison import AuthRequest, ListedUser
+from ...module_utils._core.backup_schedule import mask_variables
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.url_passwords import without_password
@@ -35,6 +36,8 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
         return _MASK if value else ""
     if field == "release_sources":
         return _mask_release_sources(value)
+    if field == "backup_restic":
+        return mask_variables(value)
     if field != "users":
         return value
     try:

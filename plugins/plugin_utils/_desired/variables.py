@@ -69,8 +69,7 @@ class MemberSpec:
 
     Each field comes from the variable ``etcd_FIELD``, unless ``parse.py`` or the role's ``__etcd_spec`` names another
     variable. The variables are evaluated once each, in the order of the fields, so a field must come after the fields
-    that its variable uses. Passwords are masked, and ``backup_restic`` has only the names of the variables that are
-    set.
+    that its variable uses. Passwords and the secrets in ``backup_restic`` are masked.
     """
 
     cluster: str
@@ -143,7 +142,7 @@ class MemberSpec:
     backup_keep: str = ""
     backup_dir: str = ""
     backup_metrics_dir: str = ""
-    backup_restic: tuple[str, ...] = ()
+    backup_restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
     backup_fetch_dir: str = ""
     restore: str = ""
     restore_as: str = ""

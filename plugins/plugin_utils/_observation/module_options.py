@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._core.backup_schedule import compute_digests, describe_schedule
 from ...module_utils._core.choices import CONTAINER_ENGINES
-from .._desired.backup import digest, render_schedule_files, timer_environment, timer_options
+from .._desired.backup import render_schedule_files, timer_environment, timer_options
 from .._desired.restore_setting import asks_for_survivors, moment_to_observe
 from .._desired.variables import connect_options
 
@@ -67,7 +68,7 @@ def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -
 def with_secrets(
     options: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """Return a copy of the module's options with only the passwords that are needed, and the backup timer's digest.
+    """Return a copy of the module's options with only the passwords that are needed, and the schedule's digests.
 
     :param known: the fields of the spec that are evaluated before the observation.
     """
@@ -77,5 +78,6 @@ def with_secrets(
     if known.get("backup_every"):
         password = login["new_password"] or login["password"]
         environment = timer_environment(restic, known.get("auth_user"), password)
-        options["backup_digest"] = digest(render_schedule_files({**timer_options(known), "environment": environment}))
+        files = render_schedule_files({**timer_options(known), "environment": environment})
+        options.update(schedule_digests=compute_digests(files), schedule_keep_seconds=describe_schedule(files).keep)
     return options

@@ -10,6 +10,7 @@ import typing as t
 
 from .._planner.plan import HostPlan, Plan
 from .._planner.planned_changes import PlannedChange, merge_hosts
+from .backup_changes import list_backup_changes, list_restic_installations
 from .plan_users import list_user_changes
 from .split_by_host import Cluster
 
@@ -32,7 +33,9 @@ def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
         [
             *_list_firewall_changes(planned.hosts),
             *_list_release_changes(planned.hosts),
+            *list_restic_installations(planned.hosts),
             *list_user_changes(planned.cluster, planned.plan, planned.hosts),
+            *list_backup_changes(planned.cluster.specs, planned.cluster.observed, planned.hosts),
         ]
     )
 

@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.model import dataclass_from_mapping, decode, encode
-from .._planner.plan import BACKUP, RESTORE_KEYS, HostPlan, HostStep, Step
+from .._planner.plan import HostPlan, HostStep, Step
 from .option_data import decode_options, encode_options
 
 # A group is left out of the plain form if its first field is empty.
@@ -21,19 +21,15 @@ _OPTIONAL_FIELD_GROUPS = (
     ("certificate_files", "certificates", "certificate_names"),
     ("operation", "local"),
 )
-_RESTIC_ACTIONS = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
 
 
 def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
-    """Return a host's plan as plain data. The additional key ``restic`` says whether the host needs restic."""
+    """Return a host's plan as plain data."""
     unused = {name for names in _OPTIONAL_FIELD_GROUPS if not getattr(plan, names[0]) for name in names}
     fields = encode(dataclasses.replace(plan, steps=()))
-    actions = {host_step.step.action for host_step in plan.steps if host_step is not None}
-    uses_restic = plan.schedule.get("every") or actions.intersection(_RESTIC_ACTIONS)
     return {
         **{name: value for name, value in fields.items() if name not in unused},
         "steps": [encode_host_step(host_step) for host_step in plan.steps],
-        "restic": bool(plan.spec["backup_restic"] and uses_restic),
     }
 
 

@@ -20,7 +20,6 @@ from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
-from .._desired.backup import timer_options
 from .._desired.member import client_tls_options, desired_release
 from .._desired.variables import MemberSpec, connect_options, listen_address
 from .._planner.plan import (
@@ -41,6 +40,7 @@ from .._planner.plan import (
 )
 from .._planner.step_options import StartAfterReconnecting
 from .peer_proof import PeerProof, introduces_url
+from .schedule_tasks import must_install_restic, plan_schedule
 
 # A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
 _LAST_ROUND = 7
@@ -128,13 +128,12 @@ def build_host_plan(
     :param at_once: whether tasks run on all hosts of the play at the same time.
     """
     spec = next(spec for spec in cluster.specs if spec.host == desired.host)
-    # Learners cannot verify a snapshot, because they do not list the members.
-    scheduled = dataclasses.replace(spec, backup_every="") if spec.stands_by else spec
     everyone = [spec.host for spec in cluster.specs if spec.host not in cluster_plan.proxies]
     steps = [
         make_host_step(desired.host, cluster_plan, number, everyone, at_once=at_once)
         for number in range(len(cluster_plan.turns))
     ]
+    own_steps = [own.step for own in steps if own is not None]
     login = {**client_tls_options(desired), **connect_options(vars(spec))}
     others = list_other_voters_client_urls(desired, cluster_plan, cluster, members)
     observed = cluster.observed[desired.host]
@@ -192,7 +191,10 @@ def build_host_plan(
         proxy=runs_proxy,
         users=spec.manages_users and desired.host == first_member,
         users_through=first_member,
-        schedule=timer_options(vars(scheduled)) if not runs_proxy and _needs_timer_change(scheduled, observed) else {},
+        schedule={} if runs_proxy else plan_schedule(spec, observed, own_steps),
+        restic=must_install_restic(
+            spec, observed, own_steps, schedules=cluster.operation == CONVERGE and not runs_proxy
+        ),
         proxy_endpoints=tuple(proxy_endpoints(desired, proxied)),
         proxy_certificates=login if spec.connections.clients == ("https",) and spec.connections.files else {},
         has_proxy=observed.files.proxy,
@@ -328,14 +330,6 @@ def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> 
     return posixpath.join(spec.procfile_dir, desired.environment.get("ETCD_WAL_DIR") or desired.data_dir)
 
 
-def _needs_timer_change(spec: MemberSpec, observed: ObservedHost) -> bool:
-    """Return whether the host's backup timer must be written or removed."""
-    backup = observed.backup
-    if not spec.backup_every:
-        return backup is not None and backup.scheduled
-    return backup is None or not backup.current
-
-
 def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
     """Return the client URLs through which a proxy reaches the members, sorted because a new order restarts the proxy.
 
@@ -395,6 +389,7 @@ def without_turns(plan: HostPlan) -> HostPlan:
         steps=(),
         again=(),
         proxy=False,
+        restic=False,
         closed_ports={},
         new_peers={},
         listen_at=(),
@@ -410,7 +405,7 @@ def without_users_and_schedule(plan: HostPlan) -> HostPlan:
 def is_idle(plan: HostPlan) -> bool:
     """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task."""
     has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
-    return not (plan.length or has_tasks)
+    return not (plan.length or plan.restic or has_tasks)
 
 
 def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:

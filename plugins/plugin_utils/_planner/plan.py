@@ -376,6 +376,7 @@ class HostPlan:
     :ivar user_names: the users in ``etcd_users`` that this host changes, or may have to change.
     :ivar users_through: the host through which the cluster's users are managed.
     :ivar schedule: the options of the backup timer, if the timer must be written or removed.
+    :ivar restic: whether the host must install restic.
     :ivar expected: the members that SRV records should contain.
     :ivar certificate_files: the options of the module ``certificate_files`` that are the same in all turns.
     :ivar certificates: the certificates to issue for the host.
@@ -412,6 +413,7 @@ class HostPlan:
     user_names: tuple[str, ...] = ()
     users_through: str = ""
     schedule: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    restic: bool = False
     expected: tuple[dict[str, t.Any], ...] = ()
     certificate_files: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     certificates: tuple[str, ...] = ()

@@ -39,6 +39,18 @@ CODES = {
     "user-login": "A user is recreated with another login method.",
     "user-set": "A user that could not be read is created or corrected.",
     # Backups
+    "backups-start": "A host gets a backup schedule.",
+    "backups-end": "A host's backup schedule is removed, with its stored credentials.",
+    "backup-interval": "The interval between snapshots changes.",
+    "backup-retention": "The retention of backups changes.",
+    "wal-archive": "WAL archiving starts, ends or gets another interval.",
+    "backup-repository": "A restic repository is added, replaced or dropped.",
+    "backup-credentials": "A variable in `backup.env` is added, changed or deleted.",
+    "backup-directory": "The backup directory or its owner changes.",
+    "backup-metrics": "The directory of the backup metrics changes.",
+    "backup-name": "Backups are stored under another cluster name.",
+    "backup-units": "The backup units are repaired or updated.",
+    "restic-install": "restic is installed.",
     # Operations
     "snapshot": "A snapshot is taken.",
     "defragment": "A member is defragmented.",

@@ -164,7 +164,6 @@ __etcd_status_file: "{{ etcd_status_file | quorum.etcd.typed('text') }}"
 # The restic environment variables that have a value. The values may be secrets.
 __etcd_restic: >-
   {{ etcd_backup_restic | quorum.etcd.typed('dict') | dict2items | rejectattr('value', 'in', ['', none]) | items2dict }}
-__etcd_restic_names: "{{ __etcd_restic | list }}"
 # The fields of a host's spec (MemberSpec) that do not come from the variable of the same name. quorum.etcd.observe
 # evaluates and parses all of them after the observation. Tasks read them from the plan, as __etcd_plan.spec.
 __etcd_spec:
@@ -180,4 +179,4 @@ __etcd_spec:
   has_ignored_token: __etcd_has_ignored_token
   discovery_hosts: __etcd_discovery_hosts
   release: __etcd_release
-  backup_restic: __etcd_restic_names
+  backup_restic: __etcd_restic

@@ -168,6 +168,13 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
     return old
 
 
+def count_expiring_snapshots(directory: str, cluster_id: str, keep: float, now: float) -> int:
+    """Return how many of a cluster's snapshots are older than ``keep`` seconds, so that later backups prune them."""
+    newest = next((snapshot for snapshot in list_local_snapshots(directory) if snapshot.cluster_id == cluster_id), None)
+    prunable = _prunable_snapshots(directory, newest, keep, now) if newest is not None else []
+    return sum(now - snapshot.time > keep for snapshot in prunable)
+
+
 def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
     """Return how many of the snapshots with these times must be kept: ``least``, or all but one after a clock jump.
 

@@ -18,7 +18,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import
     calendar_expression,
     check_backup,
     check_foreign_units,
-    digest,
     render_schedule_files,
 )
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
@@ -87,8 +86,7 @@ def test_the_timer_has_its_units_configuration_and_environment() -> None:
     assert 'the etcd cluster "100%% etcd"' in files["service"]
     assert not [name for name, text in files.items() if "a b" in text and name != "environment"]
     assert json.loads(render_schedule_files({**OPTIONS, "cluster": 2024})["config"])["cluster"] == "2024"
-    assert digest(files) != digest(render_schedule_files(OPTIONS))
-    assert digest(render_schedule_files({**OPTIONS, "every": "soon"})) == ""
+    assert render_schedule_files({**OPTIONS, "every": "soon"}) == {}
 
 
 def test_the_log_is_archived_unless_that_is_turned_off() -> None:

@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import digest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import compute_digests
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.test_schedule import Systemd
@@ -22,7 +22,7 @@ def test_the_program_runs_on_a_host_without_ansible(tmp_path: Path) -> None:
         "etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path), tool=host_tool(tmp_path / "releases")
     )
     schedule.write(files, check_mode=False)
-    assert schedule.digest() == digest(files)
+    assert schedule.compare(compute_digests(files)) == ()
     for unit, reason in (("service", "cannot be run|has no installed instance"), ("log_service", "There is no WAL")):
         (command,) = re.findall("^ExecStart=(.*)$", files[unit], re.MULTILINE)
         with subprocess.Popen(command.split(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:

@@ -61,7 +61,7 @@ def test_text_can_be_turned_off(name: str, word: object) -> None:
     assert parse_member_spec("etcd1", "m1", {**VARIABLES, name: word}) == (spec(1, **{name: ""}), ())
 
 
-@pytest.mark.parametrize(("name", "nothing"), [("shutdown_wait", 0), ("backup_restic", ()), ("users", {})])
+@pytest.mark.parametrize(("name", "nothing"), [("shutdown_wait", 0), ("backup_restic", {}), ("users", {})])
 def test_everything_that_may_be_empty_can_be_turned_off(name: str, nothing: object) -> None:
     assert parse_member_spec("etcd1", "m1", {**VARIABLES, name: False}) == (spec(1, **{name: nothing}), ())
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import random
 import typing as t
 
@@ -26,8 +27,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     SWITCHOVER,
     USAGE,
     HostPlan,
-    HostStep,
     Step,
+    Turn,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
@@ -73,13 +74,12 @@ def step_with(action: str) -> Step:
 def test_all_that_reads_or_writes_backups_installs_restic(actions: t.Sequence[str], every: str, installs: bool) -> None:
     """Before any turn, also on new machines: only those with a timer have it already."""
     world = World(1, random.Random(1))
-    observed = {"etcd1": world.observe(world.hosts[0])}
-    for names in (("RESTIC_REPOSITORY",), ()):
-        member = spec(1, backup_restic=names)
-        planned = only_host_plan(Plan("etcd", "x"), Cluster("etcd", (member,), observed, (), ()))
-        steps = (None, *(HostStep(step_with(action), ("etcd1",)) for action in actions))
-        planned = dataclasses.replace(planned, steps=steps, schedule={"every": every} if every else {})
-        assert encode_host_plan(planned)["restic"] == (installs and bool(names))
+    plan = Plan("etcd", "x", tuple(Turn((step_with(action),), "x") for action in actions))
+    for has_restic, variables in itertools.product((False, True), ({"RESTIC_REPOSITORY": "/srv/restic"}, {})):
+        observed = {"etcd1": dataclasses.replace(world.observe(world.hosts[0]), has_restic=has_restic)}
+        member = spec(1, backup_restic=variables, backup_every=every)
+        planned = only_host_plan(plan, Cluster("etcd", (member,), observed, (), ()))
+        assert encode_host_plan(planned)["restic"] == (installs and bool(variables) and not has_restic)
 
 
 @pytest.mark.parametrize(("settings", "skips"), [({"auto-tls": True}, True), ({}, False)])

@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Describe a backup schedule without its secrets, and compare it with the desired schedule. This module does no I/O.
+
+The comparison uses digests, and runs on the host. The secrets in ``backup.env`` and their digests therefore never
+appear in a result, and a host that only is observed receives no restic password.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import json
+import re
+import typing as t
+
+from .settings.envfile import parse
+
+MASK = "********"
+REPOSITORY = "RESTIC_REPOSITORY"
+LOGIN_USER, LOGIN_PASSWORD = "ETCDCTL_USER", "ETCDCTL_PASSWORD"
+
+# A difference is one of these words, the kind of a file such as ``timer``, or the result of ``variable_difference``.
+STOPPED, HOST_TOOL, DIRECTORY_OWNER = "stopped", "host_tool", "directory_owner"
+
+# restic's back ends and rclone read many variables, so any variable that is not listed here counts as a secret.
+_PUBLIC_VARIABLES = (LOGIN_USER, "RESTIC_REPOSITORY_FILE", "RESTIC_PASSWORD_FILE", "RESTIC_CACERT", "SSL_CERT_FILE")
+_SFTP_WITHOUT_PASSWORD = re.compile(r"sftp:(//)?[\w.-]+@[^@]*")
+_BACKEND_AND_SCHEME = re.compile(r"(\w+:)?(\w+://|//)?")
+# The query of a URL, and the parameters of an rclone connection string.
+_PARAMETERS = re.compile(r"(\?|,(?=[^,]*=)).*", re.DOTALL)
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedSchedule:
+    """The backup schedule that is installed on a host. See ``server.schedule`` in the module ``server_info``."""
+
+    cluster: str = ""
+    every: int = 0
+    log_every: int = 0
+    keep: int = 0
+    directory: str = ""
+    metrics_dir: str = ""
+    variables: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+    differences: t.Optional[t.Tuple[str, ...]] = None
+    expiring: t.Optional[int] = None
+
+
+def describe_schedule(files: t.Mapping[str, str]) -> ObservedSchedule:
+    """Return the settings in a schedule's files, which any release may have written.
+
+    A setting that is missing or invalid is 0 or empty.
+    """
+    try:
+        config = dict(json.loads(files.get("config", "")))
+    except (TypeError, ValueError):
+        config = {}
+    seconds = {name: value for name, value in config.items() if isinstance(value, int) and value > 0}
+    return ObservedSchedule(
+        cluster=str(config.get("cluster") or ""),
+        every=seconds.get("every", 0),
+        log_every=seconds.get("log_every", 0),
+        keep=seconds.get("keep", 0),
+        directory=str(config.get("directory") or ""),
+        metrics_dir=str(config.get("metrics") or ""),
+        variables=mask_variables(parse(files.get("environment", ""))),
+    )
+
+
+def mask_variables(variables: t.Mapping[str, object]) -> dict[str, str]:
+    """Return the environment variables of a schedule with ``MASK`` in place of everything that may be a secret."""
+    return {str(name): _mask_variable(name, str(value)) for name, value in variables.items()}
+
+
+def _mask_variable(name: str, value: str) -> str:
+    if name == REPOSITORY:
+        return _mask_repository(value)
+    return value if name in _PUBLIC_VARIABLES else MASK
+
+
+def _mask_repository(location: str) -> str:
+    """Mask the credentials and parameters in the location of a repository.
+
+    The user name in a URL is masked too, because it may be an access key or a token.
+    """
+    if location.startswith(("/", "local:")):
+        return location
+    if "@" in location and not _SFTP_WITHOUT_PASSWORD.fullmatch(location):
+        prefix = t.cast("t.Match[str]", _BACKEND_AND_SCHEME.match(location)).group()
+        credentials, _at, server = location[len(prefix) :].rpartition("@")
+        # An "@" inside a parameter is followed by more of that parameter, and not by a server.
+        location = (
+            f"{prefix}{MASK}" if "=" in credentials and _PARAMETERS.search(credentials) else f"{prefix}{MASK}@{server}"
+        )
+    return _PARAMETERS.sub(rf"\g<1>{MASK}", location)
+
+
+def variable_difference(name: str) -> str:
+    """Return the difference that stands for a variable in ``backup.env``, such as ``environment.RESTIC_PASSWORD``."""
+    return f"environment.{name}"
+
+
+def compute_digests(files: t.Mapping[str, str]) -> dict[str, str]:
+    """Return a digest of each of a schedule's files, and of each variable in its ``backup.env``."""
+    variables = parse(files.get("environment", ""))
+    parts = {**files, **{variable_difference(name): value for name, value in variables.items()}}
+    return {name: hashlib.sha256(f"{name}\0{text}".encode()).hexdigest() for name, text in parts.items()}
+
+
+def compare_digests(installed: t.Mapping[str, str], desired: t.Mapping[str, str]) -> list[str]:
+    """Return the files and variables that are added, changed or removed, given two results of ``compute_digests``."""
+    return sorted(name for name in {*installed, *desired} if installed.get(name) != desired.get(name))

@@ -128,7 +128,7 @@ options:
   users:
     description:
       - If set, the module also reads whether authentication is enabled, and these etcd users, see RV(server.accounts).
-      - O(user), or else V(root), is always read too. If O(new_password) is set, the module tests a login with it.
+      - V(root) and O(user) are always read too. If O(new_password) is set, the module tests a login with it.
     type: list
     elements: dict
     version_added: 1.3.0

@@ -20,7 +20,7 @@ from .._desired.settings.settings_table import NEWEST
 from .module_options import OBSERVATION_FIELDS, server_info_options, with_secrets
 from .observer import Observer
 from .request import ObservationRequest
-from .user_options import user_options
+from .users_reading import plan_users_reading
 
 # Fields that do not depend on the observation, and that may have hundreds of templates or encrypted values.
 _EVALUATED_ONCE = ("users",)
@@ -48,10 +48,8 @@ def observe_host(
         raise InvalidInput(f"spec: there is no variable {', '.join(unknown)}.", remedy="Define it.")
     known = evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, OBSERVATION_FIELDS)
     has_version = variables.raw.get(VERSION) is written_version
-    options = {
-        **_build_options(request, known, has_version=has_version),
-        **user_options(request, variables, variables_of),
-    }
+    users = plan_users_reading(request, variables, variables_of)
+    options = {**_build_options(request, known, has_version=has_version), **users.options}
 
     server = decode(ObservedHost, request.earlier["server"]) if request.earlier.get("server") else None
     if server is not None and _is_up_to_date(server, options):
@@ -60,8 +58,7 @@ def observe_host(
         observed = observer.observe(options, dict(variables.raw))
         if observed.get("failed"):
             return observed
-        if "users" not in options:  # only the host that was asked may say what the users are
-            observed["server"] = {**observed["server"], "accounts": None}
+        observed["server"] = users.complete(observed["server"])
         server = decode(ObservedHost, observed["server"])
     version = current_member_version(server)
     observed.update(follows=False, version=version, address=observer.choose_default_address(server, known))

@@ -65,13 +65,13 @@ def converge_authentication(accounts: Accounts, request: AuthRequest, check: t.C
 
 
 def read_accounts(accounts: Accounts, request: AuthRequest) -> ObservedAccounts:
-    """Read whether authentication is enabled, the listed users, and the request's own user or else root.
+    """Read whether authentication is enabled, root, the request's own user, and the listed users.
 
     The test logins take most of the time, because etcd hashes each password with bcrypt.
     """
     enabled = accounts.enabled()
     own_user = ListedUser(request.user or ROOT, request.new_password if request.user else None)
-    users = {user.name: user for user in (*request.users, own_user)}
+    users = {user.name: user for user in (ListedUser(ROOT), own_user, *request.users)}
     return ObservedAccounts(enabled, tuple(_read_user(accounts, user, can_log_in=enabled) for user in users.values()))
 
 

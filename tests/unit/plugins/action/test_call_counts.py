@@ -129,6 +129,14 @@ def test_each_variable_is_evaluated_once_before_and_once_after_the_observation()
 
 
 @pytest.mark.long
+def test_the_users_are_evaluated_once() -> None:
+    play = Play(1, etcd_users={"app": {"password": trust_as_template("{{ 'secret' }}")}})
+    _result, calls = play.observe("etcd1", reads_users=True)
+    assert calls.evaluated["etcd_users"] == 1
+    assert play.module.call_args.args[1]["users"] == [{"name": "app", "password": "secret"}]
+
+
+@pytest.mark.long
 def test_an_earlier_observation_is_decoded_once() -> None:
     play = Play(1)
     _result, calls = play.observe("etcd1", earlier=play.answers["etcd1"])

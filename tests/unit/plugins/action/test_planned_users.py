@@ -119,6 +119,18 @@ def test_an_earlier_observation_is_only_reused_if_it_has_the_users(
     assert len(options) == calls
 
 
+def test_a_later_round_keeps_the_users_only_of_the_same_cluster() -> None:
+    first = dataclasses.replace(observe(world(formed=True))["etcd1"], accounts=UNCHANGED)
+    blank = observe(world())["etcd1"]
+    for second, expected in ((first, encode(UNCHANGED)), (blank, None)):
+        with mock.patch.object(test_observe, "OBSERVED", {"server": encode(second)}):
+            result, (options,) = observe_host("a1", __etcd_observed={"server": encode(first)})
+        assert "users" not in options
+        assert result["server"]["accounts"] == expected
+    _result, (options,) = observe_host("a1", __etcd_observed={"server": encode(blank)})
+    assert "users" in options
+
+
 # --- the plan ---
 
 

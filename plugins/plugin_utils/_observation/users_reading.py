@@ -10,12 +10,13 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from .._ansible.hosts import member_name
+from ...module_utils._core.model import ObservedHost, decode, encode
+from .._ansible.hosts import OBSERVED, member_name
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.parse import to_list, variables_of_fields
 from .._desired.settings.settings_table import NEWEST
 from .._desired.users import list_users_to_read
-from .._desired.variables import manages_users
+from .._desired.variables import manages_users, observed_cluster_id
 from .request import ObservationRequest
 
 _FIELDS = (
@@ -24,22 +25,59 @@ _FIELDS = (
 )
 
 
-def user_options(
+class UsersReading(t.NamedTuple):
+    """How an observation gets the cluster's users. Both fields are empty for all but one host of a cluster.
+
+    :ivar options: the options with which ``server_info`` reads the users.
+    :ivar previous_round: the host's previous observation, if its users are used again.
+    """
+
+    options: t.Mapping[str, t.Any]
+    previous_round: ObservedHost | None = None
+
+    def complete(self, server: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
+        """Return a host's answer with the right ``accounts``. A host that was not asked cannot say what they are."""
+        if self.options:
+            return server
+        server, previous = {**server, "accounts": None}, self.previous_round
+        if previous is None or previous.accounts is None:
+            return server
+        is_same_cluster = observed_cluster_id(decode(ObservedHost, server)) == observed_cluster_id(previous)
+        return {**server, "accounts": encode(previous.accounts)} if is_same_cluster else server
+
+
+def plan_users_reading(
     request: ObservationRequest, variables: TaskVariables, variables_of: t.Callable[[str], TaskVariables]
-) -> dict[str, t.Any]:
-    """Return the options with which ``server_info`` reads the users, which are empty for all but one host.
+) -> UsersReading:
+    """Decide whether this observation includes the users, and how it gets them.
 
     :param variables_of: returns the variables of another host.
     """
     if not request.reads_users:
-        return {}
+        return UsersReading({})
     known = evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, _FIELDS)
     fallback = request.users_fallback
     if not manages_users(known) or not (fallback or _is_first_member(known, variables, variables_of)):
-        return {}
+        return UsersReading({})
+    previous = _find_previous_reading(variables) if request.validated and not fallback else None
+    if previous is not None:
+        return UsersReading({}, previous)
     desired = variables.get(variables_of_fields(request.computed)["users"])
     users = list_users_to_read(desired, with_passwords=fallback.get("with_passwords", True))
-    return {} if users is None else {"users": users, "users_endpoints": list(fallback.get("endpoints", ()))}
+    endpoints = list(fallback.get("endpoints", ()))
+    return UsersReading({} if users is None else {"users": users, "users_endpoints": endpoints})
+
+
+def _find_previous_reading(variables: TaskVariables) -> ObservedHost | None:
+    """Return the host's observation from the previous round of this run, if that observation has the users.
+
+    A run only changes users after its last round, and testing all passwords again would be slow.
+    """
+    server = (variables.raw.get(OBSERVED) or {}).get("server") or {}
+    if not server.get("accounts") or server["accounts"].get("problem"):
+        return None
+    previous = decode(ObservedHost, server)
+    return previous if observed_cluster_id(previous) else None
 
 
 def _is_first_member(

@@ -14,6 +14,7 @@ from ..plugin_utils._ansible.hosts import play_hosts
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
+from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
 from ..plugin_utils._pipeline.plan_run import evaluate_spec_again, fail_all_hosts, plan_run
@@ -44,8 +45,12 @@ class ActionModule(Action):
         """Plan each cluster, and print the plans."""
         require_linear_strategy(self._task)
         previous = variables[arguments["plans"]] if arguments["again"] else None
+        run = self._build_run(arguments, variables)
+        if arguments["client_installed"]:
+            installations = variables[arguments["plans"]]["changes"]
+            run = run._replace(clusters_with_new_client=tuple(change["cluster"] for change in installations))
         result = plan_run(
-            self._build_run(arguments, variables),
+            run,
             previous,
             client_installed=arguments["client_installed"],
             has_tried_fallbacks=arguments["users_read"] and "users_fallbacks" in variables[arguments["plans"]],
@@ -75,4 +80,5 @@ class ActionModule(Action):
             self._task.check_mode,
             self._task.diff,
             self._task.throttle,
+            lambda host, plan: render_proxy_unit(self._loader, variables_of(host), plan),
         )

@@ -50,7 +50,7 @@ from ..plugin_utils._ansible.compat import command_line_option, read_task_outcom
 from ..plugin_utils._reports.outcome import find_mixed_clusters, summarize_run
 
 _FILE_MODE = 0o644
-_PLANNING_ACTIONS = ("quorum.etcd.plan",)
+_PLANNING_ACTIONS = ("quorum.etcd.plan", "quorum.etcd.dns_changes")
 
 
 class CallbackModule(CallbackBase):

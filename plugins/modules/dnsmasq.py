@@ -184,6 +184,25 @@ firewall:
   type: dict
   version_added: 1.1.0
   sample: {"name": "firewalld", "closed": [53], "zones": []}
+changes:
+  description: What the module has changed, or would change in check mode.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 1.3.0
+  contains:
+    code:
+      description: The code of the change, as in the file that the callback P(quorum.etcd.outcome#callback) writes.
+      type: str
+      sample: dns-restart
+    subject:
+      description: What changes.
+      type: str
+      sample: dnsmasq.service
+    description:
+      description: How the subject changes.
+      type: str
+      sample: restarts
 deferred:
   description: Whether the host keeps records or settings that are no longer desired, because members may need them.
   returned: success
@@ -215,6 +234,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import dataclass_from_mapping
+from ..module_utils._discovery.dns.changes.content_changes import describe_changes
 from ..module_utils._discovery.dns.dns_host import DnsRequest, Host
 from ..module_utils._discovery.dns.resolver import respawn_for_dnspython
 from ..module_utils._discovery.dns.resolver_guard import ResolverRequest
@@ -267,6 +287,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     return {
         "changed": bool(changed),
         "services": list(outcome.services),
+        "changes": describe_changes(outcome.changes, module.params["hosts_file"], outcome.services),
         "deferred": outcome.is_deferred,
         "retained_addresses": list(outcome.retained_addresses),
         "firewall": active and dataclasses.asdict(active),

@@ -135,6 +135,25 @@ nameservers:
   type: list
   elements: str
   sample: [127.0.0.1, 192.0.2.53]
+changes:
+  description: What the module has changed, or would change in check mode.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 1.3.0
+  contains:
+    code:
+      description: The code of the change, as in the file that the callback P(quorum.etcd.outcome#callback) writes.
+      type: str
+      sample: dns-resolver
+    subject:
+      description: What changes.
+      type: str
+      sample: /etc/resolv.conf
+    description:
+      description: How the subject changes.
+      type: str
+      sample: now asks 192.0.2.53 (was 192.0.2.1)
 deferred:
   description: Whether the host keeps settings that are no longer desired, because etcd members may still need them.
   returned: success
@@ -153,6 +172,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import dataclass_from_mapping
+from ..module_utils._discovery.dns.changes.content_changes import RESOLVER, ContentChange, describe_changes
 from ..module_utils._discovery.dns.host_resolver import host_resolver
 from ..module_utils._discovery.dns.local_usage import read_usage
 from ..module_utils._discovery.dns.resolv_conf import PATH
@@ -177,10 +197,15 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     outcomes = done.files
     diffs = {path: diff_entry(path, outcome.before, outcome.after) for path, outcome in outcomes.items()}
     changed_paths = [path for path, outcome in outcomes.items() if outcome.changed]
+    changes = [
+        ContentChange(path, outcomes[path].before, outcomes[path].after, changed=True, kind=RESOLVER)
+        for path in changed_paths
+    ]
     return {
         "changed": bool(changed_paths),
         **{name: getattr(observed, name) for name in ("managed", "owner", "kind", "target")},
         "nameservers": list(parse(outcomes[PATH].after).nameservers),
+        "changes": describe_changes(changes),
         "deferred": done.is_deferred,
         "diff": diffs[PATH] if changed_paths in ([], [PATH]) else [diffs[path] for path in changed_paths],
         "warnings": [warning for outcome in outcomes.values() for warning in outcome.warnings],

@@ -1146,6 +1146,37 @@ server:
       type: bool
       version_added: 1.3.0
       sample: true
+    container_engines:
+      description: Which of C(docker) and C(podman) are installed.
+      type: list
+      elements: str
+      version_added: 1.3.0
+      sample: [podman]
+    proxy:
+      description: The proxy that this collection has set up. V(null) if there is none, or if its unit is not valid.
+      type: dict
+      version_added: 1.3.0
+      contains:
+        unit_digest:
+          description: A digest of the proxy's unit.
+          type: str
+          sample: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
+        settings:
+          description: The proxy's C(binary), C(kind), C(members) and C(address), and for a gRPC proxy C(TLS).
+          type: dict
+          sample: {"kind": "gateway", "address": "192.0.2.14:2379"}
+        running:
+          description: Whether the proxy has a process.
+          type: bool
+          sample: true
+        enabled:
+          description: Whether the proxy starts at boot.
+          type: bool
+          sample: true
+        outdated:
+          description: Whether the proxy must start or restart to run with its unit, binary and certificates.
+          type: bool
+          sample: false
     obstacles:
       description: With O(check_start=true), the proven reasons why the running server would not start again.
       type: list

@@ -190,6 +190,14 @@ def test_the_page_of_refusals_has_their_texts() -> None:
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+def test_the_manual_lists_the_codes_of_all_changes() -> None:
+    from ansible_collections.quorum.etcd.tests.tools.change_codes_table import HEADER, page
+
+    assert HEADER in page()
+    assert (ROOT / "docs" / "plan.md").read_text() == page(), "Run tests/tools/change_codes_table.py"
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
 def test_the_manual_names_the_tested_versions() -> None:
     from ansible_collections.quorum.etcd.tests.tools.stages import RELEASES
 

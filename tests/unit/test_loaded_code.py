@@ -25,6 +25,7 @@ NOT_FOR_OBSERVATION = (
     "_data_directory.assessment",
     "_data_directory.wal_scan",
     "_data_directory.wal_tail",
+    "_deployment.proxy",
     "_deployment.releases",
     "_deployment.relocation",
     "_discovery",

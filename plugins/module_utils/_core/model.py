@@ -568,6 +568,17 @@ class ObservedFence:
 
 
 @dataclasses.dataclass(frozen=True)
+class ObservedProxy:
+    """The proxy that the collection has set up on a host."""
+
+    unit_digest: str
+    settings: t.Dict[str, str]
+    running: bool
+    enabled: bool
+    outdated: bool
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedHost:
     """The observed state of one instance. ``nonce`` is a new random value for each observation."""
 
@@ -601,6 +612,8 @@ class ObservedHost:
     accounts: t.Optional[ObservedAccounts] = None
     schedule: t.Optional[ObservedSchedule] = None
     has_restic: bool = False
+    container_engines: t.Tuple[str, ...] = ()
+    proxy: t.Optional[ObservedProxy] = None
 
     def find_disk(self, directory: str) -> t.Optional[ObservedDisk]:
         """Return the file system of a present or desired data directory or WAL directory, or ``None`` if unknown."""

@@ -16,7 +16,9 @@ import shlex
 
 from .._core.address import addresses_overlap, is_loopback, unreachable_reason, url_host
 from .._core.errors import InvalidInput
+from .._core.model import ObservedProxy
 from .._core.settings.flags import parse_flags
+from .._core.settings.unit import DIGEST
 from .._machine.files import read_bytes
 from . import stateless as _stateless
 
@@ -40,6 +42,48 @@ def ensure_running(
     """
     _check_addresses(unit, listen)
     return _stateless.ensure_running(world, unit, _credential_digests(world, unit), listen, timeout=timeout)
+
+
+def observe_proxy(world: _stateless.ServiceContext) -> ObservedProxy | None:
+    """Return the state of the collection's proxy, or ``None`` if its unit is not valid.
+
+    :param world: the proxy's service, in check mode.
+    """
+    unit = re.sub(rf"(?m)^Environment={DIGEST}=.*\n", "", world.service.unit() or "")
+    try:
+        settings = summarize_unit(unit)
+        outcome = _stateless.ensure_running(world, unit, _credential_digests(world, unit), ("", 0), timeout=0)
+    except InvalidInput:
+        return None
+    return ObservedProxy(
+        unit_digest(unit),
+        settings,
+        running=bool(outcome.pid),
+        enabled="enable" not in outcome.actions,
+        outdated="restart" in outcome.actions,
+    )
+
+
+def unit_digest(unit: str) -> str:
+    """Return a digest by which units can be compared without revealing their flags."""
+    return hashlib.sha256(unit.encode()).hexdigest()
+
+
+def summarize_unit(unit: str) -> dict[str, str]:
+    """Return the main settings of a proxy's unit. Other flags are left out, because they may be secret.
+
+    :raises InvalidInput: the unit's command is not valid.
+    """
+    words = _exec_start_words(unit)
+    flags = parse_flags(words)
+    settings = {
+        **dict(zip(("binary", "kind"), words)),
+        "members": flags.get("ETCD_ENDPOINTS", ""),
+        "address": flags.get("ETCD_LISTEN_ADDR", ""),
+    }
+    if settings.get("kind") == "grpc-proxy":  # a gateway passes TLS through
+        settings["TLS"] = "on" if flags.get("ETCD_CERT_FILE") else "off"
+    return settings
 
 
 def _check_addresses(unit: str, listen: tuple[str, int]) -> None:

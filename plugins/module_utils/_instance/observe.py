@@ -15,6 +15,7 @@ import dataclasses
 import functools
 import os
 import secrets
+import shutil
 import stat
 import time
 import typing as t
@@ -24,6 +25,7 @@ from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
 from .._core.backup_schedule import ObservedSchedule
+from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
 from .._core.identity import Identity
@@ -42,6 +44,7 @@ from .._core.model import (
     ObservedPath,
     ObservedPolicy,
     ObservedProcess,
+    ObservedProxy,
     ObservedRelease,
     RunCommand,
     server_version,
@@ -251,7 +254,17 @@ def observe(
         clients=_observe_clients(service, process, local, run) if process is not None else None,
         links=_observe_links(process, local, data, on_host, run) if verify_ports and process and local else (),
         disks=observe_disks([data.path, data.wal_path, *DataDirectories.of(instance.data_dir, wal_dir)]),
+        container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),
+        proxy=_observe_proxy(instance, run) if files.proxy else None,
     )
+
+
+def _observe_proxy(instance: Instance, run: RunCommand) -> ObservedProxy | None:
+    """Observe the collection's proxy on the host."""
+    from .._deployment.proxy import observe_proxy
+    from .._deployment.stateless import ServiceContext
+
+    return observe_proxy(ServiceContext(SystemdService(f"{instance.service}-proxy", run), dry=True))
 
 
 def _with_planned_moves(data: ObservedData, instance: Instance, wal_dir: str) -> ObservedData:

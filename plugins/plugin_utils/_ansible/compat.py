@@ -85,6 +85,11 @@ def copy_templar(templar: t.Any, variables: t.Mapping[str, t.Any]) -> t.Any:
     return copy
 
 
+def load_trusted_file(loader: t.Any, path: str) -> t.Any:
+    """Load a YAML file of the collection, whose templates Ansible may evaluate. Since 2.19, that needs an argument."""
+    return loader.load_from_file(path, **({"trusted_as_template": True} if _HAS_DATA_TAGGING else {}))
+
+
 def evaluate_condition(templar: t.Any, condition: t.Any) -> bool:
     """Evaluate the condition of a ``when`` keyword, for which the templar has a method only since 2.19."""
     if _HAS_DATA_TAGGING:

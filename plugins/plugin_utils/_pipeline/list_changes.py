@@ -8,9 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
+from .._controller_state.tls.trust_changes import DesiredCas
 from .._planner.plan import HostPlan, Plan
 from .._planner.planned_changes import PlannedChange, merge_hosts
+from .._planner.protection import list_protection_changes
 from .backup_changes import list_backup_changes, list_restic_installations
+from .changes.installations import list_installations
+from .changes.proxies import list_proxy_removals
 from .plan_users import list_user_changes
 from .split_by_host import Cluster
 
@@ -20,11 +24,14 @@ class PlannedCluster(t.NamedTuple):
 
     :ivar hosts: the hosts' plans as the tasks receive them. A subject must announce a change exactly if these plans
         make its task run, so that the plan and the run cannot disagree.
+    :ivar proxy_changes: the changes from ``plan_proxies``.
     """
 
     cluster: Cluster
     plan: Plan
     hosts: t.Sequence[HostPlan]
+    cas: DesiredCas = DesiredCas()
+    proxy_changes: t.Sequence[PlannedChange] = ()
 
 
 def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
@@ -32,10 +39,14 @@ def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
     return merge_hosts(
         [
             *_list_firewall_changes(planned.hosts),
-            *_list_release_changes(planned.hosts),
+            *_list_installations(planned),
             *list_restic_installations(planned.hosts),
+            *_list_effects_of_starts(planned),
+            *(change for host in planned.hosts for change in list_proxy_removals(host)),
+            *planned.proxy_changes,
             *list_user_changes(planned.cluster, planned.plan, planned.hosts),
             *list_backup_changes(planned.cluster.specs, planned.cluster.observed, planned.hosts),
+            *_list_further_changes(planned),
         ]
     )
 
@@ -49,8 +60,22 @@ def _list_firewall_changes(hosts: t.Iterable[HostPlan]) -> t.Iterator[PlannedCha
             yield PlannedChange("firewall-open", "firewall", (host.desired.host,), description)
 
 
-def _list_release_changes(hosts: t.Iterable[HostPlan]) -> t.Iterator[PlannedChange]:
-    for host in hosts:
-        for release in host.releases:
-            subject = f"etcd {release['version']}"
-            yield PlannedChange("release-install", subject, (host.desired.host,), f"installed as {release['release']}")
+def _list_installations(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
+    for host in planned.hosts:
+        yield from list_installations(host, planned.cluster.observed[host.desired.host])
+
+
+def _list_effects_of_starts(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
+    """Yield the changes in protection and in trusted CAs, which take effect when a server starts."""
+    observed = planned.cluster.observed
+    for host in planned.hosts:
+        if any(own is not None and own.step.starts for own in host.steps):
+            yield from list_protection_changes(host.desired, observed[host.desired.host])
+            yield from planned.cas.list_changes(host.desired, observed)
+
+
+def _list_further_changes(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
+    """Yield a notice if the run will plan again, unless the plan has a forecast of the upgrade that continues."""
+    if any(host.again for host in planned.hosts) and not planned.plan.later:
+        description = "are planned after these turns, if any remain"
+        yield PlannedChange("further-changes", "further changes", (), description, certain=False)

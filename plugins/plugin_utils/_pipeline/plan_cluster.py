@@ -24,6 +24,7 @@ from .._ansible.output import playbook_command
 from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import with_connections
+from .._controller_state.tls.trust_changes import DesiredCas
 from .._desired.datacenters import check_failover, check_switchover
 from .._desired.member import desired_member
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
@@ -31,6 +32,7 @@ from .._desired.serving_hosts import PlannedHost
 from .._desired.tls import next_change
 from .._desired.validation.validate_cluster import check_proxies, warnings
 from .._desired.variables import MemberSpec
+from .._planner.differences import with_readable_differences
 from .._planner.plan import (
     BACKUP,
     CONVERGE,
@@ -48,6 +50,7 @@ from .._planner.planned_changes import PlannedChange
 from .._planner.planner import members_text, plan, plan_text
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .._planner.step_changes import list_step_changes
+from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
 from .list_changes import PlannedCluster, list_changes
@@ -85,6 +88,7 @@ class Run(t.NamedTuple):
     :ivar variables: the task's variables.
     :ivar open_directory: takes a host and a path, and opens a cluster's CA directory with that host's variables.
     :ivar throttle: the task's ``throttle`` keyword.
+    :ivar clusters_with_new_client: the clusters on whose hosts this run has installed the gRPC client library.
     """
 
     operation: str
@@ -98,6 +102,8 @@ class Run(t.NamedTuple):
     check_mode: bool = False
     diff: bool = False
     throttle: int = 0
+    render_proxy_unit: RenderUnit = lambda _host, _plan: None
+    clusters_with_new_client: tuple[str, ...] = ()
 
 
 class ClusterPlan(t.NamedTuple):
@@ -209,7 +215,8 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     hosts = list(map(without_users_and_schedule, hosts))
     changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts))
     text = plan_text(cluster_plan, notes, changes) if cluster.operation != USAGE else ""
-    return _make_cluster_plan(cluster, text, hosts, (*changes, *list_step_changes(cluster_plan, cluster.observed)))
+    changes += tuple(list_step_changes(cluster_plan, running, cluster.observed))
+    return _make_cluster_plan(cluster, text, hosts, changes)
 
 
 def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
@@ -259,16 +266,22 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     elif run.operation != CONVERGE and not cluster.round:
         hosts = list(map(without_users_and_schedule, hosts))  # left to the later rounds
     hosts = with_planned_users(hosts, cluster, cluster_plan)
-    changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts))
-    # Later rounds only print a plan if something remains to be done.
-    is_printed = cluster_plan.turns or changes or notes or not cluster.round
-    text = plan_text(cluster_plan, notes, changes, diff=run.diff) if is_printed else ""
+    hosts, proxy_changes = plan_proxies(hosts, cluster.observed, run.render_proxy_unit)
+    cas = DesiredCas(secured.trusts, now if run.check_mode else None)
+    changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts, cas, proxy_changes))
+    shown = with_readable_differences(
+        cluster_plan, desired, cluster.observed, cas.name_files(desired, cluster.observed)
+    )
+    # A run that has already changed the cluster only prints a plan if something remains to be done.
+    continues = cluster.round > 0 or cluster.name in run.clusters_with_new_client
+    is_printed = shown.turns or changes or notes or not continues
+    text = plan_text(shown, notes, changes, diff=run.diff, continues=continues) if is_printed else ""
     if install_only:
         return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies)
     ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
     has_summary = ends and run.operation == CONVERGE
     done = format_final_summary(cluster, desired, cluster_plan, run.variables) if has_summary else ""
-    changes += tuple(list_step_changes(cluster_plan, cluster.observed))
+    changes += tuple(list_step_changes(shown, desired, cluster.observed))
     return _make_cluster_plan(cluster, text, hosts, changes, done, proxies=cluster_plan.proxies)
 
 

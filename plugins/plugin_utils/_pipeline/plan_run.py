@@ -18,8 +18,11 @@ from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
 from .._desired.settings.settings_table import NEWEST
-from .._planner.planned_changes import encode_changes, list_warnings
+from .._planner.plan import CONVERGE, Plan
+from .._planner.planned_changes import encode_changes, list_warnings, merge_hosts
 from .._planner.refusals import refusal_headline
+from .._planner.text import plan_text
+from .changes.installations import list_client_installations
 from .plan_cluster import Run, plan_cluster
 from .split_by_host import list_task_files
 from .users_fallback import choose_users_fallback
@@ -50,7 +53,7 @@ def plan_run(
     waiting = {host: previous_parts.get(host, {}) for host in run.variables["ansible_play_batch"]}
     postponed = {"hosts": waiting, "client_urls": client_urls, "endpoints": endpoints, "changes": []}
     if not client_installed and any(host.client_missing for host in run.hosts):
-        return {**postponed, "tasks": [{"tasks": "install_client"}]}
+        return {**postponed, "tasks": [{"tasks": "install_client"}], **_announce_clients(clusters)}
     rounds = _count_rounds(clusters, previous)
     fallbacks = {
         host: fallback
@@ -84,6 +87,17 @@ def plan_run(
         "changes": changes,
         **({"warnings": warnings} if warnings else {}),
     }
+
+
+def _announce_clients(clusters: t.Mapping[str, t.Sequence[PlayHost]]) -> dict[str, t.Any]:
+    """Return the ``msg`` and the ``changes`` for the installation of the gRPC client library."""
+    texts, changes = [], []
+    for name, members in clusters.items():
+        installations = merge_hosts(list_client_installations(members))
+        if installations:
+            texts.append(plan_text(Plan(name, CONVERGE), changes=installations))
+            changes += encode_changes(name, installations)
+    return {"msg": "\n".join(texts), "changes": changes}
 
 
 def fail_all_hosts(error: QuorumError, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

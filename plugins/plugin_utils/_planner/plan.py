@@ -370,7 +370,7 @@ class HostPlan:
     :ivar peer_proof: the further options of the module ``peer_ports`` for these URLs.
     :ivar listen_at: the addresses and ports, as ``HOST:PORT``, at which the other hosts test this member's peer URL.
     :ivar new_log_dir: the directory that will hold the WAL of a new member.
-    :ivar proxy: whether the host is to run a proxy.
+    :ivar proxy: whether the host's proxy must be started or changed.
     :ivar has_proxy: whether the host runs a proxy now, which must stop before a member starts there.
     :ivar users: whether this host changes the cluster's authentication or users.
     :ivar user_names: the users in ``etcd_users`` that this host changes, or may have to change.

@@ -9,7 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-# Scripts rely on these codes, so a released code cannot be renamed. The manual has the same table in docs/plan.md.
+# Scripts rely on these codes, so a released code cannot be renamed. After a change, run
+# tests/tools/change_codes_table.py, which writes the table in docs/plan.md.
 CODES = {
     # Servers and members
     "server-start": "A server starts that is new or down.",
@@ -23,11 +24,23 @@ CODES = {
     "member-peer-url": "A member gets new peer URLs.",
     "cluster-downgrade": "A downgrade is enabled or cancelled.",
     "alarm-disarm": "The `NOSPACE` alarm is disarmed.",
-    # TLS
-    "certificates": "A host gets new certificates.",
+    # TLS and other protection
+    "certificates": "A host gets new certificates or CA files, without a restart.",
+    "ca-trust": "Members trust a further CA.",
+    "ca-distrust": "Members stop trusting a CA.",
+    "tls-on": "TLS for clients or peers becomes available or required.",
+    "tls-off": "TLS for clients or peers goes off, or becomes optional.",
+    "protection-off": "A changed setting removes other protection, such as the check of client certificates.",
+    "fencing-on": "Fencing goes on.",
+    "fencing-off": "Fencing goes off.",
     # Hosts
     "firewall-open": "Ports are opened in the firewall.",
     "release-install": "An etcd release, package or image is installed.",
+    "package-install": "Another package is installed, such as a container engine or the gRPC client.",
+    "proxy-start": "A proxy starts that is new or down.",
+    "proxy-restart": "A running proxy restarts.",
+    "proxy-enable": "A proxy is enabled at boot.",
+    "proxy-remove": "A proxy is removed.",
     # Authentication and users
     "auth-enable": "Authentication is turned on.",
     "auth-disable": "Authentication is turned off.",
@@ -51,12 +64,21 @@ CODES = {
     "backup-name": "Backups are stored under another cluster name.",
     "backup-units": "The backup units are repaired or updated.",
     "restic-install": "restic is installed.",
+    # DNS
+    "dns-records": "The records or settings of a DNS host change.",
+    "dns-start": "dnsmasq is set up and starts.",
+    "dns-restart": "dnsmasq restarts, or starts again.",
+    "dns-enable": "dnsmasq is enabled at boot.",
+    "dns-remove": "dnsmasq is removed.",
+    "dns-resolver": "A host's resolver settings change.",
     # Operations
     "snapshot": "A snapshot is taken.",
     "defragment": "A member is defragmented.",
     "data-restore": "A member's data is replaced by a backup.",
     "keys-restore": "Keys are written from a backup.",
     "switchover": "The standby members become the voters.",
+    # Runs with several plans
+    "further-changes": "The run plans again after these changes. Any change may follow, which `--check` cannot show.",
 }
 
 

@@ -8,16 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.model import ObservedHost
-from .plan import BACKUP, CERTIFY, DEFRAGMENT, RESTORE, RESTORE_KEYS, SWITCHOVER, Plan, Step
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.model import Desired, ObservedHost
+from .differences import PEER_URLS
+from .plan import BACKUP, CERTIFY, DEFRAGMENT, RESTORE, RESTORE_KEYS, SWITCHOVER, Plan, Step, find_restart_changes
 from .planned_changes import PlannedChange
+from .step_options import DefragmentOptions, DestroyOptions, StartAfterReconnecting
 
-# The other actions change nothing by themselves, or only through the step's further parts.
+# The other actions change nothing by themselves, or start a server.
 _ACTION_CODES = {
-    "bootstrap": "server-start",
-    "join": "server-start",
-    "start": "server-start",
-    "restart": "server-restart",
     "stop": "server-stop",
     "sync_files": "server-files",
     CERTIFY: "certificates",
@@ -29,37 +28,51 @@ _ACTION_CODES = {
 }
 
 
-def list_step_changes(plan: Plan, observed: t.Mapping[str, ObservedHost]) -> t.Iterator[PlannedChange]:
+def list_step_changes(
+    plan: Plan, desired: t.Iterable[Desired], observed: t.Mapping[str, ObservedHost]
+) -> t.Iterator[PlannedChange]:
     """Yield the changes of all steps, including the steps that are forecast for an upgrade over several versions."""
-    for part in (plan, *plan.later):
-        for turn in part.turns:
-            for step in turn.steps:
-                for code in _list_codes(step, observed[step.host]):
-                    yield PlannedChange(code, "server", (step.host,), _describe(step))
+    members = {member.host: member for member in desired}
+    names = {member.id: member.label for member in listed_members(observed.values())}
+    for step in (step for part in (plan, *plan.later) for turn in part.turns for step in turn.steps):
+        member, hosts = members[step.host], (step.host,)
+        description = "; ".join([step.reason, *map(str, () if step.starts_new_member else step.changes)])
+        if step.remove:
+            yield PlannedChange("member-remove", f"member {names.get(step.remove, step.remove)}", hosts, step.reason)
+        if step.decommission:
+            yield PlannedChange("server-remove", f"member {member.name}", hosts, step.reason, warning=_warn_of(step))
+        for code in _list_codes(step, member, observed[step.host]):
+            yield PlannedChange(code, f"member {member.name}", hosts, description)
 
 
-def _list_codes(step: Step, observed: ObservedHost) -> t.Iterator[str]:
-    """Yield the code of each part of a step, in the order in which the step carries out its parts."""
-    if step.remove:
-        yield "member-remove"
-    if step.decommission:
-        yield "server-remove"
+def _list_codes(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[str]:
+    """Yield the codes of what a step does after its removals, in the order in which the step does it."""
     if step.add:
         yield "member-add"
-    if step.move:
+    if step.move or isinstance(step.options, StartAfterReconnecting):
         yield "member-peer-url"
     if step.downgrade:
         yield "cluster-downgrade"
-    if step.action == "start" and observed.process is not None:
-        yield "server-restart"
-    elif step.action in _ACTION_CODES:
+    if step.action in _ACTION_CODES and (step.action != "sync_files" or _syncs_files(step, observed)):
         yield _ACTION_CODES[step.action]
+    if step.starts and (observed.process is None or step.decommission):
+        yield "server-start"
+    elif step.action in ("restart", RESTORE) or (step.starts and find_restart_changes(desired, observed)):
+        yield "server-restart"
+    elif step.starts and _syncs_files(step, observed):
+        yield "server-files"  # the server already runs as desired, and the step waits for it
     if step.promote:
         yield "member-promote"
-    if step.disarm:
+    if step.disarm or (isinstance(step.options, DefragmentOptions) and step.options.disarm):
         yield "alarm-disarm"
 
 
-def _describe(step: Step) -> str:
-    differences = () if step.starts_new_member else step.changes
-    return "; ".join([step.reason, *map(str, differences)])
+def _syncs_files(step: Step, observed: ObservedHost) -> bool:
+    """Return whether the step changes files, or removes the files that an interrupted run has left."""
+    has_leftovers = observed.files.previous or observed.files.bootstrap is not None
+    return has_leftovers or any(change.key != PEER_URLS for change in step.changes)
+
+
+def _warn_of(step: Step) -> str:
+    deletes = isinstance(step.options, DestroyOptions) and step.options.delete_data
+    return "The members' data is deleted instead of moved aside. Only a backup can bring it back." if deletes else ""

@@ -17,14 +17,22 @@ _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}
 
 
 def plan_text(
-    plan: Plan, warnings: t.Sequence[str] = (), changes: t.Sequence[PlannedChange] = (), *, diff: bool = False
+    plan: Plan,
+    warnings: t.Sequence[str] = (),
+    changes: t.Sequence[PlannedChange] = (),
+    *,
+    diff: bool = False,
+    continues: bool = False,
 ) -> str:
     """Format a plan: a title with its notes, the ``warnings``, the ``changes`` besides the turns, and each turn.
 
     The changes of a first start are only shown with ``diff``. ``plan.warnings`` are only shown if the caller passes
     them in ``warnings``.
+
+    :param continues: whether the run has already changed the cluster.
     """
-    summary = plan.kind if plan.turns else CONVERGE if changes else "nothing to do"
+    idle = "nothing more to do" if continues else "nothing to do"
+    summary = plan.kind if plan.turns else CONVERGE if changes else idle
     lines = [f"cluster {plan.cluster}: {summary}" + "".join(f", {note}" for note in plan.notes)]
     lines += [f"  note: {warning}" for warning in dict.fromkeys(warnings)]
     lines += [f"  {change}" for change in changes]

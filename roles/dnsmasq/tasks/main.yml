@@ -36,11 +36,14 @@
       register: __dnsmasq_served
       when: __dnsmasq_result.missing is defined
 
+- name: Show the changes
+  quorum.etcd.dns_changes:
+    results: [__dnsmasq_result, __dnsmasq_served]
+    closed_port: "{{ dnsmasq_port if __dnsmasq_opens_port else 0 }}"
+  when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined or __dnsmasq_opens_port
+
 # ufw.yml or firewalld.yml
 - name: Open the port in the firewall
   ansible.builtin.include_tasks:
     file: "{{ 'ufw' if __dnsmasq_firewall.name == 'ufw' else 'firewalld' }}.yml"
-  when:
-    - etcd_firewall | default(false) | bool
-    - dnsmasq_state == 'present'
-    - __dnsmasq_zone.closed | default([]) | length > 0
+  when: __dnsmasq_opens_port

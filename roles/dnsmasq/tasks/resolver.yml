@@ -23,3 +23,8 @@
       quorum.etcd.resolv_conf:
       register: __dnsmasq_served
       when: __dnsmasq_result.missing is defined
+
+- name: Show the changes
+  quorum.etcd.dns_changes:
+    results: [__dnsmasq_result, __dnsmasq_served]
+  when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined

@@ -36,3 +36,6 @@ __dnsmasq_address: "{{ ansible_host | default(inventory_hostname) }}"
 __dnsmasq_zone: >-
   {{ __dnsmasq_firewall.zones | default([]) | selectattr('addresses', 'contains', __dnsmasq_address) | first
   | default(__dnsmasq_firewall) }}
+__dnsmasq_opens_port: >-
+  {{ etcd_firewall | default(false) | bool and dnsmasq_state == 'present'
+  and __dnsmasq_zone.closed | default([]) | length > 0 }}

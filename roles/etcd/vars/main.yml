@@ -133,6 +133,8 @@ __etcd_plans_again: >-
   and not ansible_check_mode }}
 # The service of a proxy on a non-member. server_info expects this name.
 __etcd_proxy: "{{ __etcd_plan.spec.service }}-proxy"
+# The proxy's unit. quorum.etcd.plan evaluates this variable together with the variables of the role proxy.
+__etcd_proxy_unit: "{{ lookup('ansible.builtin.template', role_path ~ '/../proxy/templates/systemd.j2') }}"
 # A gateway passes TLS through to the members. A gRPC proxy has certificates of its own.
 __etcd_proxy_certificates: "{{ __etcd_plan.proxy_certificates if __etcd_plan.spec.proxy_kind == 'grpc-proxy' else {} }}"
 # Clients of the proxy use TLS if the proxy has a server certificate, whatever the members use.

@@ -39,6 +39,7 @@ CONTROLLER_ACTIONS = frozenset(
         "adopt",
         "assert",
         "debug",
+        "dns_changes",
         "dns_marker",
         "fail",
         "history",

@@ -15,6 +15,7 @@ from ..._deployment.stateless import Outcome, ServiceContext
 from ..._machine.files import read_text
 from ..._machine.system import usable_addresses
 from .changes.answer_guard import AnswerGuard
+from .changes.content_changes import RESOLVER, SERVICE, ContentChange
 from .changes.listener_guard import check_port, choose_retained_addresses
 from .changes.listeners import Listeners, parse_listeners, render_retained_addresses
 from .dedicated import Dedicated
@@ -32,18 +33,6 @@ from .served_names import ServedName, parse_served_names, render_hosts_lines, re
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
-
-
-class ContentChange(t.NamedTuple):
-    """The content of a file before and after the module ran.
-
-    ``changed`` marks a change even if the content is the same, for example if a service was only restarted or enabled.
-    """
-
-    path: str
-    before: str
-    after: str
-    changed: bool = False
 
 
 class HostOutcome(t.NamedTuple):
@@ -238,7 +227,7 @@ class Host:
         for outcome in outcomes.values():
             for warning in outcome.warnings:
                 self._module.warn(warning)
-        return [ContentChange(path, done.before, done.after, done.changed) for path, done in outcomes.items()]
+        return [ContentChange(path, done.before, done.after, done.changed, RESOLVER) for path, done in outcomes.items()]
 
     def _write_hosts(self, lines: str) -> ContentChange:
         """Replace this service's block in the hosts file with ``lines``. An empty string removes the block."""
@@ -250,9 +239,8 @@ class Host:
 
     def _unit_change(self, done: Outcome) -> ContentChange:
         """Convert the outcome for the dedicated service to a change of its unit file."""
-        return ContentChange(
-            f"{self._request.service}.service", done.before or "", done.after or "", bool(done.actions)
-        )
+        path, actions = f"{self._request.service}.service", tuple(done.actions)
+        return ContentChange(path, done.before or "", done.after or "", bool(actions), SERVICE, actions)
 
 
 def _with_retained(request: DnsRequest, retained: t.Sequence[ServedName]) -> DnsRequest:

@@ -46,6 +46,7 @@ class Secured:
     :ivar notes: messages for the user.
     :ivar unfinished: the change of the TLS mode needs another plan after this plan.
     :ivar update_notes: messages that name the CAs that the update copies from the members.
+    :ivar trusts: the CAs that the members will trust, by kind.
     """
 
     specs: tuple[MemberSpec, ...]
@@ -55,6 +56,7 @@ class Secured:
     unfinished: bool = False
     update_notes: tuple[str, ...] = ()
     client_ca: ClientCaChange = dataclasses.field(default_factory=ClientCaChange)
+    trusts: Trusts = dataclasses.field(default_factory=dict)
 
 
 def plan_cluster_tls(
@@ -193,7 +195,9 @@ def _plan_tls(
         f"members keep trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
     )
     client_ca = compare_client_cas(trusted.get(CLIENTS, ()), trusts[CLIENTS])
-    return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes, client_ca)
+    return Secured(
+        after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes, client_ca, trusts
+    )
 
 
 def is_begun_with_other_cas(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:

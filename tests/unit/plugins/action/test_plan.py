@@ -1044,6 +1044,7 @@ def test_a_missing_library_comes_before_the_plans() -> None:
     known["hostvars"]["etcd2"]["__etcd_observed"]["client_missing"] = True
     first = act(HOSTS, known)
     assert (set(first["hosts"]), first["tasks"]) == (set(HOSTS), [{"tasks": "install_client"}])
+    assert [(change["code"], change["hosts"]) for change in first["changes"]] == [("package-install", ["etcd2"])]
     # In check mode, nothing is installed, and the hosts are not observed again.
     second = act(HOSTS, {**known, "__etcd_plans": first}, client_installed=True)
     assert (second["hosts"]["etcd2"]["kind"], second["number"]) == ("bootstrap", 1)

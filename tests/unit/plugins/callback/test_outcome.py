@@ -61,6 +61,13 @@ def test_a_refusal_that_all_hosts_of_a_cluster_report_is_listed_once() -> None:
     assert (content["failed"], content["unreachable"], content["errors"]) == (["a", "b"], ["c"], {})
 
 
+@pytest.mark.parametrize(("certain", "outcome"), [(True, "pending"), (False, "unchanged")])
+def test_a_certain_change_is_pending_although_no_task_has_changed(certain: bool, outcome: str) -> None:
+    change = {"code": "package-install", "certain": certain}
+    content = summarize_run(stats(a="ok"), {}, [change, dict(change)], check_mode=True)
+    assert (content["outcome"], content["changes"]) == (outcome, [change])
+
+
 def test_hosts_with_different_cluster_ids_are_reported_as_mixed() -> None:
     parts = [{"id": "c1", "rows": [{"host": "a"}, {"host": ""}]}, {"id": "", "rows": [{"host": "b"}]}]
     clusters = [{"name": "events", "parts": []}, {"name": "etcd", "parts": parts}]

@@ -317,3 +317,16 @@ def test_a_queued_start_is_not_cancelled(host: Host, monkeypatch: pytest.MonkeyP
     with pytest.raises(ServerFailed, match=r"systemd waits for network-online.target"):
         run(host.world(), UNIT, LISTEN, timeout=5)
     assert "stop" not in host.did
+
+
+@pytest.mark.parametrize("damage", [None, die, run_something_else, lose_the_restart])
+def test_the_observation_predicts_whether_the_proxy_restarts(
+    host: Host, damage: t.Callable[[Host], None] | None
+) -> None:
+    run(host.world(), UNIT, LISTEN, timeout=5)
+    if damage is not None:
+        damage(host)
+    observed = proxy.observe_proxy(host.world(dry=True))
+    assert observed is not None
+    differs = observed.outdated or observed.unit_digest != proxy.unit_digest(UNIT)
+    assert differs == ("restart" in run(host.world(), UNIT, LISTEN, timeout=5).actions) == (damage is not None)

@@ -1,0 +1,121 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out which protection a server gains or loses with its new settings: TLS, checks and fencing."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._core.address import is_loopback, url_host
+from ...module_utils._core.model import Desired, ObservedHost
+from ...module_utils._core.settings.environment import is_enabled
+from ...module_utils._core.settings.flags import variable_for_flag
+from ...module_utils._core.settings.unit import has_fencing
+from .planned_changes import PlannedChange
+
+Environment = t.Mapping[str, str]
+
+
+class _Side(t.NamedTuple):
+    """The connections of clients or of peers.
+
+    :ivar prefix: the prefix of the side's TLS variables.
+    :ivar exposure: what anyone who reaches the side's port can do without a certificate.
+    """
+
+    name: str
+    listen_variable: str
+    prefix: str
+    exposure: str
+
+
+_SIDES = (
+    _Side("clients", "ETCD_LISTEN_CLIENT_URLS", "ETCD_", "anyone who reaches the client port can connect"),
+    _Side("peers", "ETCD_LISTEN_PEER_URLS", "ETCD_PEER_", "anyone who reaches the peer port can pose as a member"),
+)
+# The consequence if a setting is removed.
+_PROTECTIVE_SETTINGS = {
+    "client-crl-file": "revoked client certificates are accepted again",
+    "peer-crl-file": "revoked peer certificates are accepted again",
+    "client-cert-allowed-hostname": "any client certificate of a trusted CA is accepted",
+    "peer-cert-allowed-cn": "any peer certificate of a trusted CA is accepted",
+    "peer-cert-allowed-hostname": "any peer certificate of a trusted CA is accepted",
+    "cipher-suites": "all of etcd's default cipher suites are accepted",
+}
+# The consequence if a setting is turned on.
+_UNSAFE_SETTINGS = {"unsafe-no-fsync": "a power failure can lose acknowledged writes"}
+
+
+def list_protection_changes(desired: Desired, observed: ObservedHost) -> t.Iterator[PlannedChange]:
+    """Yield the changes in protection when an existing server starts with the desired settings."""
+    before = None if observed.unused else observed.environment
+    if not before:
+        return
+    for side in _SIDES:
+        yield from _compare_tls(side, before, desired)
+    yield from _compare_settings(before, desired)
+    yield from _compare_fencing(desired, observed)
+
+
+def _compare_tls(side: _Side, before: Environment, desired: Desired) -> t.Iterator[PlannedChange]:
+    subject, hosts = f"TLS for {side.name}", (desired.host,)
+    old, new = _find_schemes(side, before), _find_schemes(side, desired.environment)
+    if "https" in old and ("https" not in new or "http" in new - old):
+        state = "becomes optional" if "https" in new else "goes off"
+        warning = f"TLS for {side.name} {state}: data crosses the network unencrypted, and {side.exposure}."
+        yield PlannedChange("tls-off", subject, hosts, state, warning=warning)
+    elif "http" in old and "https" in new and new != old:
+        yield PlannedChange("tls-on", subject, hosts, "becomes available" if "http" in new else "becomes required")
+    if (
+        "https" in old & new
+        and _checks_certificates(side, before)
+        and not _checks_certificates(side, desired.environment)
+    ):
+        warning = f"The certificates of {side.name} are no longer checked: {side.exposure}."
+        yield PlannedChange("protection-off", subject, hosts, "no longer requires a certificate", warning=warning)
+
+
+def _find_schemes(side: _Side, environment: Environment) -> set[str]:
+    """Return the schemes at which a server listens, without loopback unless the server listens nowhere else."""
+    urls = [url for url in environment.get(side.listen_variable, "").split(",") if url.startswith("http")]
+    exposed = [url for url in urls if not is_loopback(url_host(url))]
+    return {url.partition(":")[0] for url in exposed or urls}
+
+
+def _checks_certificates(side: _Side, environment: Environment) -> bool:
+    """Return whether a server requires certificates, which etcd also does if it merely has a CA file."""
+    has_ca = bool(environment.get(f"{side.prefix}TRUSTED_CA_FILE"))
+    return has_ca or is_enabled(environment, f"{side.prefix}CLIENT_CERT_AUTH")
+
+
+def _compare_settings(before: Environment, desired: Desired) -> t.Iterator[PlannedChange]:
+    after = desired.environment
+    losses = [
+        (name, "is removed", consequence)
+        for name, consequence in _PROTECTIVE_SETTINGS.items()
+        if before.get(variable_for_flag(name)) and not after.get(variable_for_flag(name))
+    ]
+    losses += [
+        (name, "is turned on", consequence)
+        for name, consequence in _UNSAFE_SETTINGS.items()
+        if is_enabled(after, variable_for_flag(name)) and not is_enabled(before, variable_for_flag(name))
+    ]
+    if before.get("ETCD_TLS_MIN_VERSION") == "TLS1.3" != after.get("ETCD_TLS_MIN_VERSION"):
+        losses.append(("tls-min-version", "is lowered", "TLS 1.2 is accepted again"))
+    for name, description, consequence in losses:
+        warning = f"The setting {name} {description}: {consequence}."
+        yield PlannedChange("protection-off", f"setting {name}", (desired.host,), description, warning=warning)
+
+
+def _compare_fencing(desired: Desired, observed: ObservedHost) -> t.Iterator[PlannedChange]:
+    had_fencing = has_fencing(observed.files.unit, desired.service)
+    if has_fencing(desired.unit, desired.service) == had_fencing:
+        return
+    if had_fencing:
+        warning = "Fencing goes off: after a failover, members that return can serve clients and cause a split brain."
+        yield PlannedChange("fencing-off", "fencing", (desired.host,), "goes off", warning=warning)
+    else:
+        description = "goes on, and stops the member if the other data center has taken over"
+        yield PlannedChange("fencing-on", "fencing", (desired.host,), description)

@@ -50,10 +50,10 @@ from .._planner.planned_changes import PlannedChange
 from .._planner.planner import members_text, plan, plan_text
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .._planner.step_changes import list_step_changes
+from .changes.list_changes import PlannedCluster, list_changes
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
-from .list_changes import PlannedCluster, list_changes
 from .plan_data import encode_host_plan
 from .plan_users import note_unread_users, with_planned_users
 from .prepare_tls import (

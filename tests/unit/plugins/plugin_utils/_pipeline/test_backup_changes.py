@@ -33,7 +33,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import
     timer_environment,
     timer_options,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.list_changes import PlannedCluster, list_changes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.list_changes import (
+    PlannedCluster,
+    list_changes,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
-from .._controller_state.tls.trust_changes import DesiredCas
-from .._planner.plan import HostPlan, Plan
-from .._planner.planned_changes import PlannedChange, merge_hosts
-from .._planner.protection import list_protection_changes
+from ..._controller_state.tls.trust_changes import DesiredCas
+from ..._planner.plan import HostPlan, Plan
+from ..._planner.planned_changes import PlannedChange, merge_hosts
+from ..._planner.protection import list_protection_changes
+from ..plan_users import list_user_changes
+from ..split_by_host import Cluster
 from .backup_changes import list_backup_changes, list_restic_installations
-from .changes.installations import list_installations
-from .changes.proxies import list_proxy_removals
-from .plan_users import list_user_changes
-from .split_by_host import Cluster
+from .installations import list_installations
+from .proxies import list_proxy_removals
 
 
 class PlannedCluster(t.NamedTuple):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.backup_schedule import (
+from ....module_utils._core.backup_schedule import (
     DIRECTORY_OWNER,
     HOST_TOOL,
     LOGIN_PASSWORD,
@@ -19,13 +19,13 @@ from ...module_utils._core.backup_schedule import (
     describe_schedule,
     variable_difference,
 )
-from ...module_utils._core.duration import format_duration
-from ...module_utils._core.model import ObservedHost
-from .._desired.backup import render_schedule_files, timer_environment, timer_options
-from .._desired.variables import MemberSpec
-from .._planner.plan import HostPlan
-from .._planner.planned_changes import PlannedChange
-from .schedule_tasks import takes_backups
+from ....module_utils._core.duration import format_duration
+from ....module_utils._core.model import ObservedHost
+from ..._desired.backup import render_schedule_files, timer_environment, timer_options
+from ..._desired.variables import MemberSpec
+from ..._planner.plan import HostPlan
+from ..._planner.planned_changes import PlannedChange
+from ..schedule_tasks import takes_backups
 
 _SUBJECT = "backups"
 _LOCATION_VARIABLES = (REPOSITORY, "RESTIC_REPOSITORY_FILE")

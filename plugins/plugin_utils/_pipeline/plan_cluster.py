@@ -61,6 +61,7 @@ from .prepare_tls import (
     plan_options,
     plan_with_tls,
     update_operator_files,
+    warn_of_ineffective_tls_settings,
     with_own_backup_directory,
     with_own_ca_directory,
     with_tls_mode_of_original,
@@ -114,6 +115,7 @@ class ClusterPlan(t.NamedTuple):
     :ivar client_urls: the client URLs of each host's server, even if nothing changes on the host.
     :ivar endpoints: each host's ``PlannedHost``, for the filters. It is empty unless the plan converges the cluster.
     :ivar changes: everything that the plan changes, including its steps.
+    :ivar warnings: the Ansible warnings that do not belong to a change.
     """
 
     text: str
@@ -121,6 +123,7 @@ class ClusterPlan(t.NamedTuple):
     client_urls: dict[str, list[str]]
     endpoints: dict[str, dict[str, t.Any]]
     changes: tuple[PlannedChange, ...]
+    warnings: t.Sequence[str] = ()
 
 
 def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
@@ -282,7 +285,8 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     has_summary = ends and run.operation == CONVERGE
     done = format_final_summary(cluster, desired, cluster_plan, run.variables) if has_summary else ""
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
-    return _make_cluster_plan(cluster, text, hosts, changes, done, proxies=cluster_plan.proxies)
+    planned = _make_cluster_plan(cluster, text, hosts, changes, done, proxies=cluster_plan.proxies)
+    return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
 
 
 def _with_kept_names(

@@ -77,7 +77,7 @@ def plan_run(
             endpoints.update(planned.endpoints)
             texts += filter(None, [planned.text])
             changes += encode_changes(name, planned.changes)
-            warnings += list_warnings(name, planned.changes)
+            warnings += [*planned.warnings, *list_warnings(name, planned.changes)]
     return {
         "msg": "\n".join(texts),
         "hosts": parts,

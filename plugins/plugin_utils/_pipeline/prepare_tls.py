@@ -101,7 +101,8 @@ def plan_with_tls(
         return secured, desired, make_plan(cluster, secured, desired, others, check_mode=check_mode)
 
     secured, desired, cluster_plan = secured_and_planned()
-    notes += _refuse_or_note_ineffective_settings(cluster, cluster_plan)
+    if cluster_plan.kind == "bootstrap":
+        raise_if_invalid(cluster, check_tls_settings_take_effect(cluster.specs))
     if secured.update is not None and cluster_plan.turns and not check_mode:
         # Claim the directory first, because a later run does not use CAs in a directory without an owner.
         claim(spec.tls_dir, cluster.owner, complete=complete)
@@ -112,15 +113,10 @@ def plan_with_tls(
     return SecuredPlan(dataclasses.replace(secured, notes=(*notes, *secured.notes)), desired, cluster_plan, directory)
 
 
-def _refuse_or_note_ineffective_settings(cluster: Cluster, cluster_plan: Plan) -> list[str]:
-    """Return a note for each TLS setting that cannot take effect in an existing or restored cluster.
-
-    :raises InvalidInput: the plan would create an empty cluster with such a setting.
-    """
-    errors = check_tls_settings_take_effect(cluster.specs)
-    if cluster_plan.kind == "bootstrap":
-        raise_if_invalid(cluster, errors)
-    return [f"{error.subject}: {error.problem}" for error in errors]
+def warn_of_ineffective_tls_settings(cluster: Cluster) -> list[str]:
+    """Return the Ansible warnings about TLS settings that cannot take effect, given specs with ``connections``."""
+    errors = () if cluster.round else check_tls_settings_take_effect(cluster.specs)
+    return [f"cluster {cluster.name}: {error.subject}: {error.problem}" for error in errors]
 
 
 def with_tls_mode_of_original(cluster: Cluster, open_directory: OpenDirectory) -> Cluster:

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import (
     SecuredPlan,
     plan_with_tls,
@@ -24,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_plan import observe
+from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_plan as plans
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     NOW,
     blank_host,
@@ -64,7 +65,6 @@ def test_a_new_cluster_keeps_managed_tls_with_settings_that_agree(tls: str, sett
     assert {url.partition(":")[0] for url in (*member.client_urls, *member.peer_urls)} == {"https"}
     assert member.environment["ETCD_CLIENT_CERT_AUTH"] == "true"
     assert member.environment["ETCD_CERT_FILE"] == "/etc/etcd/tls/server.crt"
-    assert planned.secured.notes == ()
 
 
 def test_the_certificate_covers_an_advertised_name() -> None:
@@ -114,10 +114,13 @@ def test_a_new_cluster_is_refused_if_a_setting_cannot_take_effect(variables: Val
 def test_an_existing_cluster_stays_without_tls_and_gets_a_warning(members: int, settings: Values) -> None:
     world = World(3, random.Random(3))
     run(world, [make_desired(number) for number in range(1, members + 1)], PlanOptions("etcd"))
-    specs = tuple(spec(number, settings=settings) for number in (1, 2, 3))
-    planned = plan(Cluster("etcd", specs, observe(world), (), ()))
-    assert {url.partition(":")[0] for member in planned.desired for url in member.client_urls} == {"http"}
-    assert all(any(name in note for note in planned.secured.notes) for name in settings)
+    variables = {host: {"tls": "", "settings": settings} for host in plans.HOSTS}
+    known = {**plans.variables(plans.hostvars(plans.observe(world), **variables)), "playbook_dir": "/missing"}
+    run_of_cluster = plans.run_of(plans.HOSTS, {**known, "groups": {"all": plans.HOSTS}}, check_mode=True)
+    run_of_cluster = run_of_cluster._replace(open_directory=lambda _host, path: Directory(path))
+    result = plan_run(run_of_cluster, None, client_installed=True)
+    assert result["client_urls"] == {f"etcd{number}": [f"http://10.0.0.{number}:2379"] for number in (1, 2, 3)}
+    assert all(any(name in warning for warning in result["warnings"]) for name in settings)
 
 
 def test_a_cluster_with_such_settings_can_enable_tls() -> None:

@@ -69,4 +69,5 @@ demo-stop: ## stop the demo's members; their data stays
 	@$(DEMO) stop
 
 clean: demo-stop ## stop the demo, and remove all generated files
+	@$(DEMO) stop .cache/molecule/local
 	rm -rf .venv .cache .ansible .hypothesis .ruff_cache

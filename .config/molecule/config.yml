@@ -1,7 +1,8 @@
 ---
-# What all scenarios share. A scenario runs one of the examples, on test hosts: a folder molecule/NAME with molecule.yml
-# (which may say {} alone), the example as inventory.yml, and variables beside it. Run it with tests/lab/molecule NAME.
-# What happens to clusters later is tested in tests/system.
+# Molecule merges this file into every molecule/NAME/molecule.yml. Run a scenario with "molecule test -s NAME".
+#
+# A scenario creates the cluster of one example. Its inventory.yml is a link to the example, and its group_vars and
+# host_vars adapt the example to the test. Changes to running clusters are tested in tests/system.
 prerun: false
 
 dependency:
@@ -14,6 +15,7 @@ ansible:
       ansible_playbook:
         - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory.yml
   env:
+    ANSIBLE_CALLBACK_RESULT_FORMAT: yaml
     ANSIBLE_COLLECTIONS_PATH: ${MOLECULE_PROJECT_DIRECTORY}/.cache
     ANSIBLE_DIFF_ALWAYS: "true"
     ANSIBLE_HOST_KEY_CHECKING: "false"
@@ -30,4 +32,5 @@ ansible:
     verify: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/verify.yml
 
 scenario:
-  test_sequence: [create, converge, idempotence, verify, destroy]
+  # The first step removes what an interrupted run has left.
+  test_sequence: [destroy, create, converge, idempotence, verify, destroy]

@@ -2,4 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-{}
+# Runs examples/static: three members that know each other from the inventory.
+# The settings are in .config/molecule/config.yml, and the playbooks in molecule/shared.
+scenario:
+  name: default

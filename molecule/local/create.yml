@@ -3,24 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Create
-  hosts: local
+  hosts: etcd[0]
   gather_facts: false
   tasks:
-    - name: Create a network namespace
-      ansible.builtin.shell:
-        cmd: ip netns add {{ user }} && ip -n {{ user }} link set lo up
+    - name: Install honcho in .venv and link the collection into .cache, as "make demo" does
+      ansible.builtin.command:
+        argv: ["{{ ansible_playbook_python }}", -m, tests.tools.demo, prepare]
+        chdir: "{{ lab_checkout }}"
       changed_when: true
-
-    - name: Create a user
-      ansible.builtin.user:
-        name: "{{ user }}"
-        home: "{{ home }}"
-        shell: /bin/sh
-
-    - name: Provide the local releases to the user
-      ansible.builtin.shell:
-        cmd: |
-          mkdir -p {{ place | dirname }}/archives
-          ln -s {{ root }}/.cache/mirror {{ place | dirname }}/archives/go
-          chown -hR {{ user }}: {{ home }}/.local
-      changed_when: true
+      when: lookup('env', 'QUORUM_ETCD_LAB_PREPARED') == ''

@@ -3,17 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Destroy
-  hosts: local
+  hosts: etcd[0]
   gather_facts: false
   tasks:
-    - name: Remove the user with its processes and network
-      ansible.builtin.shell:
-        cmd: |
-          if id {{ user }} 2>/dev/null; then
-            pkill --signal KILL --uid {{ user }}
-            timeout 20 sh -c "while pgrep --uid {{ user }}; do sleep 0.05; done"
-            userdel {{ user }}
-          fi
-          if [ -e {{ network }} ]; then ip netns delete {{ user }}; fi
-          rm -rf --one-file-system {{ home }}
-      changed_when: true
+    - name: Stop the members, if there are any
+      ansible.builtin.command:
+        argv: ["{{ ansible_playbook_python }}", -m, tests.tools.demo, stop, "{{ etcd_procfile_dir }}"]
+        chdir: "{{ lab_checkout }}"
+      register: stop
+      changed_when: stop.stdout | length > 0
+
+    - name: Remove the files of the members
+      ansible.builtin.file:
+        path: "{{ etcd_procfile_dir }}"
+        state: absent

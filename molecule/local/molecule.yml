@@ -2,16 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-driver:
-  name: default
-
+# Runs examples/local: three members on this machine, from a Procfile. This scenario needs neither root nor Debian.
+# The other settings are in .config/molecule/config.yml, and the playbook that converges is in molecule/shared.
 scenario:
-  # Removes the user of an interrupted run first.
-  test_sequence: [destroy, create, converge, idempotence, verify, destroy]
+  name: local
 
 ansible:
   playbooks:
     create: create.yml
     destroy: destroy.yml
-    converge: converge.yml
     verify: verify.yml

@@ -2,29 +2,40 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Verify
-  hosts: local
+- name: Verify the running cluster
+  hosts: etcd
   gather_facts: false
   tasks:
-    - name: Check the health of all members
+    - name: Check the health of the member
       ansible.builtin.command:
-        argv: "{{ etcdctl + ['endpoint', 'health'] }}"
+        argv:
+          - "{{ etcd_procfile_dir }}/{{ inventory_hostname }}/release/etcdctl"
+          - --endpoints=127.0.0.1:{{ etcd_client_port }}
+          - endpoint
+          - health
       changed_when: false
 
-    - name: Find files of other users, and data that others can read
+    - name: Find data that other users can read
       ansible.builtin.command:
-        argv: [find, "{{ place }}", "(", "!", -user, "{{ user }}", -o, -path, "*/data/*", -perm, /077, ")"]
-      register: strange
+        argv: [find, "{{ etcd_procfile_dir }}", -path, "*/data/*", -perm, /077]
+      run_once: true
+      register: readable
       changed_when: false
-      failed_when: strange.stdout | length > 0
+      failed_when: readable.rc != 0 or readable.stdout | length > 0
 
-    - name: Stop the servers
+- name: Stop the cluster
+  ansible.builtin.import_playbook: quorum.etcd.stop
+  vars:
+    etcd_stop: true
+
+- name: Verify the stopped cluster
+  hosts: etcd[0]
+  gather_facts: false
+  tasks:
+    - name: Find runners and servers that still work in the Procfile's directory
       ansible.builtin.command:
-        argv: "{{ play + ['quorum.etcd.stop', '--extra-vars=etcd_stop=true'] }}"
-      changed_when: true
-
-    - name: Find leftover processes
-      ansible.builtin.command: ps --user {{ user }} --no-headers --format stat,args
-      register: left
+        argv: [find, /proc, -maxdepth, 2, -name, cwd, -lname, "{{ etcd_procfile_dir | realpath }}"]
+      register: leftover
       changed_when: false
-      failed_when: left.stdout_lines | reject('match', 'Z') | length > 0
+      # find also fails for each process that this user may not inspect.
+      failed_when: leftover.stdout | length > 0

@@ -2,8 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Runs examples/discovery-public, with a test host in the place of the public discovery service.
+# The other settings are in .config/molecule/config.yml, and the other playbooks in molecule/shared.
 scenario:
-  test_sequence: [create, prepare, converge, idempotence, verify, destroy]
+  name: public
+  test_sequence: [destroy, create, prepare, converge, idempotence, verify, destroy]
 
 ansible:
   playbooks:

@@ -4,7 +4,11 @@
 
 """Start or stop a three-member cluster on this machine. All of its files are in the checkout.
 
-python -m tests.tools.demo start|stop
+    python -m tests.tools.demo start
+    python -m tests.tools.demo stop [DIRECTORY]
+    python -m tests.tools.demo prepare
+
+The Molecule scenario "local" uses ``prepare`` and ``stop`` for its own cluster, whose Procfile is in DIRECTORY.
 """
 
 from __future__ import annotations
@@ -49,9 +53,14 @@ def find_etcdctl() -> str:
     return str(found[0].relative_to(ROOT))
 
 
-def start() -> None:
+def prepare() -> None:
+    """Install ansible-core and honcho in ``.venv``, and make the collection available to Ansible."""
     environment.ensure(PLAIN)
     environment.link_collection()
+
+
+def start() -> None:
+    prepare()
     play("site")
     etcdctl = find_etcdctl()
     for words in (("member", "list", "--write-out=table"), ("endpoint", "health")):
@@ -76,10 +85,13 @@ def refuse_command(args: list[str], **_options: t.Any) -> t.NoReturn:
 
 
 def main(words: t.Sequence[str]) -> None:
-    actions = {"start": start, "stop": stop}
-    if len(words) != 1 or words[0] not in actions:
-        raise SystemExit("usage: demo start|stop")
-    actions[words[0]]()
+    actions = {"start": start, "stop": stop, "prepare": prepare}
+    if len(words) == 2 and words[0] == "stop":
+        stop(Path(words[1]).absolute())
+    elif len(words) == 1 and words[0] in actions:
+        actions[words[0]]()
+    else:
+        raise SystemExit("usage: demo start | stop [DIRECTORY] | prepare")
 
 
 if __name__ == "__main__":

@@ -184,10 +184,17 @@ def ensure(environment: Environment) -> None:
 def link_collection() -> None:
     """Link the checkout into the collections path ``.cache`` as ``quorum.etcd``."""
     link = CACHE / COLLECTION
-    link.parent.mkdir(parents=True, exist_ok=True)
     target = os.path.relpath(ROOT, link.parent)
+
+    def is_linked() -> bool:
+        return link.is_symlink() and os.readlink(link) == target
+
+    # A user who may only read the checkout cannot take the lock.
+    if is_linked():
+        return
+    link.parent.mkdir(parents=True, exist_ok=True)
     with lock("link"):
-        if not (link.is_symlink() and os.readlink(link) == target):
+        if not is_linked():
             link.unlink(missing_ok=True)
             link.symlink_to(target)
 

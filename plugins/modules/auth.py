@@ -121,7 +121,7 @@ EXAMPLES = r"""
   quorum.etcd.auth:
     endpoints: http://192.0.2.11:2379
     state: disabled
-    password: "{{ vaulted_root_password }}"
+    password: "{{ vaulted_new_password }}"
 """
 
 RETURN = r"""

@@ -170,6 +170,10 @@ actions:
   type: list
   elements: str
   sample: [schedule etcd-backup]
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import json

@@ -125,6 +125,10 @@ actions:
   type: list
   elements: str
   sample: [create client.key]
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import typing as t

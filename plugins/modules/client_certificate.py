@@ -116,4 +116,8 @@ actions:
   type: list
   elements: str
   sample: [create client.key, write ca.crt, write client.crt]
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """

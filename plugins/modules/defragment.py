@@ -112,6 +112,10 @@ notes:
   type: list
   elements: str
   sample: ["1.8 GiB before, 212.4 MiB now"]
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import os

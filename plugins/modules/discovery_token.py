@@ -120,6 +120,7 @@ EXAMPLES = r"""
       - http://192.0.2.21:2379
     token: "{{ discovery.token }}"
     state: absent
+  when: discovery.token != ""  # in check mode, no token was created
 """
 
 RETURN = r"""
@@ -166,19 +167,19 @@ registrations:
   type: list
   elements: dict
 exists:
-  description: Whether the token exists.
+  description: Whether the token exists after the change.
   version_added: 1.1.0
-  returned: if the token was looked up in the discovery service
+  returned: success, and failure if the token cannot be used
   type: bool
 full:
   description: Whether RV(size) members have registered.
   version_added: 1.1.0
-  returned: if the token was looked up in the discovery service
+  returned: success, and failure if the token cannot be used
   type: bool
 usable:
   description: Whether the token can be used to bootstrap a cluster.
   version_added: 1.1.0
-  returned: if the token was looked up in the discovery service
+  returned: success, and failure if the token cannot be used
   type: bool
 problem:
   description: What is wrong with the token, apart from being in use.
@@ -219,6 +220,9 @@ def converge(
         "token": after.token,
         "url": after.url,
         "size": after.size,
+        "exists": after.exists,
+        "full": after.full,
+        "usable": after.usable,
         "diff": {"before": _diff_side(outcome.before), "after": _diff_side(after)},
     }
     if params["state"] == "present":

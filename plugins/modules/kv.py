@@ -82,7 +82,7 @@ EXAMPLES = r"""
 - name: Write a key
   quorum.etcd.kv:
     endpoints: http://192.0.2.11:2379
-    key: /app/colour
+    key: /app/color
     value: blue
 
 - name: Write a dictionary as JSON
@@ -93,10 +93,10 @@ EXAMPLES = r"""
       requests: 100
       burst: true
 
-- name: Write the content of a file
+- name: Write the content of a binary file
   quorum.etcd.kv:
     endpoints: http://192.0.2.11:2379
-    key: /app/logo
+    key: /images/logo
     value: "{{ logo.content }}"  # registered from ansible.builtin.slurp, which returns Base64
     base64: true
 

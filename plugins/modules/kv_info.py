@@ -56,6 +56,13 @@ EXAMPLES = r"""
     key: /app/
     prefix: true
   register: settings
+
+- name: Read a binary value
+  quorum.etcd.kv_info:
+    endpoints: http://192.0.2.11:2379
+    key: /images/logo
+    format: base64
+  register: logo
 """
 
 RETURN = r"""
@@ -83,6 +90,10 @@ count:
   type: int
   version_added: 1.0.0
   sample: 1
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import typing as t

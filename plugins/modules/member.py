@@ -25,14 +25,20 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: full
-    details: Does not wait. Assumes that a learner will start and catch up.
+    details:
+      - Does not wait. Assumes that a learner will start and catch up.
+      - Does not know what earlier tasks would have changed, so the promotion of a learner that has not been added
+        fails. The examples show how to skip the promotion in that case.
   diff_mode:
     support: full
   idempotent:
     support: full
 options:
   name:
-    description: The name with which the member will start. Only used for RV(initial_cluster).
+    description:
+      - The name with which the member will start. Only used for RV(initial_cluster).
+      - Set the name if you start a new member with RV(initial_cluster), because etcd exits unless it finds its own name
+        there.
     type: str
     default: ""
   peer_urls:
@@ -95,31 +101,50 @@ seealso:
 """
 
 EXAMPLES = r"""
+# The first three tasks add a member, and run on the new member's host.
 - name: Add a member before its server is started
   quorum.etcd.member:
     endpoints: http://192.0.2.11:2379
+    name: infra4
     peer_urls: http://192.0.2.14:2380
     state: learner
   register: joining
+
+- name: Write the settings for the first start of the new member
+  ansible.builtin.copy:
+    content: |
+      ETCD_NAME=infra4
+      ETCD_INITIAL_CLUSTER={{ joining.initial_cluster }}
+      ETCD_INITIAL_CLUSTER_STATE=existing
+      ETCD_INITIAL_ADVERTISE_PEER_URLS=http://192.0.2.14:2380
+      ETCD_LISTEN_PEER_URLS=http://192.0.2.14:2380
+      ETCD_ADVERTISE_CLIENT_URLS=http://192.0.2.14:2379
+      ETCD_LISTEN_CLIENT_URLS=http://192.0.2.14:2379
+    dest: /etc/default/etcd
+    mode: "0644"
+  when: not joining.member.started
+
+# Start etcd with these settings before the next task.
 
 - name: Promote the member once it is running and has caught up
   quorum.etcd.member:
     endpoints: http://192.0.2.11:2379
     peer_urls: http://192.0.2.14:2380
     state: voter
+  when: joining.member.id != ""  # in check mode, a new member has no ID and cannot be promoted
 
 - name: Remove a failed member
   quorum.etcd.member:
     endpoints:
       - http://192.0.2.11:2379
       - http://192.0.2.12:2379
-    id: 8e9e05c52164694d
+    id: "8e9e05c52164694d"
     state: absent
 
 - name: Move a member to another address
   quorum.etcd.member:
     endpoints: http://192.0.2.11:2379
-    id: 91bc3c398fb3c146
+    id: "91bc3c398fb3c146"
     peer_urls: http://192.0.2.23:2380
     state: voter
 """
@@ -166,8 +191,10 @@ initial_cluster:
   description:
     - The member list after the change, in the format of C(ETCD_INITIAL_CLUSTER). Use it for the first start of a new
       member.
-    - Members that have never started, and members that share a name, are listed with their ID as the name. This works
-      because etcd only compares the URLs of the other members.
+    - The new member is listed under O(name). Without O(name), the new member is listed under its ID, and cannot start
+      with any other name.
+    - Other members that have never started, or that share a name, are also listed under their IDs. This works because
+      etcd only compares the URLs of the other members.
   returned: success
   type: str
   sample: infra1=http://192.0.2.11:2380,infra4=http://192.0.2.14:2380

@@ -59,6 +59,10 @@ pid:
   returned: success
   type: int
   sample: 4711
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import typing as t

@@ -79,6 +79,10 @@ actions:
   type: list
   elements: str
   sample: ["change the peer URLs of 8e9e05c52164694d to http://198.51.100.11:2380"]
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import typing as t

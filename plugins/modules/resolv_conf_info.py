@@ -90,6 +90,10 @@ upstream:
   type: list
   elements: str
   sample: [192.0.2.53]
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import typing as t

@@ -242,6 +242,10 @@ copied:
   type: list
   elements: str
   sample: [restore.db]
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import shutil

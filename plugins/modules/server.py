@@ -449,6 +449,10 @@ put_back:
   description: An alias of RV(rolled_back).
   returned: when the server did not become healthy
   type: bool
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import dataclasses

@@ -209,9 +209,13 @@ removed:
   sample: []
 fetched:
   description: The path of the copy on the controller.
-  returned: if O(fetch) is set
+  returned: success, if O(fetch) is set, except in check mode
   type: str
   sample: backups/etcd-20261217T160000Z-infra1.db
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import typing as t

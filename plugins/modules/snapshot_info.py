@@ -80,6 +80,10 @@ msg:
   type: str
   sample: The database has no checksum, so only its structure was verified.
   version_added: 1.1.0
+remedy:
+  description: A suggestion for how to fix the failure.
+  returned: failure
+  type: str
 """
 
 import typing as t

@@ -54,6 +54,9 @@ def test_a_token_is_created_and_removed_idempotently(cluster: FakeCluster, call:
         "token": "tok",
         "url": "",
         "size": 3,
+        "exists": True,
+        "full": False,
+        "usable": True,
         "environment": {
             "ETCD_INITIAL_CLUSTER": "",
             "ETCD_INITIAL_CLUSTER_STATE": "new",
@@ -75,6 +78,9 @@ def test_a_token_is_created_and_removed_idempotently(cluster: FakeCluster, call:
         "token": "tok",
         "url": "",
         "size": None,
+        "exists": False,
+        "full": False,
+        "usable": False,
         "diff": {"before": {"token": "tok", "size": 3, "registrations": ["n1"]}, "after": {}},
     }
     assert call(token="tok", state="absent")["changed"] is False

@@ -59,6 +59,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "package",
     "partial_runs",
     "patroni",
+    "plain_molecule",
     "point_in_time",
     "proxy",
     "tutorial",

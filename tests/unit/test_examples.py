@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.quorum.etcd.plugins.filter.endpoints import endpoints
@@ -38,3 +39,12 @@ def test_the_inventory_determines_the_endpoints_and_has_tls_beyond_loopback(inve
     urls = endpoints(*load_inventory(str(inventory), DataLoader(), "etcd"))
     assert len(urls) == 3
     assert all(url.startswith(("https://", "http://127.0.0.1:")) for url in urls)
+
+
+def test_the_local_scenario_uses_no_port_of_the_demo() -> None:
+    demo_hosts = yaml.safe_load((EXAMPLES / "local" / "inventory.yml").read_text())["etcd"]["hosts"]
+    demo_ports = {port for variables in demo_hosts.values() for port in variables.values()}
+    for host, variables in demo_hosts.items():
+        overrides = yaml.safe_load((EXAMPLES.parent / "molecule/local/host_vars" / f"{host}.yml").read_text())
+        assert overrides.keys() == variables.keys()
+        assert demo_ports.isdisjoint(overrides.values())

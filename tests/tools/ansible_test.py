@@ -39,6 +39,8 @@ ALL_PYTHONS = "--python=all"
 HOST_PYTHONS = tuple(f"3.{minor}" for minor in range(8, 15))
 # The target setup_etcd starts the etcd binary that it finds in PATH.
 ETCD_FOR_TARGETS = CACHE / "releases" / "unpacked" / "3.6.16"
+# The v2 discovery service needs an older etcd.
+ETCD_WITH_V2_API = CACHE / "releases" / "unpacked" / "3.5.35" / "etcd"
 
 _GET_PIP = """\
 import runpy
@@ -94,10 +96,11 @@ def copy_tree(into: str) -> Path:
     return directory
 
 
-def cache_bytecode_of_modules(collection: Path, python: str) -> None:
-    """Make the integration targets in a copy of the checkout run modules with the bytecode cache of the other tests.
+def configure_targets(collection: Path, python: str) -> None:
+    """Write the variables of the integration targets in a copy of the checkout.
 
-    ansible-test does not pass on environment variables, so a wrapper around the interpreter sets them.
+    Modules use the bytecode cache of the other tests. ansible-test does not pass on environment variables, so a wrapper
+    around the interpreter sets them.
     """
     cache = CACHE / "lab" / "compiled"
     cache.mkdir(parents=True, exist_ok=True)
@@ -105,7 +108,8 @@ def cache_bytecode_of_modules(collection: Path, python: str) -> None:
     wrapper = collection / "tests" / "integration" / "python"
     wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
     wrapper.chmod(0o755)
-    wrapper.with_name("integration_config.yml").write_text(json.dumps({"ansible_python_interpreter": str(wrapper)}))
+    variables = {"ansible_python_interpreter": str(wrapper), "setup_etcd_v2_binary": str(ETCD_WITH_V2_API)}
+    wrapper.with_name("integration_config.yml").write_text(json.dumps(variables))
 
 
 def speed_up_import_test(home: Path) -> None:
@@ -150,7 +154,7 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
     with environment.lock(f"ansible-test-{into}"):
         collection = copy_tree(into)
         if arguments[0] == "integration":
-            cache_bytecode_of_modules(collection, virtualenv.program("python"))
+            configure_targets(collection, virtualenv.program("python"))
         if arguments[0] == "sanity":
             # If this fails, the real run fails in the same way.
             subprocess.run([*command, "--test=import", "--prime-venvs"], cwd=collection, env=variables, check=False)

@@ -83,3 +83,6 @@
           - "'app' in disabled.diff.before and 'app' not in disabled.diff.after"
           - final is not changed
           - not final.enabled
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

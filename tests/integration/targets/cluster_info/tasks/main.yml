@@ -44,3 +44,6 @@
           - not unanswered.quorum
           - unanswered.members == []
           - setup_etcd_server.unused_url in unanswered.problems | join(' ')
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

@@ -79,3 +79,6 @@
           - removed is changed
           - removed.diff.before.size == 3
           - removed_again is not changed
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

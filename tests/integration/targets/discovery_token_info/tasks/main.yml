@@ -33,3 +33,6 @@
           - existing.size == 3
           - existing.registrations == []
           - existing.problem == ''
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

@@ -100,3 +100,6 @@
           - deleted is changed
           - deleted.deleted == ['/app/color', '/app/size']
           - lookup('quorum.etcd.kv', '/app/', prefix=true) == {}
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

@@ -43,3 +43,6 @@
           - parsed.kvs[0].value.height == 7
           - empty_key is failed
           - "'prefix=true' in empty_key.remedy"
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

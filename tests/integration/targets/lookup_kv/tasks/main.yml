@@ -46,3 +46,6 @@
           - "'/missing' in missing.msg"
           - binary is failed
           - "'base64' in binary.msg"
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

@@ -73,3 +73,6 @@
           - removed.diff.before.members | map(attribute='is_learner') | sort == [false, true]
           - removed_again is not changed
           - removed_again.members | map(attribute='name') | list == ['n1']
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

@@ -80,3 +80,6 @@
           - removed is changed
           - "removed.diff.before.web == {'read': ['*']}"
           - removed_again is not changed
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

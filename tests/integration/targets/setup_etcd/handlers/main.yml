@@ -5,5 +5,5 @@
 # ansible-test also runs handlers after a task has failed.
 - name: Stop etcd
   ansible.builtin.script:
-    cmd: etcd_server.py stop {{ setup_etcd_server.process_group }} {{ setup_etcd_server.directory | quote }}
+    cmd: etcd_server.py stop {{ setup_etcd_server.directory | quote }}
     executable: "{{ ansible_python_interpreter }}"

@@ -12,3 +12,4 @@
 - name: Provide the URLs and the temporary directory of the server
   ansible.builtin.set_fact:
     setup_etcd_server: "{{ setup_etcd_output.stdout | from_json }}"
+    setup_etcd_script: "{{ role_path }}/files/etcd_server.py"

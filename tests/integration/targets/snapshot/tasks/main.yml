@@ -40,3 +40,6 @@
           - query('ansible.builtin.fileglob', taken.snapshot.path | dirname ~ '/*.db') == [taken.snapshot.path]
           - taken.fetched is file
           - (lookup('ansible.builtin.file', taken.fetched ~ '.json') | from_json).size == taken.snapshot.size
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

@@ -55,3 +55,6 @@
           - damaged is failed
           - damaged.damaged == [taken.snapshot.path]
           - truncated.snapshots == []
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

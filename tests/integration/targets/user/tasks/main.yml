@@ -98,3 +98,6 @@
               - missing_role is failed
               - "'nowhere' in missing_role.msg"
               - removed.results[1] is not changed
+
+- name: Test the examples
+  ansible.builtin.import_tasks: examples.yml

@@ -63,7 +63,8 @@ moments:
   description:
     - The time ranges that point-in-time recovery can restore from the WAL archive. Each range has its start and end in
       seconds since the epoch, and the ID of the cluster.
-  returned: if O(path) is a directory and O(cluster) is set
+    - Empty unless O(path) is a directory and O(cluster) is set.
+  returned: success
   type: list
   elements: dict
   sample: [{"since": 1797523200.0, "until": 1797526800.0, "cluster_id": "2ae5f1c40c3ad4e5"}]

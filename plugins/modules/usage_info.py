@@ -78,14 +78,13 @@ total:
       type: int
       sample: 42
     revisions:
-      description:
-        - The number of stored revisions of the keys, including the current revisions. Only returned for a O(snapshot).
+      description: The number of stored revisions of the keys, including the current revisions.
+      returned: if O(snapshot) is set
       type: int
       sample: 53201
     history:
-      description:
-        - The number of bytes that previous values and deleted keys use. A compaction frees this space. Only returned
-          for a O(snapshot).
+      description: The number of bytes that previous values and deleted keys use. A compaction frees this space.
+      returned: if O(snapshot) is set
       type: int
       sample: 48234496
 prefixes:

@@ -127,10 +127,10 @@ def _compare_value(path: str, value: t.Any, description: Json) -> t.Iterator[str
         for name in sorted({*value, *fields}):
             if name not in fields:
                 yield f"{path}.{name} is not documented"
-            elif name not in value:
-                yield f"{path}.{name} is missing"
-            else:
+            elif name in value:
                 yield from _compare_value(f"{path}.{name}", value[name], fields[name])
+            elif "returned" not in fields[name]:
+                yield f"{path}.{name} is missing"
 
 
 class FilterModule:

@@ -18,7 +18,7 @@
           /etc/app/ca.crt: "{{ setup_etcd_server.certificate }}"
           /etc/app/client.crt: "{{ setup_etcd_server.certificate }}"
           /etc/app/client.key: "{{ setup_etcd_server.key }}"
-          "fetch: backups": "fetch: {{ setup_etcd_server.directory }}/fetched"
+          backups: "{{ setup_etcd_server.directory }}/fetched"
         # This example needs a WAL archive. tests/integration/test_moments.py tests such snapshots.
         run_examples_skipped: [Build a snapshot of a point in time]
 

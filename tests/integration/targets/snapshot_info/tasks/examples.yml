@@ -18,7 +18,7 @@
         name: run_examples
       vars:
         run_examples_plugin: modules/snapshot_info
-        run_examples_never_returned: [moments, msg]
+        run_examples_never_returned: [msg]
 
 - name: Verify the results of the examples
   ansible.builtin.assert:

@@ -16,7 +16,7 @@
       scope: main
       name: "{{ inventory_hostname }}"
       etcd3:
-        hosts: "{{ groups['etcd'] | quorum.etcd.endpoints(hostvars, scheme='https') | map('urlsplit', 'netloc') | list }}"
+        hosts: "{{ groups['etcd'] | quorum.etcd.endpoints(hostvars, scheme='https') | map('urlsplit', 'netloc') }}"
         protocol: https
         cacert: /etc/patroni/etcd/ca.crt
         cert: /etc/patroni/etcd/client.crt

@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._core.accounts import ObservedAccounts
 from .._desired.users import build_auth_request
 from .._desired.variables import observed_cluster_id
-from .._planner.plan import RESTORE, SWITCHOVER, HostPlan, Plan
+from .._planner.plan import RESTORE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
 from .._planner.users import UsersPlan, empty_accounts, plan_users
 from .split_by_host import Cluster
@@ -32,9 +32,9 @@ def with_planned_users(hosts: t.Sequence[HostPlan], cluster: Cluster, cluster_pl
 def list_user_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[HostPlan]) -> tuple[PlannedChange, ...]:
     """Return the changes of authentication and users that follow the turns of this plan.
 
-    A restore and a switchover leave these changes to their next round, which check mode never reaches.
+    A restore brings back the users of its backup, and corrects them in a round that check mode never reaches.
     """
-    follows_later = cluster.operation in (RESTORE, SWITCHOVER) and any(host.again for host in hosts)
+    follows_later = cluster.operation == RESTORE and any(host.again for host in hosts)
     if follows_later or any(host.users for host in hosts):
         return _plan_cluster_users(cluster, cluster_plan).changes
     return ()

@@ -204,8 +204,8 @@ def test_the_users_of_another_cluster_do_not_count() -> None:
     assert {change.certain for change in changes} == {False}
 
 
-@pytest.mark.parametrize(("operation", "is_announced"), [("restore", True), ("switchover", True), ("backup", False)])
-def test_an_operation_announces_the_users_of_its_next_round(operation: str, is_announced: bool) -> None:
+@pytest.mark.parametrize(("operation", "is_announced"), [("restore", True), ("switchover", False)])
+def test_a_restore_announces_the_users_of_its_next_round(operation: str, is_announced: bool) -> None:
     cluster = gather("etcd1", HOSTS, build_run(with_accounts(None)).variables)._replace(operation=operation)
     changes = list_user_changes(cluster, Plan("etcd", operation, ()), [mock.Mock(users=False, again=tuple(HOSTS))])
     assert {change.certain for change in changes} == ({False} if is_announced else set())

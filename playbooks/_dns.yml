@@ -55,6 +55,7 @@
       vars:
         __dnsmasq_domains: "{{ __site_domains }}"
         __dnsmasq_nameservers: "{{ __site_nameservers }}"
+        __dnsmasq_other_records: "{{ __site_other_records }}"
         __dnsmasq_state: "{{ __site_resolver_state }}"
         __dnsmasq_usage: "{{ __site_first_usage }}"
       when: dnsmasq_manage_resolv_conf | default(false) | bool

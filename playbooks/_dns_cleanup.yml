@@ -25,6 +25,7 @@
       vars:
         __dnsmasq_domains: "{{ __site_domains }}"
         __dnsmasq_nameservers: "{{ __site_nameservers }}"
+        __dnsmasq_other_records: "{{ __site_other_records }}"
         __dnsmasq_state: "{{ __site_resolver_state }}"
         __dnsmasq_usage: "{{ __site_final_usage }}"
       when:

@@ -18,6 +18,9 @@ __site_remaining_nameservers: "{{ __site_dns_hosts | quorum.etcd.nameservers(hos
 __site_nameservers: >-
   {{ (dnsmasq_nameservers if 'dnsmasq_nameservers' in hostvars[inventory_hostname] else __site_remaining_nameservers)
   | quorum.etcd.typed('list') }}
+__site_other_records: >-
+  {{ __site_dns_hosts | map('extract', hostvars) | map(attribute='dnsmasq_records', default=[])
+  | map('quorum.etcd.typed', 'list') | flatten }}
 __site_resolver_state: "{{ dnsmasq_state if __site_remaining_nameservers or __site_nameservers else 'absent' }}"
 __site_removes_nameservers: >-
   {{ dnsmasq_state | default('present') == 'absent'

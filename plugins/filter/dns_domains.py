@@ -14,6 +14,11 @@ description:
   - If the role P(quorum.etcd.etcd#role) has observed the members in this run, the records match the scheme (http or
     https) that the members serve. Otherwise, the records are for TLS, unless C(etcd_tls) is V(false), or the
     certificates or URLs in C(etcd_settings) imply another scheme.
+  - A member's name is C(etcd_address), or else C(etcd_name) if that is a full name, or else C(etcd_name) in the domain.
+    An observed member keeps a name to which an earlier release has appended the domain.
+  - A member's addresses are C(etcd_dns_addresses), or else the host's own address if the role has observed the host, or
+    else C(ansible_host) if that is an IP address.
+  - The filter fails if a host has a fact with the name of a variable of the roles.
   - The filter reads C(etcd_dns_domain), C(etcd_dns_service_name), C(etcd_dns_addresses), C(etcd_address), C(etcd_name),
     C(etcd_peer_port), C(etcd_client_port), C(etcd_tls), C(etcd_settings), and C(ansible_host) or C(ansible_ssh_host).
     Defaults are those of the role P(quorum.etcd.etcd#role).

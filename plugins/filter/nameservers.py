@@ -9,7 +9,10 @@ name: nameservers
 short_description: List the addresses of the hosts that serve DNS records
 version_added: 1.2.0
 description:
-  - Returns C(ansible_host) of each host that sets it, followed by the inventory names of the other hosts.
+  - Returns C(ansible_host) or C(ansible_ssh_host) of each host that sets either, followed by the inventory names of the
+    other hosts.
+  - If a role of this collection has run on a host earlier in the run, and the host does not have that address, the
+    filter returns the host's own IP address instead.
 positional: hostvars
 options:
   _input:
@@ -28,6 +31,19 @@ options:
     type: str
   without_absent:
     description: Whether to leave out the hosts that have C(dnsmasq_state) set to V(absent).
+    type: bool
+    default: false
+    version_added: 1.3.0
+  in_use:
+    description: The present nameservers. A host's C(ansible_host) is not replaced if it is in this list.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.3.0
+  keep_unobserved:
+    description:
+      - Whether a nameserver in O(in_use) that belongs to no host is taken to be the own address of a host on which no
+        role has run.
     type: bool
     default: false
     version_added: 1.3.0
@@ -57,14 +73,18 @@ def nameservers(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
     container_on: str = "",
     without_absent: bool = False,
+    *,
+    in_use: t.Sequence[str] = (),
+    keep_unobserved: bool = False,
 ) -> list[str]:
     """Return the addresses of the given DNS hosts."""
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.address import is_loopback, parse_ip
     from ..module_utils._core.errors import QuorumError
+    from ..module_utils._discovery.dns.changes.nameserver_addresses import keep_nameservers
     from ..plugin_utils._ansible.compat import FilterFailed
     from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
-    from ..plugin_utils._desired.host_addresses import connection_address
+    from ..plugin_utils._desired.host_addresses import connection_address, nameserver_address
 
     try:
         trusted = read_trusted_hosts(sorted(hosts, key=lambda host: host != container_on), hostvars)
@@ -76,7 +96,9 @@ def nameservers(
         if not (without_absent and variables.get("dnsmasq_state") == "absent")
     }
     ordered = sorted(serving, key=lambda host: not connection_address("", serving[host]))
-    addresses = [connection_address(host, serving[host]) for host in ordered]
+    known = {host: nameserver_address(host, variables) for host, variables in trusted}
+    desired = [known[host].own or known[host].connection for host in ordered]
+    addresses = keep_nameservers(desired, in_use, known.values(), lambda _address: not keep_unobserved)
     if not container_on:
         return addresses
     return [address for address in dict.fromkeys(map(str, addresses)) if parse_ip(address) and not is_loopback(address)]

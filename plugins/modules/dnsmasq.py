@@ -25,6 +25,8 @@ description:
   - Refuses a port, listen addresses or address records that would cut members off. If a name that members use no longer
     resolves after the restart, the previous configuration is restored, and the module fails. That last check is skipped
     with a warning if the host lacks dnspython.
+  - If O(config) has the line C(local-service), and O(usage) has members in other subnets, adds a packet filter to
+    O(unit), with which the dedicated service also answers these members.
   - Can also make the host itself use this dnsmasq, see O(resolv_conf).
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -203,6 +205,14 @@ changes:
       description: How the subject changes.
       type: str
       sample: restarts
+address:
+  description:
+    - The IP address of the host at which other hosts should ask it. Behind a NAT gateway, it differs from
+      C(ansible_host). Empty if it cannot be determined.
+  returned: success
+  type: str
+  version_added: 1.3.0
+  sample: 192.0.2.53
 deferred:
   description: Whether the host keeps records or settings that are no longer desired, because members may need them.
   returned: success
@@ -288,6 +298,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "changed": bool(changed),
         "services": list(outcome.services),
         "changes": describe_changes(outcome.changes, module.params["hosts_file"], outcome.services),
+        "address": host.find_own_address(),
         "deferred": outcome.is_deferred,
         "retained_addresses": list(outcome.retained_addresses),
         "firewall": active and dataclasses.asdict(active),

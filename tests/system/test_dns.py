@@ -145,7 +145,9 @@ def test_dnsmasq_is_removed_from_a_host_that_then_joins(cluster: Cluster) -> Non
     cluster.site()
     assert ask(cluster.hosts["etcd1"], f"etcd4.{DOMAIN}", "A") == [host.address]
     assert host.run("readlink /etc/resolv.conf") == "../run/systemd/resolve/stub-resolv.conf\n"
-    assert f"~{DOMAIN}" in host.run("resolvectl domain")
+    routes = host.run("resolvectl domain").split()
+    assert {f"~etcd1.{DOMAIN}", f"~_etcd-server-ssl._tcp.{DOMAIN}"} <= set(routes)
+    assert f"~{DOMAIN}" not in routes
 
 
 def assert_all_hosts_resolve(cluster: Cluster, name: str) -> None:
@@ -177,7 +179,7 @@ def test_previous_names_stay_until_the_last_member_has_its_new_name(cluster: Clu
     cluster.site("--limit=etcd1,etcd4")
     for name in (f"etcd1.{DOMAIN}", f"etcd3.{DOMAIN}", f"etcd1.{NEW_DOMAIN}"):
         assert_all_hosts_resolve(cluster, name)
-    assert f"~{DOMAIN}" in cluster.hosts["etcd4"].run("resolvectl domain")
+    assert f"~etcd1.{DOMAIN}" in cluster.hosts["etcd4"].run("resolvectl domain")
 
     cluster.site()
     for name in cluster.inventory["dns"]["hosts"]:

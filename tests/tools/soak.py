@@ -141,7 +141,7 @@ PARTS = (
     _system_part(
         "discovery",
         "ways to create a cluster",
-        ["discovery", "dns", "dns_group", "dnsmasq", "firewall", "first_start", "proxy"],
+        ["discovery", "dns", "dns_group", "dns_networks", "dnsmasq", "firewall", "first_start", "proxy"],
     ),
     _system_part(
         "hosts",

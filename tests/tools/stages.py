@@ -51,6 +51,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "datacenters",
     "discovery",
     "dns",
+    "dns_networks",
     "dnsmasq",
     "firewall",
     "first_start",

@@ -60,7 +60,7 @@ def observe(*, peer_urls: t.Iterable[str] = (), root: str = "/") -> ObservedSyst
     addresses, temporary = usable_addresses(root), temporary_addresses(root)
     return ObservedSystem(
         hostname=kernel.nodename,
-        default_address=_default_address([address for address in addresses if address not in temporary]),
+        default_address=default_address([address for address in addresses if address not in temporary]),
         addresses=addresses,
         architecture=_ARCHITECTURES.get(kernel.machine, kernel.machine),
         os_family=os_family,
@@ -89,7 +89,7 @@ def apt_candidate_version(name: str, run: RunCommand) -> str:
     return match.group(1) if match is not None else ""
 
 
-def _default_address(addresses: t.Sequence[str]) -> str:
+def default_address(addresses: t.Sequence[str]) -> str:
     """Return the source address of the default route, preferring IPv4."""
     sources = map(_source_address, _DOCUMENTATION_ADDRESSES)
     return next(filter(None, sources), addresses[0] if len(addresses) == 1 else "")

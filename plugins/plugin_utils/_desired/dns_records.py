@@ -4,8 +4,9 @@
 
 """Build the DNS records for the clusters of an inventory that use ``etcd_bootstrap: dns``.
 
-Names, addresses and ports come only from inventory variables, so ``--limit`` does not change them. Whether the records
-are for http or https depends on what the members serve, if the run has observed any member. This module does no I/O.
+The records also depend on what the run has observed: the schemes that the members serve, the names that they have, and
+their hosts' own addresses. The module ``dnsmasq`` keeps the name and the address of a member that the run has not
+observed. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ import typing as t
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
 from .errors import make_validation_error
-from .host_addresses import connection_address, dns_name, list_peer_names, read_observation
+from .host_addresses import dns_name, host_address, list_peer_names, previous_dns_name, read_observation
 from .parse import tls_mode, to_list, to_mapping
 from .tls import NONE, SCHEMES, TLS, server_environment
 from .tls_settings import turns_managed_tls_off
@@ -36,7 +37,8 @@ def build_domain_records(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[
     servers_by_domain: dict[tuple[str, str], list[tuple[Variables, dict[str, t.Any]]]] = {}
     errors: list[ValidationError] = []
     hosts = [(host, variables) for host, variables in hosts if str(variables.get("etcd_bootstrap")) == "dns"]
-    names_in_use = list_peer_names(filter(None, (read_observation(variables) for _host, variables in hosts)))
+    ambiguous = [variables for host, variables in hosts if previous_dns_name(host, variables)]
+    names_in_use = list_peer_names(filter(None, map(read_observation, ambiguous)))
     for host, variables in hosts:
         wrong, domain, service_name, server = _read_server_entry(host, variables, names_in_use)
         errors += (dataclasses.replace(error, subject=f"{host}: {error.subject}") for error in wrong)
@@ -136,9 +138,10 @@ def _read_server_entry(
             reader(variables.get(variable))
         except ValueError:
             errors.append(ValidationError(variable, f"{variables.get(variable)!r} is not {kind}."))
+    address = host_address(host, variables)
     server = {
         "name": name,
-        "addresses": list(choose_record_addresses(addresses, connection_address(host, variables))),
+        "addresses": list(choose_record_addresses(addresses, address.own or address.connection)),
         **ports,
     }
     return errors, domain, service_name, server

@@ -14,19 +14,54 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import is_host_name, parse_ip
 from ...module_utils._core.model import ObservedHost, decode
-from ...module_utils._discovery.dns.usage import advertised_urls, names_in_urls
+from ...module_utils._discovery.dns.usage import HostAddress, advertised_urls, is_record_address, names_in_urls
 from .tls import server_environment
-from .variables import normalize_host_name
+from .variables import MemberSpec, normalize_host_name
 
 Variables = t.Mapping[str, t.Any]
 
 # The host variable in which the role stores the observed state.
 _OBSERVED = "__etcd_observed"
+# The role dnsmasq registers a second result if it had to install packages.
+_DNSMASQ_RESULTS = ("__dnsmasq_served", "__dnsmasq_result")
 
 
 def connection_address(host: str, variables: Variables) -> str:
     """Return the IP address or name at which Ansible reaches a host, which may belong to a NAT gateway."""
     return str(variables.get("ansible_host") or variables.get("ansible_ssh_host") or host)
+
+
+def host_address(host: str, variables: Variables) -> HostAddress:
+    """Return a host's connection address, and its own address as the static bootstrap chooses it."""
+    connection, result = connection_address(host, variables), variables.get(_OBSERVED) or {}
+    if not result.get("server"):
+        return HostAddress(connection)
+    if _has_address(result["server"]["system"]["addresses"], connection):
+        return HostAddress(connection, connection)
+    return HostAddress(connection, _valid_address(result.get("address")))
+
+
+def nameserver_address(host: str, variables: Variables) -> HostAddress:
+    """Return the addresses of a DNS host, which the role ``etcd`` has only observed if it is also a member."""
+    address = host_address(host, variables)
+    reported = (_valid_address((variables.get(name) or {}).get("address")) for name in _DNSMASQ_RESULTS)
+    return HostAddress(address.connection, address.own or next(filter(None, reported), ""))
+
+
+def expected_addresses(spec: MemberSpec, observed: ObservedHost) -> tuple[str, ...]:
+    """Return the addresses that a member's name must resolve to, or an empty tuple if any address may be right."""
+    is_determined = spec.dns_hosts and _has_address(observed.system.addresses, spec.reached_at)
+    return spec.dns_record_addresses if is_determined else spec.dns_addresses
+
+
+def _has_address(addresses: t.Container[str], address: str) -> bool:
+    """Return whether an IP address in any notation is among the observed addresses."""
+    return is_record_address(address) and str(parse_ip(address)) in addresses
+
+
+def _valid_address(reported: object) -> str:
+    """Return an address that a host has reported, or an empty string if other hosts cannot use it."""
+    return str(reported) if is_record_address(str(reported)) else ""
 
 
 def member_address(host: str, variables: Variables) -> str:
@@ -43,12 +78,22 @@ def dns_name(host: str, variables: Variables, names_in_use: t.Container[str] = (
     """
     if variables.get("etcd_address"):
         return normalize_host_name(str(variables["etcd_address"]))
-    observed = read_observation(variables)
-    return default_dns_name(
-        str(variables.get("etcd_name") or host),
-        str(variables.get("etcd_dns_domain") or ""),
-        names_in_use if observed is None else own_dns_names(observed),
-    )
+    member_name, domain = _name_and_domain(host, variables)
+    # Reading the observation is slow, and most names do not depend on it.
+    observed = read_observation(variables) if previous_dns_name(host, variables) else None
+    return default_dns_name(member_name, domain, names_in_use if observed is None else own_dns_names(observed))
+
+
+def previous_dns_name(host: str, variables: Variables) -> str:
+    """Return the name that earlier releases gave a member, or an empty string if a new member gets the same name."""
+    member_name, domain = _name_and_domain(host, variables)
+    appended = append_domain(member_name, domain)
+    return "" if variables.get("etcd_address") or appended == default_dns_name(member_name, domain) else appended
+
+
+def _name_and_domain(host: str, variables: Variables) -> tuple[str, str]:
+    """Return ``etcd_name``, by default the inventory name, and ``etcd_dns_domain``."""
+    return str(variables.get("etcd_name") or host), str(variables.get("etcd_dns_domain") or "")
 
 
 def default_dns_name(member_name: str, domain: str, names_in_use: t.Container[str] = ()) -> str:

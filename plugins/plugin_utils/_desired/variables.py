@@ -16,6 +16,7 @@ from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.version import Version
+from ...module_utils._discovery.dns.usage import is_record_address
 from .settings import settings
 
 READS_NEWER_DATA = "next-cluster-version-compatible"
@@ -203,16 +204,8 @@ class MemberSpec:
 
     @property
     def dns_record_addresses(self) -> tuple[str, ...]:
-        """The IP addresses for the host's DNS records: ``dns_addresses``, or else the IP address that Ansible uses."""
+        """The IP addresses that the inventory has for the host: ``dns_addresses``, or else Ansible's address."""
         return choose_record_addresses(self.dns_addresses, self.reached_at)
-
-    @property
-    def expected_addresses(self) -> tuple[str, ...]:
-        """The IP addresses that the host's name must resolve to: usually ``dns_record_addresses``.
-
-        If the collection does not manage the DNS server, only ``dns_addresses`` are expected.
-        """
-        return self.dns_record_addresses if self.dns_hosts else self.dns_addresses
 
     @property
     def protocol(self) -> str:
@@ -343,8 +336,7 @@ def choose_record_addresses(addresses: t.Sequence[str], reached_at: str) -> tupl
     """
     if addresses:
         return tuple(addresses)
-    ip = parse_ip(reached_at)
-    return () if ip is None or ip.is_loopback or ip.is_link_local else (reached_at,)
+    return (reached_at,) if is_record_address(reached_at) else ()
 
 
 def str_list(value: object) -> list[str]:

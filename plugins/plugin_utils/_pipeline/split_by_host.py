@@ -20,6 +20,7 @@ from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
+from .._desired.host_addresses import expected_addresses
 from .._desired.member import client_tls_options, desired_release
 from .._desired.variables import MemberSpec, connect_options, listen_address
 from .._planner.plan import (
@@ -204,7 +205,7 @@ def build_host_plan(
                 "host": spec.address,
                 "port": spec.peer_port,
                 "scheme": parse_url(members.peer_url(spec.host)).scheme,
-                "addresses": list(spec.expected_addresses),
+                "addresses": list(expected_addresses(spec, cluster.observed[spec.host])),
             }
             for spec in staying
         ),
@@ -316,6 +317,8 @@ def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict
     if firewall is None:
         return {}
     addresses = {spec.address, listen_address(spec), *spec.dns_record_addresses}
+    if spec.bootstrap == "dns" and not addresses.intersection(cluster.observed[spec.host].system.addresses):
+        addresses.add(cluster.observed[spec.host].system.default_address)  # behind a NAT gateway
     zone = next((zone for zone in firewall.zones if addresses.intersection(zone.addresses)), None)
     needed = (spec.client_port,) if spec.host in cluster_plan.proxies else (spec.client_port, spec.peer_port)
     ports = [port for port in needed if port in (zone or firewall).closed]

@@ -104,7 +104,8 @@ argument_specs:
       dnsmasq_listen_addresses:
         description:
           - Addresses of the host to listen on, in addition to loopback.
-          - If it is empty, dnsmasq listens on all addresses, but only answers hosts in the same subnets.
+          - If it is empty, dnsmasq listens on all addresses, but only answers etcd members and hosts in the same
+            subnets. Otherwise, it answers everyone.
         type: list
         elements: str
         default: []

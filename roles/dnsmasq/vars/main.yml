@@ -6,6 +6,8 @@
 __dnsmasq_domains: "{{ dnsmasq_etcd_domains | quorum.etcd.typed('list') }}"
 __dnsmasq_nameservers: "{{ dnsmasq_nameservers | quorum.etcd.typed('list') }}"
 __dnsmasq_state: "{{ dnsmasq_state }}"
+# On members, the playbook site replaces this value with the lines that the DNS hosts have.
+__dnsmasq_other_records: "{{ dnsmasq_records | quorum.etcd.typed('list') }}"
 
 # The playbook site replaces this value to name its DNS hosts, and to defer removals until the members have changed.
 __dnsmasq_usage: "{{ lookup('quorum.etcd.dns_usage') }}"
@@ -15,8 +17,7 @@ __dnsmasq_records: "{{ lookup('ansible.builtin.template', 'records.j2') | trim }
 __dnsmasq_names: "{{ __dnsmasq_hosts.splitlines() | map('split') | map('last') }}"
 __dnsmasq_resolv_conf:
   nameservers: "{{ __dnsmasq_nameservers }}"
-  # A member's name may be outside its cluster's domain.
-  domains: "{{ __dnsmasq_domains | map(attribute='domain') | list + __dnsmasq_names | list }}"
+  domains: "{{ lookup('ansible.builtin.template', 'routes.j2') | default('', true) | split }}"
   fallback: "{{ dnsmasq_fallback | bool }}"
   verify_names: "{{ (__dnsmasq_names + (dnsmasq_prove | quorum.etcd.typed('list'))) | unique }}"
 
@@ -32,7 +33,7 @@ __dnsmasq_packages: "{{ __dnsmasq_family[__dnsmasq_result.missing] }}"
 
 # The host's firewall, and the zone that contains the address at which other hosts reach this host.
 __dnsmasq_firewall: "{{ __dnsmasq_served.firewall | default(__dnsmasq_result.firewall) or {} }}"
-__dnsmasq_address: "{{ ansible_host | default(inventory_hostname) }}"
+__dnsmasq_address: "{{ __dnsmasq_served.address | default(__dnsmasq_result.address) }}"
 __dnsmasq_zone: >-
   {{ __dnsmasq_firewall.zones | default([]) | selectattr('addresses', 'contains', __dnsmasq_address) | first
   | default(__dnsmasq_firewall) }}

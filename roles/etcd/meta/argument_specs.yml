@@ -141,8 +141,9 @@ argument_specs:
       etcd_dns_addresses:
         description:
           - The IPv4 or IPv6 addresses that this host's name must resolve to on every member before the first start.
-          - If the list is empty and O(etcd_dns_hosts) serve the records, C(ansible_host) is used if it is an IP
-            address. If the list is empty and DNS is managed elsewhere, the addresses are not checked.
+          - If the list is empty and O(etcd_dns_hosts) serve the records, the record gets the address that a static
+            bootstrap would choose for O(etcd_address). If the list is empty and DNS is managed elsewhere, the addresses
+            are not checked.
         type: list
         elements: str
         default: []
@@ -216,7 +217,8 @@ argument_specs:
           - If it is empty, an existing member keeps its address as long as the host has that address. A new member uses
             C(ansible_host) if that is, or resolves to, an address of the host itself. Otherwise, it uses the address of
             the default route.
-          - With O(etcd_bootstrap=dns), the default is O(etcd_name) in the domain O(etcd_dns_domain), in lower case.
+          - With O(etcd_bootstrap=dns), the default is O(etcd_name) in the domain O(etcd_dns_domain), in lower case. If
+            O(etcd_name) is a full name, a new member uses that name.
         type: str
         default: ""
       etcd_client_port:

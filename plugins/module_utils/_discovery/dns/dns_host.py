@@ -7,17 +7,20 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import os
 import re
 import typing as t
 
 from ..._deployment.stateless import Outcome, ServiceContext
 from ..._machine.files import read_text
-from ..._machine.system import usable_addresses
+from ..._machine.system import default_address, usable_addresses
 from .changes.answer_guard import AnswerGuard
 from .changes.content_changes import RESOLVER, SERVICE, ContentChange
+from .changes.derived_records import plan_record_edits
 from .changes.listener_guard import check_port, choose_retained_addresses
 from .changes.listeners import Listeners, parse_listeners, render_retained_addresses
+from .changes.other_subnets import add_filter, can_filter, choose_remote_members, read_subnets
 from .dedicated import Dedicated
 from .dnsmasq import Dnsmasq
 from .host_resolver import host_resolver
@@ -90,9 +93,10 @@ class Host:
     def serve(self) -> HostOutcome:
         """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file."""
         served = self._read_served()
-        desired = self._request.config if served.is_dedicated else self._request.records
-        retained = choose_retained(served, desired, self._request.hosts, self._usage)
-        request = _with_retained(self._request, retained)
+        request = self._keep_derived_records(served)
+        desired = request.config if served.is_dedicated else request.records
+        retained = choose_retained(served, desired, request.hosts, self._usage)
+        request = _with_retained(request, retained)
         retained_addresses = self._guard_listeners(served)
         request = dataclasses.replace(request, config=request.config + render_retained_addresses(retained_addresses))
         answers = AnswerGuard(
@@ -109,8 +113,9 @@ class Host:
             upstream = request.upstream or self._resolver.upstream()
             lines = [request.config.rstrip("\n"), "no-resolv", *(f"server={address}" for address in upstream)]
             config = "\n".join(lines) + "\n"
+            unit = self._admit_other_subnets(request, config)
             before, done = self._dedicated.serve(
-                config, request.unit, request.hosts, request.port, timeout=request.timeout, hooks=hooks
+                config, unit, request.hosts, request.port, timeout=request.timeout, hooks=hooks
             )
             changes.append(ContentChange(request.config_path, before, config))
             changes.append(self._unit_change(done))
@@ -161,6 +166,52 @@ class Host:
             changes.append(ContentChange(self._request.config_path, before, ""))
             changes.append(self._unit_change(done))
         return HostOutcome(changes, removed.units, is_deferred)
+
+    def find_own_address(self) -> str:
+        """Return the IP address of this host at which other hosts should ask it, or an empty string if it has none."""
+        if self._resolver.is_own_address(self._usage.address):
+            return self._usage.address
+        listed = [address for address in self._request.listen_addresses if self._resolver.is_own_address(address)]
+        default = default_address(usable_addresses(self._root))
+        return default if default in listed or not listed else listed[0]
+
+    def _keep_derived_records(self, served: Served) -> DnsRequest:
+        """Return the request with the served name and address of each member that may depend on them."""
+        request = self._request
+        requested = parse_served_names(request.config + request.records, request.hosts)
+        edits = plan_record_edits(served.config, served.hosts, requested, self._usage)
+        if edits.outer_addresses:
+            self._module.warn(
+                "These records keep an address that their host does not have, because members may depend on it: "
+                f"{', '.join(edits.outer_addresses)}. New members and new DNS hosts use the hosts' own addresses. Set "
+                "etcd_dns_addresses to the addresses at which the members reach each other."
+            )
+        return dataclasses.replace(
+            request,
+            config=edits.edit_config(request.config),
+            records=edits.edit_config(request.records),
+            hosts=edits.edit_hosts(request.hosts),
+            resolv_conf=request.resolv_conf and request.resolv_conf.with_names(edits.names),
+        )
+
+    def _admit_other_subnets(self, request: DnsRequest, config: str) -> str:
+        """Return the unit of the dedicated service, with a packet filter if members are in other subnets."""
+        installed = self._existing.service.unit() or ""
+        if "local-service" not in config.splitlines() or parse_listeners(config).addresses:
+            return request.unit
+        run = functools.partial(self._module.run_command, handle_exceptions=False)
+        subnets = read_subnets(run)
+        members = choose_remote_members(self._usage, subnets, installed, config, request.hosts)
+        if not members:
+            return request.unit
+        if subnets and can_filter(run, installed):
+            return add_filter(request.unit, members, subnets, config, self._usage)
+        reason = "systemd cannot filter packets (IPAddressAllow)" if subnets else "the command ip is missing"
+        self._module.warn(
+            f"dnsmasq answers only this host's subnets, because {reason}. It may ignore {', '.join(members)}. To "
+            "answer all hosts, set dnsmasq_listen_addresses, and restrict port 53 with a firewall."
+        )
+        return request.unit
 
     def _guard_listeners(self, served: Served) -> tuple[str, ...]:
         """Check the port of a running dedicated service, and return the listen addresses that the service must keep."""

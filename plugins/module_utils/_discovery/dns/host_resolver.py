@@ -57,6 +57,11 @@ class HostResolver:
                 addresses.append(address)
         return tuple(dict.fromkeys(addresses))
 
+    def managed_nameservers(self) -> tuple[str, ...]:
+        """Return the nameservers in the files that the collection has written."""
+        state = self.resolv_conf.observe()
+        return state.content.nameservers if state.managed else parse_settings([self._resolved.drop_in()]).nameservers
+
     def previous_nameservers(self) -> tuple[str, ...]:
         """Return the nameservers that this host would ask after ``restore``."""
         listed = [address for address in self.resolv_conf.observe().previous.nameservers if address not in STUBS]

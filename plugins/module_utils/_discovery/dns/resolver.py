@@ -388,7 +388,8 @@ def check_nameservers(
     if len(failures) == len(faults):
         raise Refused(
             f"/etc/resolv.conf was not changed: {' '.join(failures)}",
-            remedy="Check that it is running, has these records and can reach its upstream nameservers.",
+            remedy="Check that it is running, has these records and can reach its upstream nameservers. A dnsmasq may "
+            "ignore hosts in other subnets unless it has listen addresses (dnsmasq_listen_addresses).",
         )
     return failures
 

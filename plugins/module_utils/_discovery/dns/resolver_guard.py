@@ -14,6 +14,7 @@ from ..._core.address import is_loopback, parse_ip
 from ..._core.errors import Refused
 from ..._machine.system import usable_addresses
 from ..._machine.waiting import map_in_parallel
+from .changes.nameserver_addresses import keep_nameservers
 from .host_resolver import HostResolver
 from .hosts_file import read_unmanaged_lines
 from .resolv_conf import Changed, check_input
@@ -39,6 +40,14 @@ class ResolverRequest:
     fallback: bool = True
     verify_names: tuple[str, ...] = ()
     timeout: float = 5.0
+
+    def with_names(self, replacements: t.Mapping[str, str]) -> ResolverRequest:
+        """Return a copy in which the names to route and to verify are replaced."""
+        return dataclasses.replace(
+            self,
+            domains=self.domains and tuple(replacements.get(name, name) for name in self.domains),
+            verify_names=tuple(replacements.get(name, name) for name in self.verify_names),
+        )
 
 
 class ResolverOutcome(t.NamedTuple):
@@ -66,6 +75,7 @@ class ResolverGuard:
 
         :raises Refused: the nameservers lack a name that the host's cluster uses, and that resolves now.
         """
+        request = self._keep_used_values(request)
         check_input(request.nameservers, ())
         retained = () if request.domains is None else self._find_retained_zones(request.domains)
         domains = None if request.domains is None else (*request.domains, *retained)
@@ -142,6 +152,28 @@ class ResolverGuard:
 
         return [name for name, is_resolved in zip(names, map_in_parallel(resolves, names)) if not is_resolved]
 
+    def _keep_used_values(self, request: ResolverRequest) -> ResolverRequest:
+        """Replace what the controller has guessed about unobserved hosts with the nameservers and names in use."""
+        in_use = self._resolver.managed_nameservers()
+        if self._check_mode and not in_use:  # dnspython may not be installed yet
+            return request
+        nameservers = keep_nameservers(
+            request.nameservers,
+            in_use,
+            self._usage.dns_hosts,
+            lambda address: parse_ip(address) is not None and self._is_any_answering([address]),
+        )
+        addresses = [address for address in nameservers if parse_ip(address)]
+        renamed = {
+            record.name: record.previous_name
+            for record in self._usage.derived_records
+            if record.previous_name and record.name in request.verify_names
+        }
+        kept = {name: previous for name, previous in renamed.items() if self._ask_first(previous, addresses)}
+        # A wildcard record resolves any previous name, so the requested names stay routed too.
+        routed = request.domains and (*request.domains, *kept.values())
+        return dataclasses.replace(request.with_names(kept), nameservers=tuple(nameservers), domains=routed)
+
     def _check_new_nameservers(self, nameservers: t.Sequence[str], domains: t.Sequence[str] | None) -> None:
         """Raise ``Refused`` if other nameservers than the present ones deny a name that the host's cluster uses."""
         current = self._resolver.nameservers()
@@ -164,11 +196,12 @@ class ResolverGuard:
     def _find_retained_zones(self, domains: t.Sequence[str]) -> tuple[str, ...]:
         """Return the routed zones outside ``domains`` in which the host's cluster may still have names."""
         usage = self._usage
+        unrouted = [name for name in usage.own_names if not _is_in_any(name, domains)]
         return tuple(
             zone
             for zone in self._resolver.routed_zones()
             if not _is_in_any(zone, domains)
-            and (usage.may_need_other_names or any(_is_in_any(name, [zone]) for name in usage.own_names))
+            and (usage.may_need_other_names or any(_is_in_any(name, [zone]) for name in unrouted))
         )
 
     def _needing_dns(self, names: t.Iterable[str]) -> list[str]:

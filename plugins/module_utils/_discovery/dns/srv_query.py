@@ -122,7 +122,16 @@ def wait_for_correct_records(observe_once: t.Callable[[], dict[str, t.Any]], wai
     if not result["ok"]:
         raise QuorumError(
             f"The DNS records of {result['domain']} are not correct. " + " ".join(result["problems"]),
-            remedy="Correct the records, or wait until the resolvers' caches have expired.",
+            remedy=" ".join(_list_remedies(result)),
             **result,
         )
     return result
+
+
+def _list_remedies(result: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """Yield the ways to correct wrong records, including the variables of the role that may be the real cause."""
+    yield "Correct the records, or wait until the resolvers' caches have expired."
+    if result.get("missing") and result.get("surplus"):
+        yield "If the records have the right names, set etcd_address to each member's name in the records."
+    if result.get("unresolved") or result.get("wrong_addresses"):
+        yield "If the collection's dnsmasq serves the records, set etcd_dns_addresses to each member's IP addresses."

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..._core.address import is_host_name, is_loopback, url_host
+from ..._core.address import is_host_name, is_loopback, parse_ip, url_host
 
 _URL_VARIABLES = ("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_ADVERTISE_CLIENT_URLS")
 
@@ -22,6 +22,8 @@ class ClusterHost:
     :param nameservers: the nameservers that the host and its container ask, or ``None`` if they are unknown.
     :param observed_addresses: the IP addresses that the run has seen on the host's interfaces.
     :param advertised_names: the names in the URLs of the host's own server.
+    :param query_sources: the IP addresses from which the host may ask the DNS hosts. Empty if it has no need to.
+    :param container_network: the default subnet of the bridge that the member's container uses, if it uses a bridge.
     """
 
     name: str
@@ -30,6 +32,8 @@ class ClusterHost:
     nameservers: t.Optional[t.Tuple[str, ...]] = None
     observed_addresses: t.Tuple[str, ...] = ()
     advertised_names: t.Tuple[str, ...] = ()
+    query_sources: t.Tuple[str, ...] = ()
+    container_network: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,6 +49,31 @@ class ClusterUsage:
 
 
 @dataclasses.dataclass(frozen=True)
+class HostAddress:
+    """The addresses of an inventory host from outside and from inside, which differ behind a NAT gateway.
+
+    :param connection: the IP address or name at which Ansible reaches the host.
+    :param own: an IP address that the host itself has, or an empty string if the run has not seen the host.
+    """
+
+    connection: str
+    own: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class DerivedRecord:
+    """A member's record whose name or address the inventory alone does not determine.
+
+    :param previous_name: the name that earlier releases gave the member, if the run cannot see which name it has.
+    :param address: the addresses of the member's host, or ``None`` if the inventory lists the record's addresses.
+    """
+
+    name: str
+    previous_name: str = ""
+    address: t.Optional[HostAddress] = None
+
+
+@dataclasses.dataclass(frozen=True)
 class Usage:
     """What is known about the users of a host's DNS service and resolver settings.
 
@@ -54,8 +83,9 @@ class Usage:
         reads the nameservers of all members that it can reach.
     :param can_defer: whether the module runs again later in this run, and so may postpone a removal instead of failing.
     :param local_names: the names in the URLs of the etcd servers on this machine, or ``None`` if it has no server.
-    :param address: the address or name at which Ansible reaches the host. By default, members ask the host there.
+    :param address: the address at which members ask the host by default, as far as the controller knows it.
     :param can_probe: whether a failed connection to a member's new address counts as proof of a mistake.
+    :param dns_hosts: the addresses of the hosts from which the playbook ``site`` has derived this host's nameservers.
     """
 
     host: str = ""
@@ -66,6 +96,13 @@ class Usage:
     local_names: t.Optional[t.Tuple[str, ...]] = None
     address: str = ""
     can_probe: bool = True
+    derived_records: t.Tuple[DerivedRecord, ...] = ()
+    dns_hosts: t.Tuple[HostAddress, ...] = ()
+
+    @property
+    def hosts(self) -> list[ClusterHost]:
+        """The hosts of all clusters."""
+        return [host for cluster in self.clusters for host in cluster.hosts]
 
     @property
     def names(self) -> frozenset[str]:
@@ -91,6 +128,12 @@ class Usage:
 def normalize_name(name: str) -> str:
     """Return a DNS name in lower case, and without a trailing dot."""
     return name.lower().rstrip(".")
+
+
+def is_record_address(address: str) -> bool:
+    """Return whether a string is an IP address that other hosts can use, and so may be in a record."""
+    ip = parse_ip(address)
+    return ip is not None and not ip.is_loopback and not ip.is_link_local
 
 
 def names_in_urls(urls: t.Iterable[str]) -> set[str]:

@@ -14,16 +14,18 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ....module_utils._core.address import is_loopback, parse_ip
 from ....module_utils._core.model import ObservedHost, decode
-from ....module_utils._discovery.dns.usage import Usage
-from ..._ansible.dns_group import choose_group
+from ....module_utils._discovery.dns.usage import DerivedRecord, HostAddress, Usage, is_record_address
+from ..._ansible.dns_group import asks_for_dns, choose_group
 from ..._ansible.hosts import OBSERVED
 from ..._ansible.injected_facts import read_trusted_variables
-from ..._desired.host_addresses import connection_address
+from ..._desired.host_addresses import dns_name, host_address, nameserver_address, previous_dns_name
 from ..._desired.parse import to_list
 from .usage import InventoryHost, describe_clusters
 
 # The registered result of resolv_conf_info in the playbook site.
 _RESOLVER = "__site_resolver"
+# The subnets of the engines' default bridges.
+_BRIDGES = {"docker": "172.17.0.0/16", "podman": "10.88.0.0/16"}
 
 Variables = t.Mapping[str, t.Any]
 
@@ -41,15 +43,32 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
     observed = [_read_host(name, hostvars, is_member=False) for name in others if name not in groups.get("etcd", ())]
     hosts += [host for host in observed if host.observed is not None]
     own_name = str(variables["inventory_hostname"])
+    own_address = _read_address(host_address, own_name, hostvars[own_name])
+    derives_nameservers = dns_hosts is not None and "dnsmasq_nameservers" not in hostvars[own_name]
+    derived_from = dns_hosts or () if derives_nameservers else ()
     return Usage(
         host=own_name,
         clusters=describe_clusters(hosts),
         other_nameservers=_find_other_nameservers(variables, dns_hosts, hosts) if state == "absent" else (),
         is_site=dns_hosts is not None,
         can_defer=can_defer,
-        address=_connection_address(own_name, hostvars[own_name]),
+        address=own_address.own or own_address.connection,
         can_probe=all(_verifies_ports(hostvars[name]) for name in (own_name, *groups.get("etcd", ()))),
+        derived_records=tuple(filter(None, (_find_derived_record(host, hostvars[host.name]) for host in hosts))),
+        dns_hosts=tuple(_read_address(nameserver_address, name, hostvars[name]) for name in derived_from),
     )
+
+
+def _find_derived_record(host: InventoryHost, variables: Variables) -> DerivedRecord | None:
+    """Describe a member's record, unless the inventory determines its name and its addresses."""
+    with contextlib.suppress(AnsibleError):  # the filter dns_domains reports variables that need missing facts
+        if str(variables.get("etcd_bootstrap")) != "dns":
+            return None
+        address = None if variables.get("etcd_dns_addresses") else host_address(host.name, variables)
+        previous_name = previous_dns_name(host.name, variables) if host.observed is None else ""
+        if previous_name or (address is not None and address.own != address.connection):
+            return DerivedRecord(dns_name(host.name, variables), previous_name, address)
+    return None
 
 
 def _verifies_ports(variables: Variables) -> bool:
@@ -70,18 +89,29 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
     spec, variables = result.get("spec") or {}, hostvars[name]
     cluster = spec.get("cluster") or _evaluate(variables, "etcd_cluster_name") or "etcd"
     port = str(spec.get("peer_port") or _evaluate(variables, "etcd_peer_port"))
-    addresses = [_connection_address(name, variables)]
+    address, listed = _read_address(host_address, name, variables), []
     with contextlib.suppress(ValueError):
-        addresses += map(str, to_list(spec.get("dns_addresses") or _evaluate(variables, "etcd_dns_addresses") or []))
+        listed = list(map(str, to_list(spec.get("dns_addresses") or _evaluate(variables, "etcd_dns_addresses") or [])))
+    observed = decode(ObservedHost, result["server"]) if result.get("server") else None
+    sources = [address.own or address.connection, *listed, *([observed.system.default_address] if observed else [])]
     nameservers = (registered.get(_RESOLVER) or {}).get("effective_nameservers")
     return InventoryHost(
         name=str(name),
         cluster=f"{'etcd' if is_member else 'other'}/{cluster}",
-        addresses=tuple(address for address in addresses if parse_ip(address)),
+        addresses=tuple(filter(parse_ip, (address.connection, *listed))),
         peer_port=int(port) if port.isdecimal() else InventoryHost.peer_port,
-        observed=decode(ObservedHost, result["server"]) if result.get("server") else None,
+        observed=observed,
         nameservers=None if nameservers is None else tuple(map(str, nameservers)),
+        query_sources=tuple(dict.fromkeys(filter(is_record_address, sources))) if _asks_dns_hosts(variables) else (),
+        container_network=_BRIDGES.get(str(spec.get("deployment")), "")
+        if spec.get("container_network") == "bridge"
+        else "",
     )
+
+
+def _asks_dns_hosts(variables: Variables) -> bool:
+    """Return whether a member's host needs answers from the DNS hosts."""
+    return asks_for_dns({name: _evaluate(variables, name) for name in ("etcd_bootstrap", "dnsmasq_manage_resolv_conf")})
 
 
 def _find_other_nameservers(
@@ -96,19 +126,20 @@ def _find_other_nameservers(
     else:
         known = (*choose_group(variables["groups"], None).hosts, *(host.name for host in members))
         candidates = [name for name in known if not is_for_play or name not in variables["ansible_play_hosts_all"]]
-    addresses = [
-        _connection_address(name, hostvars[name])
+    serving = [
+        _read_address(nameserver_address, name, hostvars[name])
         for name in candidates
         if _evaluate(hostvars[name], "dnsmasq_state") != "absent"
     ]
+    addresses = [address.own or address.connection for address in serving]
     return tuple(address for address in dict.fromkeys(addresses) if parse_ip(address) and not is_loopback(address))
 
 
-def _connection_address(host: str, variables: Variables) -> str:
-    """Return the address at which Ansible reaches a host, or the host's name if that address needs missing facts."""
+def _read_address(read: t.Callable[[str, Variables], HostAddress], host: str, variables: Variables) -> HostAddress:
+    """Return the addresses of a host, or only its name if its connection address needs missing facts."""
     with contextlib.suppress(AnsibleError):
-        return connection_address(host, variables)
-    return host
+        return read(host, variables)
+    return HostAddress(host)
 
 
 def _evaluate(variables: Variables, name: str) -> t.Any:

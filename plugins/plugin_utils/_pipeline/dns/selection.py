@@ -10,7 +10,7 @@ import os
 import typing as t
 
 from ..._ansible.dns_group import REQUESTS, DnsGroup, asks_for_dns, marker_path
-from ..._ansible.injected_facts import read_trusted_hosts
+from ..._ansible.injected_facts import read_trusted_variables
 
 
 def select_dns_hosts(
@@ -25,8 +25,15 @@ def select_dns_hosts(
     hostvars = variables.get("hostvars")
     if group.is_explicit or not group.hosts or hostvars is None:
         return list(group.hosts)
+    if "inventory_hostname" in variables:  # the variables of a task include the facts of its host
+        read_trusted_variables(hostvars, str(variables["inventory_hostname"]))
+
+    def asks(host: str) -> bool:
+        """Return whether the inventory variables of a host ask for DNS service."""
+        read_trusted_variables(hostvars, host)
+        return asks_for_dns(hostvars[host])
+
     in_play = {name: evaluate(name) for name in REQUESTS}
-    hosts = read_trusted_hosts(dict.fromkeys((*members, *group.hosts)), hostvars)
-    if asks_for_dns(in_play) or any(asks_for_dns(host_variables) for _host, host_variables in hosts):
+    if asks_for_dns(in_play) or any(map(asks, (*members, *group.hosts))):
         return list(group.hosts)
     return [host for host in group.hosts if os.path.exists(marker_path(variables, host))]

@@ -22,6 +22,8 @@ class InventoryHost:
 
     :param addresses: the IP addresses that the inventory gives the host.
     :param nameservers: the nameservers that the host asks, or ``None`` if the run has not read them.
+    :param query_sources: the IP addresses from which the host may ask the DNS hosts. Empty if it has no need to.
+    :param container_network: the default subnet of the bridge that the member's container uses, if it uses a bridge.
     """
 
     name: str
@@ -30,6 +32,8 @@ class InventoryHost:
     peer_port: int = 2380
     observed: ObservedHost | None = None
     nameservers: tuple[str, ...] | None = None
+    query_sources: tuple[str, ...] = ()
+    container_network: str = ""
 
 
 def describe_clusters(hosts: t.Iterable[InventoryHost]) -> tuple[ClusterUsage, ...]:
@@ -48,14 +52,26 @@ def _describe_cluster(hosts: t.Sequence[InventoryHost]) -> ClusterUsage:
 
 def _describe_host(host: InventoryHost) -> ClusterHost:
     """Return a host with its observed addresses, and with the nameservers of its container."""
+    described = ClusterHost(
+        host.name,
+        host.addresses,
+        host.peer_port,
+        host.nameservers,
+        query_sources=host.query_sources,
+        container_network=host.container_network,
+    )
     if host.observed is None:
-        return ClusterHost(host.name, host.addresses, host.peer_port, host.nameservers)
+        return described
     addresses = tuple(dict.fromkeys((*host.addresses, *host.observed.system.addresses)))
     in_container = re.findall(r"--dns=([0-9A-Fa-f.:]+)", host.observed.files.unit or "")
     nameservers = None if host.nameservers is None and not in_container else (*(host.nameservers or ()), *in_container)
     names = () if host.observed.unused else names_in_urls(advertised_urls(server_environment(host.observed)))
-    return ClusterHost(
-        host.name, addresses, host.peer_port, nameservers, host.observed.system.addresses, tuple(sorted(names))
+    return dataclasses.replace(
+        described,
+        addresses=addresses,
+        nameservers=nameservers,
+        observed_addresses=host.observed.system.addresses,
+        advertised_names=tuple(sorted(names)),
     )
 
 

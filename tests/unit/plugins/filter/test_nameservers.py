@@ -4,6 +4,10 @@
 
 from __future__ import annotations
 
+import typing as t
+
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.filter.nameservers import nameservers
 
 HOSTVARS: dict[str, dict[str, str]] = {
@@ -28,3 +32,27 @@ def test_hosts_that_stop_serving_can_be_left_out() -> None:
     hostvars: dict[str, dict[str, str]] = {"192.0.2.1": {"dnsmasq_state": "absent"}, "192.0.2.2": {}}
     assert nameservers(list(hostvars), hostvars) == ["192.0.2.1", "192.0.2.2"]
     assert nameservers(list(hostvars), hostvars, without_absent=True) == ["192.0.2.2"]
+
+
+def test_ansible_ssh_host_counts_as_an_address() -> None:
+    assert nameservers(["ns1"], {"ns1": {"ansible_ssh_host": "192.0.2.1"}}) == ["192.0.2.1"]
+
+
+OUTER, OWN = "203.0.113.1", "10.0.0.1"
+SERVING = {"ansible_host": OUTER, "__dnsmasq_result": {"address": OWN}}
+UNOBSERVED = {"ansible_host": OUTER}
+
+
+@pytest.mark.parametrize(
+    ("variables", "options", "expected"),
+    [
+        (SERVING, {}, OWN),
+        (SERVING, {"in_use": [OUTER]}, OUTER),
+        (SERVING, {"in_use": ["10.0.0.9"], "keep_unobserved": True}, OWN),
+        (UNOBSERVED, {"in_use": [OWN]}, OUTER),
+        (UNOBSERVED, {"in_use": [OWN], "keep_unobserved": True}, OWN),
+        (UNOBSERVED, {"keep_unobserved": True}, OUTER),
+    ],
+)
+def test_a_host_behind_nat(variables: dict[str, t.Any], options: dict[str, t.Any], expected: str) -> None:
+    assert nameservers(["ns1"], {"ns1": variables}, **options) == [expected]

@@ -142,3 +142,19 @@ def test_a_refused_query_is_not_a_missing_record(capfd: pytest.CaptureFixture[st
         lambda: run_module(capfd, resolvers=["127.0.0.53"], wait=True, wait_timeout=0),
         lambda: run_module(capfd, wait=True, wait_timeout=0),
     )
+
+
+@pytest.mark.parametrize(
+    ("mistake", "variable"),
+    [({"host": "n1.example.com.example.com"}, "etcd_address"), ({"addresses": ["192.0.2.9"]}, "etcd_dns_addresses")],
+)
+def test_the_remedy_names_the_variable_that_disagrees_with_the_records(
+    capfd: pytest.CaptureFixture[str], mistake: dict[str, t.Any], variable: str
+) -> None:
+    member = {"name": "n1", "host": "n1.example.com", "addresses": ["192.0.2.1"]}
+    tried(
+        "module_utils/_discovery/dns/srv_query.py",
+        lambda: run_module(capfd, expected=[{**member, **mistake}], wait=True, wait_timeout=0),
+        lambda: run_module(capfd, expected=[member], wait=True, wait_timeout=0),
+        mentions=[variable],
+    )

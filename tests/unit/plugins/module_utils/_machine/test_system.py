@@ -82,7 +82,7 @@ def test_the_default_address_is_chosen_among_the_hosts_addresses(
 ) -> None:
     answers = iter(sources)
     monkeypatch.setattr(_system, "_source_address", lambda *_where: next(answers))
-    assert _system._default_address(addresses) == default
+    assert _system.default_address(addresses) == default
 
 
 def test_the_stable_address_is_preferred_to_a_temporary_one(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -32,7 +32,9 @@ DATA = ObservedData("/var/lib/etcd", "/var/lib/etcd/member/wal", "initialised")
 def observed(configured: str = "", listed: t.Sequence[str] = ()) -> dict[str, t.Any]:
     """Return the variables of a host with a name in its configuration, and names in its data, its own name first."""
     environment = {"ETCD_INITIAL_ADVERTISE_PEER_URLS": f"https://{configured}:2380"} if configured else None
-    peer_urls = {str(number): (f"https://{name}:2380",) for number, name in enumerate(listed)}
+    peer_urls: dict[str, tuple[str, ...]] = {
+        str(number): (f"https://{name}:2380",) for number, name in enumerate(listed)
+    }
     data = dataclasses.replace(DATA, member_id="0", peer_urls=peer_urls)
     host = ObservedHost("0", SYSTEM, ObservedService("etcd", exists=True), ObservedFiles(environment=environment), data)
     return {"__etcd_observed": {"server": encode(host), "address": SYSTEM.default_address}}
@@ -99,3 +101,20 @@ def test_an_unobserved_member_keeps_the_name_that_its_peers_use() -> None:
     hosts = [("a.example.com", {**DNS, **observed(names[0], names)}), ("b.example.com", DNS), ("c.example.com", DNS)]
     (domain,) = build_domain_records(hosts)
     assert [server["name"] for server in domain["servers"]] == [*names, "c.example.com"]
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({"ansible_host": "10.1.0.1", **observed()}, ["10.1.0.1"]),
+        ({"ansible_host": "203.0.113.1", **observed()}, ["10.0.0.1"]),
+        ({"ansible_host": "127.0.0.1", **observed()}, ["10.0.0.1"]),
+        (observed(), ["10.0.0.1"]),
+        ({"ansible_host": "203.0.113.1", "etcd_dns_addresses": ["203.0.113.1"], **observed()}, ["203.0.113.1"]),
+        ({"ansible_ssh_host": "203.0.113.1"}, ["203.0.113.1"]),
+        ({"__etcd_observed": {**observed()["__etcd_observed"], "address": "10.0.0.1\ndhcp-script=/bin/sh"}}, []),
+    ],
+)
+def test_a_record_has_an_address_of_the_host_itself(variables: dict[str, t.Any], expected: list[str]) -> None:
+    (domain,) = build_domain_records([("etcd1", {**DNS, **variables})])
+    assert domain["servers"][0]["addresses"] == expected

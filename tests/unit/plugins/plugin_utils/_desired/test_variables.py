@@ -12,10 +12,12 @@ from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse, render_quoted
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST, digest
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.host_addresses import expected_addresses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import peer_url, role_settings
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, VARIABLES, errors_of, spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.test_dns_usage import BLANK
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -115,6 +117,7 @@ def test_names_are_normalised_for_dns() -> None:
         pytest.param(
             {"reached_at": "192.0.2.1", "dns_hosts": ("dns1",)}, ("192.0.2.1",), ("192.0.2.1",), "0.0.0.0", id="own DNS"
         ),
+        pytest.param({"reached_at": "203.0.113.1", "dns_hosts": ("dns1",)}, ("203.0.113.1",), (), "0.0.0.0", id="NAT"),
         pytest.param({"reached_at": "bastion", "dns_hosts": ("dns1",)}, (), (), "0.0.0.0", id="reached by name"),
         pytest.param({"reached_at": "127.0.0.1", "dns_hosts": ("dns1",)}, (), (), "0.0.0.0", id="reached by a tunnel"),
         pytest.param(
@@ -130,7 +133,7 @@ def test_a_host_name_gets_its_dns_and_listen_addresses(
     changes: dict[str, t.Any], own: tuple[str, ...], expected: tuple[str, ...], listen: str
 ) -> None:
     one = spec(**BY_DNS, **changes)
-    assert (one.dns_record_addresses, one.expected_addresses) == (own, expected)
+    assert (one.dns_record_addresses, expected_addresses(one, BLANK)) == (own, expected)
     assert role_settings(one)["listen-peer-urls"] == [f"http://{listen}:2380"]
 
 

@@ -21,7 +21,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolve
     ResolverGuard,
     ResolverRequest,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import ClusterHost, ClusterUsage, Usage
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import (
+    ClusterHost,
+    ClusterUsage,
+    HostAddress,
+    Usage,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_host_resolver import (
     ResolvedHost,
 )
@@ -168,3 +173,28 @@ def test_the_previous_domain_stays_routed_while_it_may_be_used(tmp_path: Path, u
     network.use(DNSMASQ)
     assert network.use(DNSMASQ, usage, "new.test") == is_kept
     assert network.resolver().routed_zones() == (("new.test", "old.test") if is_kept else ("new.test",))
+
+
+def test_the_route_of_a_whole_domain_gives_way_to_the_routes_of_its_names(tmp_path: Path) -> None:
+    network = Network(ResolvedHost(tmp_path))
+    network.use(DNSMASQ)
+    assert not network.use(DNSMASQ, IN_USE, NAME)
+    assert network.resolver().routed_zones() == (NAME,)
+
+
+@pytest.mark.parametrize(
+    ("dns_host", "expected"),
+    [
+        pytest.param(HostAddress("203.0.113.1"), DNSMASQ, id="unobserved behind NAT"),
+        pytest.param(HostAddress("ns.example.org"), DNSMASQ, id="unobserved with a name"),
+        pytest.param(HostAddress(DNSMASQ, OTHER), DNSMASQ, id="asked through NAT"),
+        pytest.param(HostAddress(OTHER), OTHER, id="unobserved replacement"),
+        pytest.param(HostAddress("203.0.113.1", OTHER), OTHER, id="replacement behind NAT"),
+    ],
+)
+def test_a_host_keeps_the_address_at_which_it_asks_a_dns_host(
+    network: Network, dns_host: HostAddress, expected: str
+) -> None:
+    network.names[OTHER] = {NAME}
+    network.use(dns_host.own or dns_host.connection, dataclasses.replace(IN_USE, dns_hosts=(dns_host,)))
+    assert network.nameserver == expected

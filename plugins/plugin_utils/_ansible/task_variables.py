@@ -18,7 +18,7 @@ from jinja2 import Environment, TemplateSyntaxError, meta
 from ...module_utils._core.errors import Refused
 from .._desired.deployed_paths import deployed_spellings
 from .._desired.errors import make_fatal_error
-from .._desired.host_addresses import default_dns_name, own_dns_names, read_observation
+from .._desired.host_addresses import dns_name
 from .._desired.parse import convert_field, variables_of_fields
 from .._desired.users import without_secrets
 from .._desired.variables import MemberSpec
@@ -152,9 +152,8 @@ def evaluate_spec_fields(
             fields[field] = convert_field(field, without_secrets(field, variables[name]))
     server = (variables.raw.get("__etcd_observed") or {}).get("server") or {}
     if fields.get("bootstrap") == "dns" and fields.get("address") == "":
-        observed = read_observation(variables.raw)
-        names_in_use = own_dns_names(observed) if observed is not None else ()
-        fields["address"] = default_dns_name(str(fields.get("name")), str(fields.get("dns_domain") or ""), names_in_use)
+        known = {"etcd_dns_domain": fields.get("dns_domain"), "__etcd_observed": {"server": server}}
+        fields["address"] = dns_name(str(fields.get("name")), known)
     return {**fields, **deployed_spellings(fields, server.get("files") or {})}
 
 

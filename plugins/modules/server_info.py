@@ -30,6 +30,7 @@ options:
       - Whether to look for another systemd service that runs an etcd server, if O(service) does not run one. The module
         then describes that server, with the default directories for its service name. See RV(server.service).
       - If there are several such services, the module describes O(service), and RV(services) lists the services.
+      - If the collection has written the service's unit, the unit overrides O(deployment) and O(config_dir).
     type: bool
     version_added: 1.1.0
     default: false
@@ -1755,6 +1756,7 @@ from ..module_utils._instance.instance import (
     build_service,
     host_path_mapper,
     instance_from_params,
+    match_managed_unit,
     match_running_server,
     running_servers,
 )
@@ -1776,7 +1778,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     instance = instance_from_params(params)
     require_responsive([instance.config_dir, instance.data_dir, params["wal_dir"], instance.release_dir])
     servers = running_servers(instance.service, run) if params["any_service"] else []
-    instance = match_running_server(instance, servers)
+    if params["any_service"]:
+        instance = match_managed_unit(match_running_server(instance, servers), run)
     connect = build_connect_function(instance, connection_from_params(params), run, transport=params["transport"])
     backup = BackupQuery(
         directory=params["backup_dir"],

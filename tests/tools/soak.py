@@ -121,6 +121,7 @@ PARTS = (
             "adopt_clients",
             "adopt_containers",
             "adopt_docker_volume",
+            "adopt_lost_project",
             "adopt_manual_setup",
             "adopt_refused",
             "adopt_standby",

@@ -17,7 +17,7 @@ from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import DataError, InvalidInput, ServiceError
 from .._core.model import ObservedProcess, RunCommand, Supervisor, dataclass_from_mapping
 from .._core.settings.etcdctl_wrapper import Command
-from .._core.settings.unit import path_on_host
+from .._core.settings.unit import parse_managed_unit, path_on_host
 from .._deployment import containers as _containers
 from .._deployment.files import ENVIRONMENT, RELEASE, Files
 from .._deployment.host_tool.installer import HostTool
@@ -320,6 +320,14 @@ def match_running_server(instance: Instance, servers: t.Sequence[RunningServer])
     return dataclasses.replace(
         instance, service=name, config_dir=f"/etc/{name}", data_dir=server.data_dir or f"/var/lib/{name}"
     )
+
+
+def match_managed_unit(instance: Instance, run: RunCommand) -> Instance:
+    """Return the instance with the deployment and configuration directory in its unit, if the collection wrote it."""
+    managed = parse_managed_unit(build_service(instance, run).unit())
+    if managed is None:
+        return instance
+    return dataclasses.replace(instance, deployment=managed.deployment, config_dir=managed.config_dir)
 
 
 # --- Stopping and decommissioning a server. The caller must have checked the cluster first. ---

@@ -13,6 +13,7 @@ import typing as t
 
 from ...module_utils._client.gateway_failures import needs_grpc
 from ...module_utils._core.address import is_loopback, url_host
+from ...module_utils._core.backup_schedule import LOGIN_PASSWORD
 from ...module_utils._core.model import ObservedEndpoint, ObservedHost
 from ...module_utils._core.settings.flags import is_proxy
 from ...module_utils._core.settings.unit import conflicting_drop_ins
@@ -21,6 +22,7 @@ from .._planner.hosts.adoption import SHARED_NAME_REMEDY, listens_on_loopback_on
 from .._planner.hosts.split import group_by_cluster
 from .._planner.refusals import Refusals
 from .inventory import ObservedServer
+from .managed_unit import find_managed_unit
 from .standby import allows_standby_members, standby_datacenter
 from .variables import own_member
 
@@ -158,7 +160,7 @@ def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refu
         )
         _add_adoption_refusal(host, reason, remedy, refusals)
     elif local is None or not local.healthy or not (local.members or is_standby):
-        _refuse_without_answer(host, local, refusals)
+        _refuse_without_answer(host, observed, refusals)
     elif observed.version is None or observed.version.line not in LINES:
         version = local.versions.server if local.versions is not None else "(unknown)"
         refusals.add("version-unsupported", host, version=version, lines=", ".join(LINES))
@@ -211,14 +213,18 @@ def _refuse_learner(subject: str, member_id: str, observed: ObservedHost, refusa
     refusals.add(code, subject, member_id=member_id)
 
 
-def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: Refusals) -> None:
+def _refuse_without_answer(host: str, observed: ObservedHost, refusals: Refusals) -> None:
     """Add one refusal that explains why a running server is unhealthy or returns no member list."""
+    local, managed = observed.local, find_managed_unit(observed)
+    has_stored_login = observed.schedule is not None and LOGIN_PASSWORD in observed.schedule.variables
     problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
     if needs_grpc(problem):
         reason = f"its HTTP gateway is off or unusable, and the host lacks the library for gRPC ({problem})"
         _add_adoption_refusal(
             host, reason, "Install the Python library etcd3 there (Debian's python3-etcd3).", refusals
         )
+    elif local is not None and local.denied and local.versions is not None and managed and has_stored_login:
+        refusals.add("unmanaged-member-down/stored-login", host, problem=problem, config_dir=managed.config_dir)
     elif local is not None and local.denied:
         code = "members-not-observable/certificates" if local.versions is None else "unmanaged-member-down/denied"
         refusals.add(code, host, problem=problem)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import itertools
 import math
@@ -16,11 +17,16 @@ import typing as t
 import yaml
 
 from ...module_utils._core.address import is_host_name, parse_ip
+from ...module_utils._core.backup_schedule import LOGIN_PASSWORD
 from ...module_utils._core.model import Member, ObservedHost
+from ...module_utils._core.settings.certificate_names import is_managed
 from ...module_utils._core.settings.surroundings import NETWORK, lost_directives, parse_directives
 from ...module_utils._core.text import escape_unprintable, quote_yaml, quote_yaml_literal
 from .._desired.unit import read_template
+from .backups import VARIABLES_WITH_SECRETS, describe_unknown_settings, name_secrets, schedule_variables
+from .managed_unit import find_managed_unit
 from .standby import environment_after_switchover, name_primary_datacenter, standby_datacenter
+from .template import Template
 from .variables import Variables, own_member, role_defaults, server_variables
 
 # --- Variables that all hosts of a group have in common ---
@@ -35,10 +41,6 @@ _BRACE = re.compile(r"[{}]")
 
 # For each variable that may appear in a Jinja expression, its value on each host.
 Expressions = t.Mapping[str, t.Mapping[str, str]]
-
-
-class Template(str):
-    """A string with Jinja expressions that Ansible must evaluate. Braces in other strings are literal."""
 
 
 def split_shared_variables(
@@ -109,6 +111,7 @@ def _with_expressions(text: str, host: str, order: t.Sequence[tuple[str, t.Mappi
 # --- Inventory groups that describe running clusters ---
 
 GROUP = "etcd"
+_DEFAULT_CLUSTER_NAME = "etcd"
 _OTHER_GROUPS = ("all", "ungrouped", GROUP, "dns", "etcd_discovery")
 _PLACEHOLDER = re.compile(r"{[\w.]+}")
 _MIN_VOTERS_WITHOUT_DOWNTIME = 3  # the smallest cluster that keeps its quorum while a voter restarts
@@ -153,12 +156,16 @@ class ObservedServer:
 
 @dataclasses.dataclass(frozen=True)
 class ClusterGroup:
-    """An inventory group for one cluster, with its host variables, group variables and comments (``remarks``)."""
+    """An inventory group for one cluster, with its host variables, group variables and comments (``remarks``).
+
+    :ivar missing: what the user must supply before the first run, and where to find it.
+    """
 
     name: str
     hosts: t.Mapping[str, Variables]
     variables: Variables
     remarks: tuple[str, ...] = ()
+    missing: tuple[str, ...] = ()
 
 
 def build_cluster_groups(
@@ -173,12 +180,23 @@ def build_cluster_groups(
     if len(clusters) == 1:
         service = clusters[0][0].observed.service.name
         is_second = clusters[0][0].others and {server.observed.service.name for server in clusters[0]} == {service}
-        name: Variables = {"etcd_cluster_name": service} if service != "etcd" and is_second else {}
-        return (_build_group(GROUP, clusters[0], name, user),)
+        name = _recorded_cluster_name(clusters[0]) or (service if is_second else _DEFAULT_CLUSTER_NAME)
+        first: Variables = {} if name == _DEFAULT_CLUSTER_NAME else {"etcd_cluster_name": name}
+        return (_build_group(GROUP, clusters[0], first, user),)
     group_names = _names_of_clusters(clusters, groups)
+    wanted = [_recorded_cluster_name(hosts) or group for group, hosts in zip(group_names, clusters)]
+    # Hosts with the same etcd_cluster_name would count as one cluster.
+    names = wanted if len(set(wanted)) == len(wanted) else group_names
     return tuple(
-        _build_group(name, hosts, {"etcd_cluster_name": name}, user) for name, hosts in zip(group_names, clusters)
+        _build_group(group, hosts, {"etcd_cluster_name": name}, user)
+        for group, name, hosts in zip(group_names, names, clusters)
     )
+
+
+def _recorded_cluster_name(hosts: t.Iterable[ObservedServer]) -> str:
+    """Return the cluster name in most of the managed servers' units, or an empty string if no server is managed."""
+    units = filter(None, (find_managed_unit(server.observed) for server in hosts))
+    return next((name for name, _count in collections.Counter(unit.cluster for unit in units).most_common(1)), "")
 
 
 def rename_hosts_after_members(
@@ -227,22 +245,24 @@ def _names_of_clusters(
     return names
 
 
-def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:
-    """Return all role variables of one host of a cluster.
+def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer], group: str) -> Variables:
+    """Return all role variables of one host of a cluster in the inventory group ``group``.
 
-    A standby member is described with the settings that it needs after a switchover, which are derived from the first
-    voter.
+    A standby member is described with the settings and the backup schedule that it needs after a switchover, which are
+    derived from the first voter.
 
     The result also has the variables whose values are the role's defaults.
     """
     observed, member = server.observed, server.member
     datacenter = standby_datacenter(observed) or name_primary_datacenter(other.observed for other in cluster)
     voter = next((other for other in cluster if not standby_datacenter(other.observed)), None)
-    environment = None
+    environment, schedule = None, observed.schedule
     if voter is not None and standby_datacenter(observed):
         environment = environment_after_switchover(observed, member, voter.observed, voter.member)
+        schedule = voter.observed.schedule
     variables = server_variables(observed, member, server.host, datacenter=datacenter, settings_from=environment)
-    return {**variables, **server.credentials}
+    variables["etcd_cluster_name"] = _recorded_cluster_name(cluster) or _DEFAULT_CLUSTER_NAME
+    return {**variables, **server.credentials, **schedule_variables(schedule, group)}
 
 
 def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
@@ -251,13 +271,13 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
     :param first: group variables that are written first and take precedence, such as the cluster's name.
     :param user: the etcd user with which the servers were observed.
     """
-    described = {server.host: _describe_server(server, hosts) for server in hosts}
+    described = {server.host: _describe_server(server, hosts, name) for server in hosts}
     overridden = {
         variable
         for server in hosts
         for variable, value in server.overridden.items()
         if variable in described[server.host] and str(value) != str(described[server.host][variable])
-    }
+    }.difference(VARIABLES_WITH_SECRETS)  # the user may have supplied the secrets in such a file
     needed = {server.host: _without_defaults(server, described[server.host], overridden) for server in hosts}
     words = _template_variables(hosts)
     settings = {host: {"etcd_settings": variables.pop("etcd_settings", {})} for host, variables in needed.items()}
@@ -268,6 +288,8 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
         }
     shared, own = split_shared_variables(needed, words)
     connection, own_connection = split_shared_variables({server.host: dict(server.connection) for server in hosts}, {})
+    has_stored_login = all("etcd_auth_password" in variables for variables in described.values())
+    user = "" if has_stored_login else user
     login: Variables = {"etcd_auth_user": user} if user not in ("", "root") else {}
     voters = [server for server in hosts if not server.member.is_learner]
     downtime: Variables = {"etcd_allow_downtime": True} if len(voters) < _MIN_VOTERS_WITHOUT_DOWNTIME else {}
@@ -283,7 +305,30 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
         {host: {**by_host[host], **forced} for host in by_host},
         {variable: value for variable, value in variables.items() if variable not in forced and value != {}},
         tuple(_remarks(hosts, user)),
+        (*_describe_missing_secrets(hosts, name), *_describe_missing_cas(hosts, variables)),
     )
+
+
+def _describe_missing_secrets(hosts: t.Iterable[ObservedServer], group: str) -> t.Iterator[str]:
+    """Yield a line for each variable that the user must define, with the first host that has the secret."""
+    places: dict[str, str] = {}
+    for server in hosts:
+        schedule, managed = server.observed.schedule, find_managed_unit(server.observed)
+        directory = managed.config_dir if managed is not None else f"/etc/{server.observed.service.name}"
+        for name, variable in name_secrets(schedule, group).items() if schedule is not None else ():
+            places.setdefault(variable, f"{name} in {directory}/backup.env on {server.host}")
+    return (f"{variable}, which is {place}" for variable, place in places.items())
+
+
+def _describe_missing_cas(hosts: t.Iterable[ObservedServer], variables: Variables) -> t.Iterator[str]:
+    """Yield a line about the CA directory if the members have the collection's certificates."""
+    units = ((server, find_managed_unit(server.observed)) for server in hosts)
+    if any(unit is not None and is_managed(server.observed.running, unit.config_dir) for server, unit in units):
+        name = variables.get("etcd_cluster_name", _DEFAULT_CLUSTER_NAME)
+        yield (
+            f"the CA directory, as .etcd/pki/{name} next to the inventory. The hosts have no copy of its keys: if it "
+            "is lost, run quorum.etcd.site once with -e etcd_tls_new_authority=true"
+        )
 
 
 def _without_defaults(server: ObservedServer, described: Variables, overridden: t.Collection[str]) -> Variables:
@@ -322,6 +367,10 @@ def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
         secrets.append("etcd_auth_password")
     if secrets:
         yield f"Not copied: {', '.join(secrets)}. Encrypt with ansible-vault, and put into group_vars/{GROUP}.yml."
+    schedules = {server.host: server.observed.schedule for server in hosts if server.observed.schedule is not None}
+    yield from describe_unknown_settings(schedules)
+    if any(LOGIN_PASSWORD in schedule.variables for schedule in schedules.values()):
+        yield "Authentication and users stay as they are. To manage them, add etcd_auth and etcd_users."
     serving = name_primary_datacenter(server.observed for server in hosts)
     if serving:
         yield (
@@ -391,12 +440,17 @@ def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
     lines = [f"{indent}hosts:"]
     for host, variables in group.hosts.items():
         lines += _render_entry(_render_scalar(host), variables, f"{indent}  ", in_one_line=True)
-    if group.variables or group.remarks:
+    remarks = [*(f"Supply {missing}." for missing in group.missing), *group.remarks]
+    if group.variables or remarks:
         lines.append(f"{indent}vars:" if group.variables else f"{indent}vars: {{}}")
-        for remark in group.remarks:
+        for remark in remarks:
             begin = f"{indent}  # "
             lines += textwrap.wrap(
-                escape_unprintable(remark), _MAX_LINE_COLUMNS, initial_indent=begin, subsequent_indent=begin
+                escape_unprintable(remark),
+                _MAX_LINE_COLUMNS,
+                initial_indent=begin,
+                subsequent_indent=begin,
+                break_on_hyphens=False,
             )
         for name, value in group.variables.items():
             lines += _render_entry(name, value, f"{indent}  ")

@@ -9,6 +9,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 
+from ...module_utils._core.text import escape_unprintable
 from .inventory import ClusterGroup, ObservedServer
 
 
@@ -20,7 +21,7 @@ def format_summary(
     *,
     outcome: str,
 ) -> str:
-    """Return the report for the user: the file, its clusters, the servers left out, and the next command.
+    """Return the report for the user: the file, its clusters, the servers left out, and the next steps.
 
     :param left_out: for each host, why it was left out. A host with an empty reason is not mentioned.
     :param outcome: what happened to the file, such as "written".
@@ -32,6 +33,7 @@ def format_summary(
         for other in _undescribed_services(clusters)
     ]
     lines += [f"  left out: {host}, which {reason}" for host, reason in left_out.items() if reason]
+    lines += [f"  supply: {escape_unprintable(missing)}" for group in groups for missing in group.missing]
     return "\n".join([*lines, f"  next: ansible-playbook -i {shlex.quote(path)} quorum.etcd.site --check"])
 
 

@@ -30,8 +30,9 @@ from .._desired.settings.settings import (
     setting_names,
 )
 from .._desired.tls import USER_TLS_SETTINGS, is_managed
-from .._desired.variables import Connections, MemberSpec, role_settings
+from .._desired.variables import Connections, MemberSpec, listen_address, role_settings
 from .._planner.hosts.adoption import must_move_data, separate_config_dir
+from .managed_unit import find_managed_unit, find_published_address, unit_variables
 
 Variables = t.Dict[str, object]
 
@@ -92,6 +93,9 @@ def server_variables(
         client_port=client_port,
         peer_port=peer_port,
     )
+    published = find_published_address(observed)
+    if published:
+        spec = _in_bridge_network(spec, published)
     spec, settings = _derive_spec_and_settings(spec, environment)
     if must_move_data(str(settings.get("wal-dir", ""))):
         settings.pop("wal-dir")  # the WAL moves into the data directory
@@ -111,8 +115,15 @@ def server_variables(
         "etcd_user": owner.owner if owner is not None else "etcd",
         "etcd_group": _service_group(owner) if owner is not None else "etcd",
         **_data_dir_variables(observed),
+        **unit_variables(observed),
         "etcd_settings": settings,
     }
+
+
+def _in_bridge_network(spec: MemberSpec, published_address: str) -> MemberSpec:
+    """Return the spec of a managed container that publishes its ports at this address. Either engine will do."""
+    own_address = "" if published_address == listen_address(spec) else published_address
+    return dataclasses.replace(spec, deployment="podman", container_network="bridge", listen_address=own_address)
 
 
 def _log_outputs_on_host(outputs: str, service: str) -> str:
@@ -240,8 +251,10 @@ def _usually_unset_variables(observed: ObservedHost) -> Variables:
 
 
 def _config_dir(observed: ObservedHost) -> str:
-    """Return ``/etc/SERVICE``, or ``/etc/quorum-SERVICE`` if another tool's files are already there."""
-    service = observed.service.name
+    """Return a managed server's directory, else ``/etc/SERVICE``, or ``/etc/quorum-SERVICE`` if that is occupied."""
+    service, managed = observed.service.name, find_managed_unit(observed)
+    if managed is not None:
+        return managed.config_dir
     return separate_config_dir(service) if observed.files.unmanaged else f"/etc/{service}"
 
 
@@ -262,7 +275,7 @@ def _derive_spec_and_settings(spec: MemberSpec, environment: t.Mapping[str, str]
         spec = dataclasses.replace(spec, connections=_connections(environment))
     urls = environment.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL
     listens_on = _first_host_and_port(urls.replace("//localhost:", "//127.0.0.1:"), PEER_PORT)[0]
-    addresses = dict.fromkeys(["", *([listens_on] if parse_ip(listens_on) is not None else [])])
+    addresses = dict.fromkeys([spec.listen_address, *([listens_on] if parse_ip(listens_on) is not None else [])])
     described = [
         (candidate, _differing_settings(candidate, environment))
         for candidate in (dataclasses.replace(spec, listen_address=address) for address in addresses)

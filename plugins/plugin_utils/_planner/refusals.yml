@@ -664,6 +664,11 @@ Adopting a cluster:
     denied:
       reason: "the server of {subject} cannot be read: {problem}"
       remedy: Add -e etcd_auth_password=PASSWORD, with the password of the etcd user root.
+    stored-login:
+      reason: "the server of {subject} cannot be read: {problem}"
+      remedy: >-
+        Add -e etcd_auth_password=PASSWORD, with ETCDCTL_PASSWORD from {config_dir}/backup.env on the host. If
+        ETCDCTL_USER there is not root, also pass that name as etcd_auth_user.
     unhealthy:
       reason: "the server of {subject} cannot be read: {problem}"
       remedy: A cluster can only be adopted while all of its members are healthy. Repair it first.

@@ -35,6 +35,26 @@ _ADDED_LATER = re.compile(
 _DIRECTIVE = re.compile(r"([A-Z]\w+)=(.*)")
 _NOT_SHOWN = ("comment", "Environment", "ExecStart", "ExecStartPre", "ExecStartPost", "ExecStop")
 _VOLUME = re.compile(r"--volume=([^:\s]+):([^:\s]+)")
+_HEADER = re.compile(r"# (.*): .*\. Written by quorum\.etcd;")
+_ENVIRONMENT_FILE = re.compile(r"^EnvironmentFile=(/.*)/etcd\.env$", re.MULTILINE)
+_ENGINE = re.compile(r"\bexec /usr/bin/(docker|podman) run ")
+
+
+class ManagedUnit(t.NamedTuple):
+    """What the systemd unit of a managed server says about its instance."""
+
+    cluster: str
+    deployment: str
+    config_dir: str
+
+
+def parse_managed_unit(unit: str | None) -> ManagedUnit | None:
+    """Return the description of the instance in a unit, or ``None`` unless the collection has written the unit."""
+    header, config_dir = _HEADER.match(unit or ""), _ENVIRONMENT_FILE.search(unit or "")
+    if header is None or config_dir is None:
+        return None
+    engine = _ENGINE.search(unit or "")
+    return ManagedUnit(header[1], engine[1] if engine else "systemd", config_dir[1].rstrip("/"))
 
 
 def digest(unit: str) -> str:

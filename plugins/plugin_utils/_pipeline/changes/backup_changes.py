@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ....module_utils._core.backup_schedule import (
@@ -23,9 +24,10 @@ from ....module_utils._core.duration import format_duration
 from ....module_utils._core.model import ObservedHost
 from ..._desired.backup import render_schedule_files, timer_environment, timer_options
 from ..._desired.variables import MemberSpec
-from ..._planner.plan import HostPlan
+from ..._planner.plan import RESTORE, SWITCHOVER, HostPlan
 from ..._planner.planned_changes import PlannedChange
-from ..schedule_tasks import takes_backups
+from ..schedule_tasks import must_install_restic, plan_schedule, takes_backups
+from ..split_by_host import Cluster
 
 _SUBJECT = "backups"
 _LOCATION_VARIABLES = (REPOSITORY, "RESTIC_REPOSITORY_FILE")
@@ -40,22 +42,20 @@ class _Difference(t.NamedTuple):
     warning: str = ""
 
 
-def list_restic_installations(hosts: t.Iterable[HostPlan]) -> t.Iterator[PlannedChange]:
+def list_restic_installations(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterator[PlannedChange]:
     """Yield a change for each host that installs restic."""
-    for host in hosts:
+    for host in _with_next_round(cluster, hosts):
         if host.restic:
             yield PlannedChange("restic-install", "restic", (host.desired.host,), "the package is installed")
 
 
-def list_backup_changes(
-    specs: t.Iterable[MemberSpec], observed: t.Mapping[str, ObservedHost], hosts: t.Iterable[HostPlan]
-) -> t.Iterator[PlannedChange]:
+def list_backup_changes(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterator[PlannedChange]:
     """Yield at least one change for each host whose plan writes or removes its schedule."""
-    plans = {host.desired.host: host for host in hosts if host.schedule}
-    changing = [spec for spec in specs if spec.host in plans]
-    expiring = _count_expiring_snapshots(changing, observed)
+    plans = {host.desired.host: host for host in _with_next_round(cluster, hosts) if host.schedule}
+    changing = [spec for spec in cluster.specs if spec.host in plans]
+    expiring = _count_expiring_snapshots(changing, cluster.observed)
     for spec in changing:
-        installed = observed[spec.host].schedule
+        installed = cluster.observed[spec.host].schedule
         if installed is None:
             differences = [_Difference("backups-start", f"start, {_summarize(_describe_desired_schedule(spec))}")]
         elif not takes_backups(spec):
@@ -65,6 +65,22 @@ def list_backup_changes(
             differences = _describe_update(spec, installed, expiring, is_replaced=is_replaced)
         for code, description, warning in differences:
             yield PlannedChange(code, _SUBJECT, (spec.host,), description, warning=warning)
+
+
+def _with_next_round(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterator[HostPlan]:
+    """Yield the hosts' plans with the tasks for backups that a restore or a switchover leaves to its next round.
+
+    Check mode never reaches that round, but must show its changes. A failover leaves the lost data center alone.
+    """
+    has_next_round = cluster.operation in (RESTORE, SWITCHOVER) and any(host.again for host in hosts)
+    specs = {spec.host: spec for spec in cluster.specs}
+    for host in hosts:
+        spec, observed = specs[host.desired.host], cluster.observed[host.desired.host]
+        if has_next_round and not host.proxy and not (cluster.fails_over and spec.stands_by):
+            restic = host.restic or must_install_restic(spec, observed, (), schedules=True)
+            yield dataclasses.replace(host, schedule=plan_schedule(spec, observed, ()), restic=restic)
+        else:
+            yield host
 
 
 def _describe_desired_schedule(spec: MemberSpec) -> ObservedSchedule:

@@ -40,12 +40,12 @@ def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
         [
             *_list_firewall_changes(planned.hosts),
             *_list_installations(planned),
-            *list_restic_installations(planned.hosts),
+            *list_restic_installations(planned.cluster, planned.hosts),
             *_list_effects_of_starts(planned),
             *(change for host in planned.hosts for change in list_proxy_removals(host)),
             *planned.proxy_changes,
             *list_user_changes(planned.cluster, planned.plan, planned.hosts),
-            *list_backup_changes(planned.cluster.specs, planned.cluster.observed, planned.hosts),
+            *list_backup_changes(planned.cluster, planned.hosts),
             *_list_further_changes(planned),
         ]
     )

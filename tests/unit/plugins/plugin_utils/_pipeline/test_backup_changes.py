@@ -37,7 +37,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.list
     PlannedCluster,
     list_changes,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
+    Cluster,
+    without_users_and_schedule,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
@@ -245,6 +248,16 @@ def test_a_replaced_member_gets_its_schedule_back(host: Host) -> None:
     """Decommissioning the previous server removes the schedule."""
     removal = Step("etcd1", "remove", "x", decommission=True)
     assert codes(host.plan(removal, Step("etcd1", "join", "x"))) == ["backup-units"]
+
+
+def test_a_restore_announces_what_its_next_round_does_to_the_schedule(host: Host) -> None:
+    """Check mode never reaches that round."""
+    world = World(1, random.Random(1))
+    observed = dataclasses.replace(world.observe(world.hosts[0]), schedule=host.schedule.describe())
+    cluster = Cluster("etcd", (spec(1),), {"etcd1": observed}, (), (), operation="restore")
+    plan = Plan("etcd", "restore", (Turn((Step("etcd1", "start", "x"),), "x"),))
+    hosts = [without_users_and_schedule(only_host_plan(plan, cluster))]
+    assert "backups-end!" in codes(list_changes(PlannedCluster(cluster, plan, hosts)))
 
 
 def test_a_removed_member_gets_no_schedule(tmp_path: Path) -> None:

@@ -10,6 +10,7 @@ import json
 import re
 import subprocess
 import typing as t
+from pathlib import Path
 
 import pytest
 
@@ -24,6 +25,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     role_play,
     soak,
 )
+from ansible_collections.quorum.etcd.tests.system.test_adopt import play
 
 OLD, NEW = "3.6.14", "3.6.16"
 REPOSITORY = "gcr.io/etcd-development/etcd"
@@ -137,6 +139,15 @@ def test_a_container_is_not_drained_while_the_source_of_its_mount_is_missing(clu
     assert "/srv/audit" in host.run("etcd-away 2>&1 || true")
     assert restarted(before, cluster.servers()) == []
     host.run("mv /srv/moved /srv/audit; etcd-away && etcd-away --back")
+
+
+@soak
+def test_the_inventory_that_adopt_writes_keeps_the_containers(cluster: Cluster, tmp_path: Path) -> None:
+    cluster.play("quorum.etcd.adopt", etcd_inventory_file=str(tmp_path / "inventory.yml"))
+    authorities = f"--extra-vars=etcd_tls_dir={cluster.variables['etcd_tls_dir']}"
+    run = play(cluster, tmp_path, "-i", "inventory.yml", "quorum.etcd.site", "--check", authorities)
+    assert (run.code, run.changes) == (0, [])
+    assert "nothing to do" in run.output
 
 
 def test_a_changed_image_with_the_same_tag_restarts_its_member(cluster: Cluster, writer: Writer) -> None:

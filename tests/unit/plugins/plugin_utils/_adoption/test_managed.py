@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.t
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_tools import written
 
 VERSION = PLAIN.version
-DEFAULTS = {
+DEFAULTS: dict[str, t.Any] = {
     "cluster": "etcd",
     "version": VERSION,
     "release": f"/opt/etcd/{VERSION}",
@@ -44,7 +44,7 @@ DEFAULTS = {
     "user": "etcd",
     "group": "etcd",
 }
-PODMAN = {"deployment": "podman", "release": f"gcr.io/etcd-development/etcd:v{VERSION}"}
+PODMAN: dict[str, t.Any] = {"deployment": "podman", "release": f"gcr.io/etcd-development/etcd:v{VERSION}"}
 TLS = Connections(("https",), "https", files=True, client_trust="a" * 12, peer_trust="b" * 12)
 SCHEDULE = ObservedSchedule("etcd", 3600, 60, 7 * 86400, "/var/backups/etcd", "/var/lib/prometheus/node-exporter")
 SECRETS = {
@@ -113,7 +113,7 @@ def test_the_variables_of_the_unit_are_kept(fields: dict[str, t.Any], expected: 
 
 
 def test_the_options_of_a_container_are_kept() -> None:
-    lists = {
+    lists: dict[str, t.Any] = {
         "container_nameservers": ["192.0.2.53"],
         "container_limits": ["nofile=1000:1000"],
         "container_mounts": ["/srv/my files:/files:ro,z", "/srv/more:/srv/more:Z"],

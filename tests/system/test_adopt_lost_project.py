@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.tests.system.test_adopt import play
 pytestmark = soak
 
 CONFIG_DIR = "/etc/orders"
-ROOT_PASSWORD, RESTIC_PASSWORD, APP_PASSWORD = "of root", 'of "restic" $1', "of the app"
+ROOT_PASSWORD, RESTIC_PASSWORD, APP_PASSWORD = "of root", 'the "sesame" $1', "of the app"
 BACKUP_FILES = f"{CONFIG_DIR}/backup.env {CONFIG_DIR}/backup.json /etc/systemd/system/etcd-backup*"
 
 
@@ -54,10 +54,9 @@ class Project:
         cluster.ansible_settings["ANSIBLE_CALLBACKS_ENABLED"] = "record,quorum.etcd.outcome"
         cluster.ansible_settings["QUORUM_ETCD_OUTCOME_FILE"] = str(directory / "outcome.json")
 
-    def adopt(self, **variables: str) -> Run:
+    def adopt(self) -> Run:
         addresses = "".join(f"{host.address}," for host in self.cluster.hosts.values())
-        arguments = ("-i", addresses, f"--extra-vars={json.dumps(variables)}", "quorum.etcd.adopt")
-        return play(self.cluster, self.directory, *arguments)
+        return play(self.cluster, self.directory, "-i", addresses, "quorum.etcd.adopt")
 
     def site(self, *options: str) -> Run:
         return play(self.cluster, self.directory, "-i", "inventory.yml", "quorum.etcd.site", *options)
@@ -88,14 +87,11 @@ def test_the_inventory_changes_nothing_once_the_secrets_and_the_cas_are_supplied
     cluster: Cluster, tmp_path: Path
 ) -> None:
     project, backups, servers = Project(cluster, tmp_path), read_backup_state(cluster), cluster.servers()
-    denied = project.adopt()
-    assert denied.code != 0
-    assert f"{CONFIG_DIR}/backup.env" in denied.messages
-    adopted = project.adopt(etcd_auth_password=ROOT_PASSWORD)
+    adopted = project.adopt()
     assert adopted.code == 0
     written = adopted.output + (tmp_path / "inventory.yml").read_text() + (tmp_path / "results").read_text()
     assert ROOT_PASSWORD not in written
-    assert "restic\\" not in written.replace("/srv/restic", "")
+    assert "sesame" not in written
 
     without_secrets = project.site(f"--extra-vars={json.dumps({'etcd_auth_password': ROOT_PASSWORD})}")
     assert without_secrets.code != 0
@@ -116,12 +112,12 @@ def test_the_inventory_changes_nothing_once_the_secrets_and_the_cas_are_supplied
 def test_only_the_rotation_is_planned_if_the_cas_are_lost_too(cluster: Cluster, tmp_path: Path) -> None:
     project, backups = Project(cluster, tmp_path), read_backup_state(cluster)
     users = [answer["roles"] for answer in cluster.etcdctl("user get app")]
-    project.supply_secrets(project.adopt(etcd_auth_password=ROOT_PASSWORD).output)
+    project.supply_secrets(project.adopt().output)
     for options in (["--check"], []):
         assert project.site("--extra-vars=etcd_tls_new_authority=true", *options).code == 0
         codes = {change["code"] for change in project.outcome["changes"]}
         assert "certificates" in codes
-        assert {code for code in codes if not code.startswith("ca-")} <= {"certificates", "server-restart"}
+        assert codes <= {"certificates", "ca-trust", "ca-distrust", "server-restart", "further-changes"}
     assert "nothing to do" in project.site().output
     assert read_backup_state(cluster) == backups
     assert [answer["roles"] for answer in cluster.etcdctl("user get app")] == users

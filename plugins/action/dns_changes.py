@@ -22,5 +22,6 @@ class ActionModule(Action):
         host, results = str(variables["inventory_hostname"]), [variables[name] for name in arguments["results"]]
         changes = list_dns_changes(host, results, arguments["closed_port"], check_mode=self._task.check_mode)
         text = "\n".join(["DNS: converge", *(f"  {change}" for change in changes)])
-        show(text)
+        if not (self._task.check_mode and text == arguments["previous"]):
+            show(text)
         return {"changed": False, "msg": text, "changes": encode_changes("", changes)}

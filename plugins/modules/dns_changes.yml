@@ -22,6 +22,12 @@ DOCUMENTATION:
       description: The port that the role opens in the firewall, or V(0).
       type: int
       default: 0
+    previous:
+      description:
+        - The RV(msg) of the previous call for the host. In check mode, a second pass finds the same changes, which are
+          not printed again.
+      type: str
+      default: ""
   author:
     - The quorum.etcd authors (@quorum-etcd)
 EXAMPLES: |

@@ -69,8 +69,12 @@ def run_dnsmasq(cluster: Cluster, hosts: str, *, fails: bool = False, **variable
         **variables,
     }
     play = role_play("dnsmasq", hosts, **wanted)
-    cluster.play([play], fails=fails)
+    first = cluster.play([play], fails=fails)
     if not fails:
+        announcing = {
+            result.host for result in first.results if result.action == "dns_changes" and result.result.get("changes")
+        }
+        assert announcing == {result.host for result in first.changes}
         again = cluster.play([play])
         assert not again.changes
         assert {len(again.remote_tasks(host)) for host in cluster.hosts} <= {0, 1}

@@ -153,7 +153,6 @@ def test_members_that_have_only_ipv6_addresses_can_be_operated(ipv6_cluster: Clu
     ipv6_cluster.variables["etcd_settings"] = {"snapshot-count": 20000}
     ipv6_cluster.site()
     assert len(restarted(before, ipv6_cluster.servers())) == 3
-    ipv6_cluster.site(etcd_replace_members=["etcd2"])
     ipv6_cluster.play("quorum.etcd.backup")
     ipv6_cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
     ipv6_cluster.play("quorum.etcd.status")

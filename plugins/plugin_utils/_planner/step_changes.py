@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.model import Desired, ObservedHost
 from .differences import PEER_URLS
 from .plan import BACKUP, CERTIFY, DEFRAGMENT, RESTORE, RESTORE_KEYS, SWITCHOVER, Plan, Step, find_restart_changes
@@ -42,7 +44,10 @@ def list_step_changes(
         if step.decommission:
             yield PlannedChange("server-remove", f"member {member.name}", hosts, step.reason, warning=_warn_of(step))
         for code in _list_codes(step, member, observed[step.host]):
-            yield PlannedChange(code, f"member {member.name}", hosts, description)
+            change = PlannedChange(code, f"member {member.name}", hosts, description)
+            if code == "server-restart" and _may_only_rename_image(member, observed[step.host]):
+                change = dataclasses.replace(change, description=f"{description}; if the image differs", certain=False)
+            yield change
 
 
 def _list_codes(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[str]:
@@ -65,6 +70,16 @@ def _list_codes(step: Step, desired: Desired, observed: ObservedHost) -> t.Itera
         yield "member-promote"
     if step.disarm or (isinstance(step.options, DefragmentOptions) and step.options.disarm):
         yield "alarm-disarm"
+
+
+def _may_only_rename_image(desired: Desired, observed: ObservedHost) -> bool:
+    """Return whether only the image's name changes. A container keeps running if the name leads to the same image."""
+    return (
+        desired.deployment in CONTAINER_ENGINES
+        and (observed.files.unit or "").rstrip("\n") == desired.unit.rstrip("\n")
+        and str(observed.version) == desired.version
+        and [change.key for change in find_restart_changes(desired, observed)] == ["release"]
+    )
 
 
 def _syncs_files(step: Step, observed: ObservedHost) -> bool:

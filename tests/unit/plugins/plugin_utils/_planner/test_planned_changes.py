@@ -85,6 +85,23 @@ def test_waiting_for_a_server_is_no_restart() -> None:
     assert list(list_step_changes(plan, scene.desired, scene.observed)) == []
 
 
+@pytest.mark.parametrize(
+    ("other_changes", "is_certain"),
+    [
+        ({}, False),
+        ({"deployment": "systemd"}, True),
+        ({"version": "3.6.17"}, True),
+        ({"settings": CHANGED}, True),
+        ({"unit": FENCED_UNIT}, True),
+    ],
+)
+def test_a_new_image_name_alone_may_not_restart_the_server(other_changes: dict[str, t.Any], is_certain: bool) -> None:
+    scene = Scene().set_desired(1, **{"deployment": "podman", "release": "renamed:v3.6.16", **other_changes})
+    plan = Plan("etcd", "converge", (Turn((Step("etcd1", "restart", "runs with different settings"),), ""),))
+    (change,) = list_step_changes(plan, scene.desired, scene.observed)
+    assert (change.code, change.certain) == ("server-restart", is_certain)
+
+
 def test_a_new_peer_url_is_shown() -> None:
     scene = Scene().set_desired(2, peer_urls=("http://10.0.0.2:2390",))
     assert Change("peer URLs", "http://10.0.0.2:2380", "http://10.0.0.2:2390") in shown_differences(scene)

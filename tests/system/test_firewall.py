@@ -6,13 +6,10 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
-import zipfile
-
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import APT, ROOT, Cluster, MakeCluster, role_play
+from ansible_collections.quorum.etcd.tests.system.firewall_modules import install_firewall_collections
+from ansible_collections.quorum.etcd.tests.system.harness import APT, Cluster, MakeCluster, role_play
 
 FIREWALLS = {
     "etcd1": f"{APT} ufw; ufw allow ssh; ufw --force enable",
@@ -20,21 +17,10 @@ FIREWALLS = {
 }
 
 
-@pytest.fixture(scope="module", autouse=True)
-def collections() -> None:
-    """Extract the collections with the firewall modules from the package ``ansible``."""
-    place = ROOT / ".cache"
-    if not (place / "ansible_collections" / "community").exists():
-        download = (sys.executable, "-m", "pip", "download", "--quiet", "--no-deps", f"--dest={place}/packages")
-        subprocess.run([*download, "ansible==12.3.0"], check=True)
-        with zipfile.ZipFile(next((place / "packages").glob("ansible-*.whl"))) as package:
-            kept = ("ansible_collections/ansible/posix/", "ansible_collections/community/general/")
-            package.extractall(place, [name for name in package.namelist() if name.startswith(kept)])
-
-
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
     """Return three undeployed hosts. The first two hosts have a firewall."""
+    install_firewall_collections()
     made = make_cluster(rolled_out=False)
     for host, command in FIREWALLS.items():
         made.hosts[host].run(command)

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that no single mistake in the inventory takes a running cluster down. See docs/testing.md."""
+"""Test that no single mistake in the inventory takes a running cluster down, and that plans are complete.
+
+See docs/testing.md.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +17,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SOAK, Result, Run
 from ansible_collections.quorum.etcd.tests.system.mistakes.cluster import MEMBERS, Client, LabCluster
+from ansible_collections.quorum.etcd.tests.system.mistakes.plans import cases
+from ansible_collections.quorum.etcd.tests.system.mistakes.plans.trial import SharedProduction
 from ansible_collections.quorum.etcd.tests.system.mistakes.sharing import SharedCluster
 from ansible_collections.quorum.etcd.tests.system.mistakes.table import ROWS, SAMPLE, Correct, Row
 
@@ -84,3 +89,18 @@ def check_members_after_kill(cluster: LabCluster, client: Client) -> None:
     cluster.kill_servers()
     assert cluster.find_members_that_reject_writes() == {}
     assert cluster.for_each_member(client.count_lost_writes) == dict.fromkeys(MEMBERS, 0)
+
+
+@pytest.fixture(scope="module")
+def shared_production() -> t.Iterator[SharedProduction]:
+    with contextlib.closing(SharedProduction(ROOT / ".cache" / "logs" / "plans")) as shared:
+        yield shared
+
+
+@pytest.mark.parametrize("sequence", cases.SEQUENCES if SOAK else cases.SAMPLE)
+def test_a_run_changes_exactly_what_its_plan_says(
+    sequence: str, shared_production: SharedProduction, shared_cluster: SharedCluster
+) -> None:
+    shared_cluster.close()  # An idle cluster still takes CPU time.
+    faults = shared_production.run_sequence(sequence, {**cases.SEQUENCES, **cases.SAMPLE}[sequence])
+    assert not faults, "\n".join(faults)

@@ -28,21 +28,21 @@ class Repository:
     ``etcd_backup_restic``.
     """
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, password: str = _PASSWORD) -> None:
         self._binary = shutil.copy(debian_program("restic"), directory.with_name("restic"))
         self.volumes = [f"{directory}:{_MOUNT_POINT}", f"{self._binary}:/usr/local/bin/restic:ro"]
-        self.variables = {"RESTIC_REPOSITORY": _MOUNT_POINT, "RESTIC_PASSWORD": _PASSWORD}
-        self._directory = directory
+        self.variables = {"RESTIC_REPOSITORY": _MOUNT_POINT, "RESTIC_PASSWORD": password}
+        self.directory = directory
         self._seen_entries: set[str] = set()
         self._archived: set[bytes] = set()
-        create_repository(directory, _PASSWORD)
+        create_repository(directory, password)
 
     def has_archived(self, value: str) -> bool:
         """Return whether a value has been uploaded in a compressed file, as the files of a WAL archive are.
 
         A snapshot does not count, because it does not make the times before it restorable.
         """
-        entries = {path.name for path in (self._directory / "snapshots").iterdir()}
+        entries = {path.name for path in (self.directory / "snapshots").iterdir()}
         for entry in entries - self._seen_entries:
             self._read_entry(entry)
         return any(value.encode() in content for content in self._archived)
@@ -59,6 +59,6 @@ class Repository:
                     self._archived.add(gzip.decompress(file.read()))
 
     def _restic(self, *arguments: str) -> subprocess.CompletedProcess[bytes]:
-        command = [self._binary, "--no-cache", f"--repo={self._directory}", *arguments]
-        environment = {**os.environ, "RESTIC_PASSWORD": _PASSWORD}
+        command = [self._binary, "--no-cache", f"--repo={self.directory}", *arguments]
+        environment = {**os.environ, "RESTIC_PASSWORD": self.variables["RESTIC_PASSWORD"]}
         return subprocess.run(command, env=environment, capture_output=True, check=False)

@@ -38,7 +38,7 @@ sanity: ## ansible-test sanity, ansible-core 2.16 and 2.22
 	@$(STAGES) $@
 
 integration: ## modules and plans against real etcd on loopback, with pytest and ansible-test
-	@$(STAGES) releases $@ targets
+	@$(STAGES) releases $@ all-targets
 
 system: ## whole clusters on test hosts (root; installs podman)
 	@$(STAGES) releases lab $@

@@ -11,4 +11,4 @@
         argv: ["{{ ansible_playbook_python }}", -m, tests.tools.demo, prepare]
         chdir: "{{ lab_checkout }}"
       changed_when: true
-      when: lookup('env', 'QUORUM_ETCD_LAB_PREPARED') == ''
+      when: not lookup('env', 'QUORUM_ETCD_LAB_PREPARED')

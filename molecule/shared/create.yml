@@ -12,7 +12,7 @@
     lab_hosts: "{{ groups['all'] }}"
   tasks:
     - name: Prepare this machine, unless "make molecule" has prepared it
-      when: lookup('env', 'QUORUM_ETCD_LAB_PREPARED') == ''
+      when: not lookup('env', 'QUORUM_ETCD_LAB_PREPARED')
       block:
         - name: Find the user and the distribution
           ansible.builtin.setup:

@@ -106,6 +106,7 @@ PARTS = (
         ),
         needs=("releases",),
     ),
+    Part("targets", "ansible-test integration, with the examples of all its modules", select_stages(["all-targets"])),
     _part(
         "random-failures",
         "killed runs and lost disks in clusters of real servers",

@@ -143,6 +143,10 @@ def _sanity_stage(core: str, *options: str) -> Stage:
     return Stage(f"sanity-{core}", (command,), environment=CORES[core], error_prefixes=("ERROR:", "FATAL:"))
 
 
+def _targets_stage(name: str, *options: str) -> Stage:
+    return Stage(name, (_ansible_test("2.19", "integration", "--local", "--color=no", *options),), needs=("releases",))
+
+
 def _unit_stage(core: str) -> Stage:
     """Return a stage that runs the unit tests that depend on ansible-core with another version of ansible-core."""
     virtualenv = NEWEST if core == "newest" else CORES[core]
@@ -190,7 +194,7 @@ _TEST_STAGES = (
     Stage("integration", ((*PYTEST, "-n3", "--dist=worksteal", "tests/integration"),), needs=("releases",)),
     Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=TEST_HOSTS),
     Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
-    Stage("targets", (_ansible_test("2.19", "integration", "--local", "--color=no"),), needs=("releases",)),
+    _targets_stage("targets", "--skip-tags=soak", "--exclude=group/soak/"),
     Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "-p", "tests.tools.remedies", "tests/unit"),)),
     Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS),), environment=OLDEST),
     _unit_stage("2.22"),
@@ -211,6 +215,8 @@ STAGES = (
     Stage("ansible-lint", (_tool("ansible-lint"),)),
     # Most system tests also use a static cluster, and the integration tests also use a discovery service.
     Stage("more-scenarios", (("tests/lab/molecule", "default", "public"),), needs=TEST_HOSTS),
+    # The examples of all modules double the time of the targets.
+    _targets_stage("all-targets"),
     # Importing each file with every Python that hosts may have takes longer than all other sanity tests.
     # Together, these two versions of ansible-core support each of those Pythons.
     *(_sanity_stage(core, ansible_test.ALL_PYTHONS) for core in ("2.16", "2.21")),

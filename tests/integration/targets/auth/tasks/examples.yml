@@ -9,9 +9,6 @@
     run_examples_plugin: modules/auth
     run_examples_replacements:
       http://192.0.2.11:2379: "{{ setup_etcd_server.client_url }}"
-    vaulted_root_password: root-secret
-    vaulted_app_password: app-secret
-    vaulted_new_password: new-secret
 
 - name: Verify the results of the examples
   ansible.builtin.assert:

@@ -30,7 +30,6 @@
       http://192.0.2.22:2379: "{{ v2_service.client_url }}"
       https://discovery.etcd.io: "{{ v2_service.public_url }}"
     run_examples_check_mode: "{{ is_dry_run }}"
-    vaulted_root_password: root-secret
   loop: [true, false]
   loop_control:
     loop_var: is_dry_run

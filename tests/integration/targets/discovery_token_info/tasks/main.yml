@@ -36,3 +36,4 @@
 
 - name: Test the examples
   ansible.builtin.import_tasks: examples.yml
+  tags: [soak]

@@ -10,8 +10,6 @@
     run_examples_replacements:
       http://192.0.2.11:2379: "{{ setup_etcd_server.client_url }}"
     run_examples_never_returned: [previous, value]
-    logo:
-      content: /wA=
 
 - name: Verify the results of the examples
   ansible.builtin.assert:

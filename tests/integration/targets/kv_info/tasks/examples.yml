@@ -11,8 +11,6 @@
       http://192.0.2.11:2379: "{{ setup_etcd_server.client_url }}"
     run_examples_skipped: [Delete all keys of an application, Delete every key of a cluster]
     run_examples_never_returned: [count, deleted, previous, value]
-    logo:
-      content: /wA=
 
 - name: Run the examples
   ansible.builtin.include_role:

@@ -46,3 +46,4 @@
 
 - name: Test the examples
   ansible.builtin.import_tasks: examples.yml
+  tags: [soak]

@@ -11,7 +11,6 @@
       http://192.0.2.11:2379: "{{ setup_etcd_server.client_url }}"
       app.conf.j2: "{{ ansible_parent_role_paths[0] }}/templates/app.conf.j2"
       /etc/app.conf: "{{ setup_etcd_server.directory }}/app.conf"
-    quorum_etcd_endpoints: ["{{ setup_etcd_server.client_url }}"]
 
 - name: Verify the results of the examples
   ansible.builtin.assert:

@@ -49,3 +49,4 @@
 
 - name: Test the examples
   ansible.builtin.import_tasks: examples.yml
+  tags: [soak]

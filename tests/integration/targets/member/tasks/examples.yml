@@ -36,8 +36,6 @@
       Promote the member once it is running and has caught up: "{{ own_tasks }}/start_new_member.yml"
       Remove a failed member: "{{ own_tasks }}/kill_member.yml"
     run_examples_check_mode: "{{ is_dry_run }}"
-    own_tasks: "{{ ansible_parent_role_paths[0] }}/tasks"
-    ids: "{{ observed.members | items2dict(key_name='name', value_name='id') }}"
   loop: [true, false]
   loop_control:
     loop_var: is_dry_run

@@ -15,7 +15,6 @@
     run_examples_plugin: modules/role
     run_examples_replacements:
       http://192.0.2.11:2379: "{{ setup_etcd_server.client_url }}"
-    vaulted_root_password: root-secret
 
 - name: Verify the results of the examples
   ansible.builtin.assert:

@@ -20,8 +20,6 @@
       /root/pki/ca.crt: "{{ setup_etcd_server.certificate }}"
       /root/pki/root.crt: "{{ setup_etcd_server.certificate }}"
       /root/pki/root.key: "{{ setup_etcd_server.key }}"
-    vaulted_root_password: root-secret
-    vaulted_app_password: app-secret
 
 - name: Verify the results of the examples
   ansible.builtin.assert:

@@ -101,3 +101,4 @@
 
 - name: Test the examples
   ansible.builtin.import_tasks: examples.yml
+  tags: [soak]

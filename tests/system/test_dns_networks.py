@@ -154,10 +154,9 @@ def test_members_keep_the_doubled_names_of_a_release(cluster: Cluster, monkeypat
     )
     assert not cluster.play([own_play]).changes
     assert not cluster.site("--limit=ns").changes
-    assert not cluster.site("--limit=ns,NODE_2").changes
-    cluster.site()
-    assert (peer_urls(cluster), read_all(cluster, read_files), cluster.servers()) == (urls, files, servers)
-    assert not cluster.site().changes
+    for limit in ("ns,NODE_2", "all"):  # these runs update the host tool
+        cluster.site(f"--limit={limit}")
+        assert (peer_urls(cluster), read_all(cluster, read_files), cluster.servers()) == (urls, files, servers)
 
     cluster.members[f"Node1.{DOMAIN}"]["etcd_address"] = f"node1.{DOMAIN}"
     cluster.site()

@@ -85,6 +85,7 @@ remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
   type: str
+  version_added: 1.2.0
 """
 
 import typing as t

@@ -24,6 +24,7 @@ from .wal_record import (
     ENTRY,
     METADATA,
     SNAPSHOT,
+    STATE,
     Fields,
     as_integer,
     bytes_field,
@@ -128,6 +129,7 @@ class _Scanner:
         self.index_before_damage = 0
         self.is_restored = False
         self._applied_index = applied_index
+        self._committed_index = 0
         self._checksum: int | None = None
         self._is_resumed = False
 
@@ -176,7 +178,7 @@ class _Scanner:
         kind, data, checksum = as_integer(record.get(1)), bytes_field(record, 3), as_integer(record.get(2))
         if self._checksum is None or not METADATA <= kind <= SNAPSHOT:
             return False
-        content = decode_fields(data) if kind in (ENTRY, SNAPSHOT) else {}
+        content = decode_fields(data) if kind in (ENTRY, STATE, SNAPSHOT) else {}
         index = as_integer(content.get(3 if kind == ENTRY else 1))
         is_applied = kind == ENTRY and self.current is not None and self.current.last + 1 == index < self._applied_index
         if not is_applied and fast_crc32c(data, self._checksum) != checksum:
@@ -186,6 +188,8 @@ class _Scanner:
             self._add_entry(index, as_integer(content.get(2)), location)
         elif kind == SNAPSHOT and index:
             self._add_snapshot(index, as_integer(content.get(2)))
+        elif kind == STATE:
+            self._committed_index = as_integer(content.get(3))
         return True
 
     def _add_entry(self, index: int, term: int, location: int) -> None:
@@ -199,9 +203,16 @@ class _Scanner:
         stretch.term = term
 
     def _add_snapshot(self, index: int, term: int) -> None:
-        """Note a raft snapshot. A snapshot from the leader takes the place of the entries that the member lacks."""
+        """Note a raft snapshot. A snapshot from the leader takes the place of the member's whole log."""
         self.is_restored = self.is_restored or term == 1  # the first leader begins the second term
-        if self.current is not None and index > self.current.last:
+        stretch = self.current
+        if stretch is None:
+            return
+        if index > stretch.last:
+            self._begin_stretch(index + 1).term = term
+        elif 0 < stretch.term < term:
+            # A later leader has other entries at these indexes, so only the committed entries are certainly valid.
+            del stretch.locations[max(self._committed_index + 1 - stretch.first, 0) :]
             self._begin_stretch(index + 1).term = term
 
     def _begin_stretch(self, first: int) -> Stretch:

@@ -61,6 +61,22 @@ def test_a_snapshot_from_the_leader_leaves_a_gap(tmp_path: Path) -> None:
     assert not scan.damage
 
 
+def test_a_snapshot_of_a_later_leader_discards_the_uncommitted_entries(tmp_path: Path) -> None:
+    committed = (STATE, encode_message({1: 2, 3: 3}))
+    write_wal(tmp_path, [*entries(1, 9), committed, snapshot(3, 6), *entries(7, 8, term=3)])
+    scan = scan_wal(str(tmp_path), 0)
+    assert payloads_after(scan, 0) == [payload(1), payload(2), payload(3)]
+    assert payloads_after(scan, 4) is None
+    assert payloads_after(scan, 6) == [payload(7, 3), payload(8, 3)]
+
+
+def test_a_snapshot_of_the_member_itself_leaves_no_gap(tmp_path: Path) -> None:
+    write_wal(
+        tmp_path, [*entries(1, 2), *entries(3, 4, term=3), snapshot(2, 2), snapshot(3, 3), *entries(5, 5, term=3)]
+    )
+    assert len(scan_wal(str(tmp_path), 0).stretches) == 1
+
+
 @pytest.mark.parametrize("written_bytes", [8, 16, 24, 512])
 def test_a_torn_last_write_is_no_damage(tmp_path: Path, written_bytes: int) -> None:
     """etcd has not acknowledged the write, and discards it at its next start."""

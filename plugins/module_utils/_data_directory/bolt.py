@@ -8,7 +8,7 @@ The file consists of pages of equal size. A page that needs more space overflows
 form a B+ tree: branch pages hold the numbers of their child pages, and leaf pages hold entries. The entries of the
 top-level tree are buckets. Each bucket is either a tree of its own, or a single leaf that is stored inline in the
 entry. The first two pages are meta pages, which point to the root. The intact meta page with the newer transaction
-counts.
+counts. Numbers have the byte order of the machine that wrote the file, and etcd only opens files of its own order.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ from .._machine.owner_files import open_descriptor
 
 _MAGIC, _VERSION = 0xED0CDAED, 2
 _BRANCH, _LEAF = 1, 2
-_PAGE = struct.Struct("<QHHI")  # page number, type, number of entries, overflow pages
-_META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root, sequence, free list, pages, transaction
-_META_CHECKSUM = struct.Struct("<Q")  # follows the fields of a meta page
+_PAGE = struct.Struct("=QHHI")  # page number, type, number of entries, overflow pages
+_META = struct.Struct("=IIIIQQQQQ")  # magic, version, page size, flags, root, sequence, free list, pages, transaction
+_META_CHECKSUM = struct.Struct("=Q")  # follows the fields of a meta page
 _FNV_OFFSET, _FNV_PRIME = 0xCBF29CE484222325, 0x100000001B3
 _PAGE_SIZES = tuple(512 << shift for shift in range(8))  # where the second meta page may be if the first is damaged
-_CHILD = struct.Struct("<IIQ")  # offset of the key, size of the key, page number
-_ENTRY = struct.Struct("<IIII")  # flags, offset of the key from this header, key size, value size
-_BUCKET = struct.Struct("<QQ")  # root, sequence
+_CHILD = struct.Struct("=IIQ")  # offset of the key, size of the key, page number
+_ENTRY = struct.Struct("=IIII")  # flags, offset of the key from this header, key size, value size
+_BUCKET = struct.Struct("=QQ")  # root, sequence
 
 
 class Entry(t.NamedTuple):

@@ -61,6 +61,20 @@ def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: i
             )
 
 
+def has_consecutive_revisions(database: Database) -> bool:
+    """Return whether the revisions ascend, and have no gap after the last compaction, as in every state of etcd."""
+    meta = {entry.key: entry.value for entry in database.entries(b"meta")}
+    complete_until = max(int.from_bytes(meta.get(b"scheduledCompactRev", b"")[:8], "big"), 1)
+    previous_name = b""
+    for name, data, _position in database.entries(_BUCKET):
+        revision = int.from_bytes(name[:8], "big")
+        # A restore raises the revision with an entry that has no key.
+        if name <= previous_name or (revision > complete_until + 1 and _decode_key_value(data)[0]):
+            return False
+        previous_name, complete_until = name, max(complete_until, revision)
+    return True
+
+
 def _decode_key_value(data: bytes) -> tuple[bytes, int, int, int, int]:
     """Decode a ``KeyValue`` message of etcd's API into key, version, lease, offset of the value and size of the value.
 

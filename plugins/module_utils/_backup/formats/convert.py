@@ -19,7 +19,7 @@ from ..._data_directory.bolt import Database
 from ..._machine.files import reporting_os_errors, require_free_space
 from ..salvage import Salvaged, salvage_snapshot
 from ..snapshot.binaries import Binaries
-from ..snapshot.database import open_database, read_cluster_version, verify_structure
+from ..snapshot.database import mixes_states, open_database, read_cluster_version, verify_structure
 from ..snapshot.files import DAMAGED, PARTIAL, DamagedBackup, SnapshotError, is_intact, pack_snapshot
 from ..snapshot.unprivileged import local_scratch_directory
 from .recognize import has_checksum, needs_conversion
@@ -30,6 +30,7 @@ FindBinaries = t.Callable[[], Binaries]
 
 _REPLAY_RESERVE_BYTES = 384 << 20  # etcd's next WAL files, and the reserve that a replay leaves free
 _NO_CHECKSUM = "The database has no checksum, so only its structure was verified."
+_IF_RUNNING = "If the member was running while it was copied, keys may be missing or wrong."
 
 
 def convert(path: str, file: str, find_binaries: FindBinaries | None = None) -> str:
@@ -44,9 +45,11 @@ def convert(path: str, file: str, find_binaries: FindBinaries | None = None) -> 
     with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(file)) as scratch:
         backup = unpack(path, scratch)
         if backup.is_data_directory:
-            return _convert_data_directory(backup, file, find_binaries) + _describe_v2_keys(backup)
-        origin = f"The backup is {backup.location.name} from the archive. " if backup.location.names else ""
-        return f"{origin}{_convert_database(backup, file)}".strip()
+            note = _convert_data_directory(backup, file, find_binaries) + _describe_v2_keys(backup)
+        else:
+            origin = f"The backup is {backup.location.name} from the archive. " if backup.location.names else ""
+            note = origin + _convert_database(backup, file)
+        return (note.strip() + _describe_ignored_deltas(backup)).strip()
 
 
 @contextlib.contextmanager
@@ -77,7 +80,7 @@ def _convert_database(backup: Unpacked, file: str) -> str:
     with reporting_os_errors(file, "written", SnapshotError):
         os.truncate(backup.database, size)  # etcd allocates the file ahead of its content
         pack_snapshot(backup.directory, file)
-    return _NO_CHECKSUM
+    return f"{_NO_CHECKSUM} {_IF_RUNNING}"
 
 
 def _convert_data_directory(backup: Unpacked, file: str, find_binaries: FindBinaries | None) -> str:
@@ -87,7 +90,8 @@ def _convert_data_directory(backup: Unpacked, file: str, find_binaries: FindBina
     elif find_binaries is None:
         problem = "Only a restore replays the WAL."
     else:
-        replayed = _replay_wal(backup, file, find_binaries)
+        with _hiding_mixed_database(backup):
+            replayed = _replay_wal(backup, file, find_binaries)
         if isinstance(replayed, Salvaged):
             return _describe_replay(backup, replayed)
         problem = replayed
@@ -101,12 +105,27 @@ def _convert_data_directory(backup: Unpacked, file: str, find_binaries: FindBina
     ).strip()
 
 
+@contextlib.contextmanager
+def _hiding_mixed_database(backup: Unpacked) -> t.Iterator[None]:
+    """Hide a database that mixes two states for a while, so that a replay uses only the WAL."""
+    if not mixes_states(backup.database):
+        yield
+        return
+    hidden = os.path.join(backup.directory, "mixed.db")
+    os.rename(backup.database, hidden)
+    try:
+        yield
+    finally:
+        os.rename(hidden, backup.database)
+
+
 def _describe_replay(backup: Unpacked, salvaged: Salvaged) -> str:
     """Return sentences that say whether a snapshot has all writes of the data directory that it was made from."""
+    caveat = "" if salvaged.source == "WAL" else f" {_IF_RUNNING}"  # the WAL has checksums
     if not salvaged.loss:
-        return "The backup is a data directory, and the writes in its WAL are included."
+        return f"The backup is a data directory, and the writes in its WAL are included.{caveat}"
     loss = salvaged.loss.replace(os.path.join(backup.directory, ""), "")
-    return f"The backup is a data directory, but the last writes may be missing, because {loss}."
+    return f"The backup is a data directory, but the last writes may be missing, because {loss}.{caveat}"
 
 
 def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> Salvaged | str:
@@ -142,6 +161,13 @@ def _directory_size_bytes(directory: str) -> int:
     """Return the size of all files below a directory in bytes."""
     paths = (os.path.join(folder, name) for folder, _subfolders, names in os.walk(directory) for name in names)
     return sum(map(os.path.getsize, paths))
+
+
+def _describe_ignored_deltas(backup: Unpacked) -> str:
+    """Return a sentence to append if the archive has writes that the snapshot lacks, or else an empty string."""
+    if not backup.deltas:
+        return ""
+    return f" The writes in the archive's incremental snapshots, such as {backup.deltas[0].name}, are not restored."
 
 
 def _describe_v2_keys(backup: Unpacked) -> str:

@@ -37,7 +37,7 @@ class Format(enum.Enum):
 
 # The offset and the bytes that identify a format.
 _SIGNATURES = {
-    Format.DATABASE: (16, struct.pack("<I", 0xED0CDAED)),
+    Format.DATABASE: (16, struct.pack("=I", 0xED0CDAED)),
     Format.GZIP: (0, b"\x1f\x8b\x08"),
     Format.XZ: (0, b"\xfd7zXZ\x00"),
     Format.ZIP: (0, b"PK\x03\x04"),

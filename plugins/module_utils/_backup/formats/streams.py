@@ -41,6 +41,9 @@ _DAMAGE_ERRORS: tuple[type[Exception], ...] = (
     *_XZ_ERRORS,
 )
 _BLOCK_BYTES = 1 << 20
+# With any other method, such as bzip2, zipfile may hold the whole content of an entry in memory.
+_STREAMED_ZIP_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
+_MAX_UNSTREAMED_BYTES = 64 << 20
 _MAX_DEPTH = 8  # an archive can contain itself
 UNPACK_IT = "Unpack it yourself, and name the snapshot or the data directory that you want."
 
@@ -78,9 +81,10 @@ class Location:
 class Entry:
     """A file that can be read once, and whose ``format`` is known. Errors name the file's ``location``."""
 
-    def __init__(self, stream: Reader, location: Location) -> None:
+    def __init__(self, stream: Reader, location: Location, head: bytes = b"") -> None:
+        """Recognize the format. ``head`` is what the caller has already read from ``stream``."""
         self._stream, self.location = stream, location
-        self._unread = b""
+        self._unread = head
         self._unread = self.read(HEAD_BYTES)
         self.format = recognize(self._unread)
 
@@ -151,10 +155,7 @@ def _walk(entry: Entry, scratch: str, depth: int) -> t.Iterator[Entry]:
     if depth > _MAX_DEPTH:
         raise _unsupported(entry.location, f"it is packed more than {_MAX_DEPTH} times")
     if entry.format in (Format.GZIP, Format.XZ):
-        with _decompress(entry) as stream:
-            content = Entry(stream, entry.location)
-            yield from _walk(content, scratch, depth + 1)
-            content.skip_rest()
+        yield from _walk_compressed(entry, scratch, depth)
     elif entry.format is Format.TAR:
         yield from _walk_tar(entry, scratch, depth)
     elif entry.format is Format.ZIP:
@@ -165,6 +166,22 @@ def _walk(entry: Entry, scratch: str, depth: int) -> t.Iterator[Entry]:
                 yield from _walk_zip(copy, entry.location, scratch, depth)
     else:
         yield entry
+
+
+def _walk_compressed(entry: Entry, scratch: str, depth: int) -> t.Iterator[Entry]:
+    """Yield the files in a gzip or xz file. Inside an archive, only damage to what may be a backup is an error."""
+    is_in_archive = bool(entry.location.names)
+    with _decompress(entry) as stream:
+        head = None
+        # The errors of an enclosing archive are not suppressed, because they arrive as ``SnapshotError``.
+        with _reporting_read_errors(entry.location), contextlib.suppress(*(_DAMAGE_ERRORS if is_in_archive else ())):
+            head = stream.read(HEAD_BYTES)
+        if head is None:
+            return
+        content = Entry(stream, entry.location, head)
+        yield from _walk(content, scratch, depth + 1)
+        if content.format is not Format.UNKNOWN or not is_in_archive:
+            content.skip_rest()
 
 
 def _decompress(entry: Entry) -> t.ContextManager[Reader]:
@@ -194,9 +211,13 @@ def _walk_zip(stream: t.BinaryIO, location: Location, scratch: str, depth: int) 
     try:
         with _reporting_read_errors(location), zipfile.ZipFile(stream) as archive:
             for member in archive.infolist():
-                if not member.filename.endswith("/"):
-                    with archive.open(member.filename) as content:
-                        yield from _walk(Entry(content, location.inside(member.filename)), scratch, depth + 1)
+                name = member.filename.replace("\\", "/")  # some tools for Windows write backslashes
+                if name.endswith("/"):
+                    continue
+                if member.compress_type not in _STREAMED_ZIP_METHODS and member.file_size > _MAX_UNSTREAMED_BYTES:
+                    raise _unsupported(location.inside(name), "it is large, and not compressed with the method deflate")
+                with archive.open(member.filename) as content:
+                    yield from _walk(Entry(content, location.inside(name)), scratch, depth + 1)
     except (RuntimeError, UnicodeError) as error:  # a password, an unknown compression method, or an invalid name
         raise _unsupported(location, escape_unprintable(str(error))) from None
 

@@ -10,6 +10,7 @@ import contextlib
 import dataclasses
 import os
 import posixpath
+import re
 import shutil
 import tempfile
 import typing as t
@@ -22,6 +23,7 @@ from .recognize import Format, is_member_file, list_member_files
 from .streams import UNPACK_IT, Entry, Location, walk
 
 _DATABASE = "snap/db"
+_GARDENER_DELTA = re.compile(r"(^|/)Incr-\d+-\d+-\d+[^/]*\Z")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,11 +32,13 @@ class Unpacked:
 
     :ivar location: the database file, or the directory ``member`` if the backup is a data directory.
     :ivar directory: the copy.
+    :ivar deltas: the archive's incremental snapshots, which only Gardener's etcd-backup-restore can apply.
     """
 
     location: Location
     directory: str
     is_data_directory: bool = False
+    deltas: tuple[Location, ...] = ()
 
     @property
     def database(self) -> str:
@@ -63,6 +67,7 @@ def unpack(path: str, scratch: str) -> Unpacked:
     :raises SnapshotError: ``path`` has no backup or several backups, is damaged, or does not fit on the disk.
     """
     found: dict[Location, Unpacked] = {}
+    deltas = []
     with contextlib.closing(_walk_directory(path) if os.path.isdir(path) else walk(path, scratch)) as entries:
         for entry in entries:
             member, name = _split_member_file(entry.location)
@@ -77,6 +82,8 @@ def unpack(path: str, scratch: str) -> Unpacked:
                     shutil.rmtree(single.directory)
                 else:
                     found[entry.location] = single
+            elif any(map(_GARDENER_DELTA.search, entry.location.names)):
+                deltas.append(entry.location)
             # Stop early, because an archive of many snapshots could fill the disk.
             _refuse_several(path, [each for each in _filter_backups(found.values()) if not _is_aside(each)])
     backups = _filter_backups(found.values())
@@ -88,7 +95,7 @@ def unpack(path: str, scratch: str) -> Unpacked:
             remedy="If its content is encrypted or packed in another format, decrypt or unpack the content first. "
             "Otherwise, use another backup.",
         )
-    return backups[0]
+    return dataclasses.replace(backups[0], deltas=tuple(deltas))
 
 
 def _walk_directory(path: str) -> t.Generator[Entry, None, None]:

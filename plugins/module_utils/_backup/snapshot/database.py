@@ -14,7 +14,7 @@ import typing as t
 from ..._core.errors import DataError
 from ..._core.version import Version
 from ..._data_directory.bolt import Database
-from ..._data_directory.revisions import revisions
+from ..._data_directory.revisions import has_consecutive_revisions, revisions
 from .files import DamagedBackup, verify
 
 # What reading a damaged database raises. A page can refer to itself, or claim any size.
@@ -46,8 +46,21 @@ def verify_structure(path: str, shown_name: str) -> int:
         if size < database.size:
             problem = f"it ends after {size:,} of {database.size:,} bytes"
         elif database.count_free_bytes() >= 0 and all(each.revision > 0 for each in revisions(database)):
-            return database.size
+            if has_consecutive_revisions(database):
+                return database.size
+            problem = "it lacks writes or mixes two states, as a copy of a running member can"
     raise DamagedBackup(f"{shown_name} is damaged: {problem}.", remedy="Use another backup.")
+
+
+def mixes_states(path: str) -> bool:
+    """Return whether a readable database has pages of different states.
+
+    bbolt reuses free pages, so a file that was copied while etcd wrote to it can have only valid pages, and still lack
+    keys. Not every such file can be recognized.
+    """
+    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
+        return not has_consecutive_revisions(database)
+    return False
 
 
 def is_of_other_program(path: str) -> bool:

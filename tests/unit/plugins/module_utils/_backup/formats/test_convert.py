@@ -19,6 +19,7 @@ import stat
 import tarfile
 import types
 import typing as t
+import zipfile
 from pathlib import Path
 from unittest import mock
 
@@ -55,6 +56,7 @@ DATABASE, OTHER = database(), database(b"other")
 SNAPSHOT = with_checksum(DATABASE)
 REPLAYED = with_checksum(database(b"replayed"))
 DATA = {"member/snap/db": DATABASE, f"member/wal/{WAL_FILE}": b"entries"}
+LOG = b"".join(b"line %d\n" % number for number in range(2000))
 Convert = t.Callable[..., bytes]
 
 
@@ -124,6 +126,8 @@ PACKINGS: dict[str, t.Callable[[bytes], bytes]] = {
     "tar": lambda content: tar_of({"README": b"text", "./etcd.txt": content}),
     "tar.gz": lambda content: gzip.compress(tar_of({"etcd.db": content, "pki.tar": tar_of({"ca.crt": b"x"})})),
     "nested": lambda content: xz(tar_of({"a": zip_of({"b": gzip.compress(content)})})),
+    "with a truncated log": lambda content: tar_of({"old.log.gz": gzip.compress(LOG)[:-200], "db": content}),
+    "with a tiny truncated log": lambda content: zip_of({"db": content, "old.log.xz": xz(b"text")[:20]}),
     "with another bbolt file": lambda content: tar_of({"meta.db": bolt({b"v1": {b"a": b"b"}}), "db": content}),
 }
 
@@ -263,6 +267,7 @@ DATA_DIRECTORIES: dict[str, t.Callable[[t.Mapping[str, bytes]], t.Any]] = {
     "tar of member": lambda files: tar_of({f".{name[len('member') :]}": content for name, content in files.items()}),
     "tar.xz": lambda files: xz(tar_of(below("var/lib/etcd", files))),
     "nested": lambda files: zip_of({"node1/etcd.tgz": gzip.compress(tar_of(below("etcd", files)))}),
+    "zip from Windows": lambda files: zip_of({name.replace("/", "\\"): content for name, content in files.items()}),
     "moved aside": lambda files: tar_of(below("etcd.aside-20261217T160000Z", files)),
     "with leftovers": lambda files: tar_of(
         {".aside-20261217T160000Z/member/snap/db": OTHER, "member/snap/db.tmp.123": OTHER, **files}
@@ -325,7 +330,12 @@ def test_a_snapshot_is_read_in_place_and_other_backups_leave_no_copy(
     [
         pytest.param(gzip.compress(SNAPSHOT), "^$", id="a compressed snapshot"),
         pytest.param(tar_of({"monday.db": SNAPSHOT}), "monday.db", id="a snapshot in an archive"),
-        pytest.param(DATABASE, "checksum", id="a database"),
+        pytest.param(DATABASE, "checksum.* running", id="a database"),
+        pytest.param(
+            tar_of({"v2/Full-00000000-00000002-1700000000": SNAPSHOT, "v2/Incr-00000003-00000009-1700000020": b"[]"}),
+            "Incr-00000003.* not restored",
+            id="a backup of Gardener",
+        ),
     ],
 )
 def test_the_note_says_what_a_snapshot_was_made_from(tmp_path: Path, backup: bytes, mentioned: str) -> None:
@@ -407,6 +417,55 @@ def test_a_separate_wal_directory_is_no_second_backup(converted: Convert) -> Non
 
 def test_the_last_entry_with_a_name_counts(converted: Convert) -> None:
     assert converted(tar_of({"member/snap/db": OTHER, "./member/snap/db": DATABASE})) == SNAPSHOT
+
+
+def database_with(revisions: t.Sequence[int], compacted: int = 0, keyless: int = 0) -> bytes:
+    """Return a database with one write at each revision, in the given order."""
+    keys = {each.to_bytes(8, "big") + b"_" + bytes(8): b"" if each == keyless else b"\x0a\x01k" for each in revisions}
+    meta = {b"consistent_index": (20).to_bytes(8, "big"), b"scheduledCompactRev": compacted.to_bytes(8, "big")}
+    return bolt({b"key": keys, b"meta": meta})
+
+
+@pytest.mark.parametrize(
+    "content",
+    [database_with([2, 3, 4]), database_with([3, 7, 9, 10], compacted=8), database_with([2, 900, 901], keyless=900)],
+    ids=["all writes", "compacted", "raised by a restore"],
+)
+def test_a_database_may_lack_revisions_that_etcd_has_skipped_or_compacted(converted: Convert, content: bytes) -> None:
+    assert converted(content) == with_checksum(content)
+
+
+@pytest.mark.parametrize("revisions", [[2, 3, 7], [5, 6], [3, 2]])
+def test_a_database_that_mixes_two_states_is_never_restored(
+    converted: Convert, monkeypatch: pytest.MonkeyPatch, revisions: list[int]
+) -> None:
+    def replay_wal_alone(_programs: t.Any, data_dir: str, _wal_dir: str, file: str, **_options: bool) -> Salvaged:
+        assert not Path(data_dir, "member/snap/db").exists()
+        if Path(data_dir, "member/wal", WAL_FILE).read_bytes() != b"entries":
+            raise SnapshotError("The WAL does not reach back to the first write.")
+        Path(file).write_bytes(REPLAYED)
+        return Salvaged(1, "WAL", "")
+
+    monkeypatch.setattr(conversion, "salvage_snapshot", replay_wal_alone)
+    mixed = {**DATA, "member/snap/db": database_with(revisions)}
+    assert converted(mixed, "3.6.16") == REPLAYED
+    for backup in (database_with(revisions), {**mixed, f"member/wal/{WAL_FILE}": b"later entries"}):
+        with pytest.raises(DamagedBackup):
+            converted(backup, "3.6.16")
+
+
+def test_a_zip_entry_that_would_fill_the_memory_is_left_to_the_user(
+    converted: Convert, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_BZIP2) as archive:
+        archive.writestr("etcd.db", SNAPSHOT)
+    assert converted(packed.getvalue()) == SNAPSHOT
+    monkeypatch.setattr(streams, "_MAX_UNSTREAMED_BYTES", len(SNAPSHOT) - 1)
+    assert converted(zip_of({"etcd.db": SNAPSHOT})) == SNAPSHOT
+    with pytest.raises(SnapshotError) as raised:
+        converted(packed.getvalue())
+    assert raised.value.remedy == UNPACK_IT
 
 
 def test_a_database_with_an_invalid_revision_is_damaged(converted: Convert) -> None:

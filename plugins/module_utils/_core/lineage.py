@@ -223,26 +223,42 @@ class History:
     def choose(self, wanted: WantedCluster) -> list[str]:
         """Return the clusters whose backups ``wanted`` can mean. The user has to choose unless there is exactly one."""
         if wanted.is_named:
-            return sorted(self._heads(wanted.ids[0], only_certain=True))
+            return [wanted.ids[0]]
         if wanted.ids and not wanted.is_recorded:
             chosen = self._choose_by_data(wanted.ids[0])
         else:
             chosen = self._choose_by_hints(self._match(wanted))
         if wanted.seeks_original:
-            chosen = {original for each in chosen for original in self.originals(each) or [each]}
+            chosen = {original for each in chosen for original in self._choose_original(each)}
         elif wanted.ids and len(chosen) == 1:
             chosen |= self._find_lost_predecessors(*chosen)
         return sorted(chosen)
 
+    def follow_replacements(self, cluster_id: str) -> set[str]:
+        """Return the clusters that have certainly taken a cluster's place, or else the cluster itself."""
+        return self._heads(cluster_id, only_certain=True)
+
+    def _choose_original(self, cluster_id: str) -> set[str]:
+        """Return what a cluster is a copy of, and the cluster itself unless it is surely only a copy.
+
+        After a move to other machines, the old cluster often makes some more backups, so the new cluster looks like a
+        copy. That evidence expires when the new cluster has outlived the old cluster.
+        """
+        originals = self.originals(cluster_id)
+        is_declared = bool(self.originals(cluster_id, only_declared=True))
+        leads = [self._last_backup(cluster_id) - self._last_backup(original) for original in originals]
+        is_copy = is_declared or min(leads, default=math.inf) < _DECISIVE_LEAD_SECONDS
+        return originals if is_copy else {*originals, cluster_id}
+
     def _choose_by_data(self, cluster_id: str) -> set[str]:
         """Return the hosts' cluster or what has replaced it, and both if the hosts' cluster has come back recently."""
-        chosen = self._heads(cluster_id, only_certain=True)
+        chosen = self.follow_replacements(cluster_id)
         rivals = {
             rival
             for head in chosen
             for branch in self._branches_from(head)
             if branch.kind == REPLACEMENT
-            for rival in self._heads(branch.cluster_id, only_certain=True)
+            for rival in self.follow_replacements(branch.cluster_id)
             if self._last_backup(head) - self._last_backup(rival) < _DECISIVE_LEAD_SECONDS
         }
         return chosen | rivals

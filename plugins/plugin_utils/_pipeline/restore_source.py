@@ -209,7 +209,7 @@ def _with_cluster(source: Source, cluster: Trace, wanted: WantedCluster, history
     if wanted.ids and not wanted.is_recorded:
         end = history.own_periods(wanted.ids[0]).get(source.origin.cluster_id)
         is_past = end is not None and source.time < end + CLOCK_SKEW_SECONDS
-        is_own = is_past or cluster.cluster_id in history.choose(WantedCluster(wanted.ids[:1]))
+        is_own = is_past or cluster.cluster_id in history.follow_replacements(wanted.ids[0])
     described = f"{cluster.name} ({cluster.identity.label})"
     return dataclasses.replace(
         source,

@@ -1,0 +1,42 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test which cluster's backups a restore chooses. ``tests/unit/test_history_sequences.py`` tests random histories."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT, UNKNOWN, Branch
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import DAY_SECONDS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import History, Trace, WantedCluster
+
+RESTORE_TIME = 100 * DAY_SECONDS
+
+
+def history(kind: str, *, parent_until: float, child_until: float) -> History:
+    """Return the history of b2, restored from a1. The times of their last backups count from the restore."""
+    branch = str(Branch("b2", "a1", kind, RESTORE_TIME))
+    parent = Trace(Identity(("a1",), members=("etcd1",)), first=1, last=RESTORE_TIME + parent_until)
+    child = Trace(Identity(("b2",), members=("etcd1",)), (branch,), RESTORE_TIME, RESTORE_TIME + child_until)
+    return History([parent, child])
+
+
+def test_a_named_cluster_is_chosen_although_it_was_replaced() -> None:
+    replaced = history(REPLACEMENT, parent_until=-60, child_until=600)
+    assert replaced.choose(WantedCluster(("a1",))) == ["a1"]
+    assert replaced.choose(WantedCluster(("a1",), members=("etcd1",))) == ["b2"], "the ID comes from a host's data"
+
+
+@pytest.mark.parametrize(
+    ("kind", "child_until", "chosen"),
+    [(UNKNOWN, 1200, ["a1"]), (UNKNOWN, 180 * DAY_SECONDS, ["a1", "b2"]), (COPY, 180 * DAY_SECONDS, ["a1"])],
+    ids=["an undeclared drill", "a move long ago", "a declared copy"],
+)
+def test_a_drill_asks_if_a_presumed_copy_has_outlived_its_original(
+    kind: str, child_until: float, chosen: list[str]
+) -> None:
+    wanted = WantedCluster(members=("etcd1",), seeks_original=True)
+    assert history(kind, parent_until=600, child_until=child_until).choose(wanted) == chosen

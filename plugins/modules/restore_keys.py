@@ -230,10 +230,11 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mod
     return temporary_snapshot(module_binaries(params), params["path"], params["cluster"], float(params["moment"]))
 
 
-def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> tuple[Restored, str]:
+def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> tuple[Restored, str, list[str]]:
     """Write the keys with the requested prefixes from the snapshot to the cluster.
 
-    Return what was changed, and a note about the backup if it had to be converted to a snapshot.
+    Return what was changed, a note about the backup if it had to be converted to a snapshot, and a sentence for each
+    prefix that matches no key in the snapshot.
 
     Missing keys are created. The option ``overwrite`` also resets changed keys, and ``delete`` deletes keys that the
     snapshot does not have. Check mode writes no keys.
@@ -247,7 +248,7 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
         params["endpoints"], connection_from_params(params), params["transport"]
     ) as clients:
         restorer = Restorer(database, clients, overwrite=params["overwrite"], delete=params["delete"])
-        return restorer.run(prefixes, check_mode=check_mode), note
+        return restorer.run(prefixes, check_mode=check_mode), note, restorer.describe_unmatched(prefixes)
 
 
 def build_diff(restored: Restored) -> dict[str, str]:
@@ -275,8 +276,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
     With ``discard``, the snapshot file is deleted afterwards. See ``existing_snapshot`` for the exceptions.
     """
-    restored, note = restore(module.params, module.run_command, check_mode=module.check_mode)
-    text = format_restored(restored, check_mode=module.check_mode) + (f"\n  note: {note}" if note else "")
+    restored, note, unmatched = restore(module.params, module.run_command, check_mode=module.check_mode)
+    for warning in unmatched:
+        module.warn(warning)
+    lines = [format_restored(restored, check_mode=module.check_mode), *unmatched, *([f"note: {note}"] if note else [])]
+    text = "\n  ".join(lines)
     return {"changed": restored.changed, "msg": text, "diff": build_diff(restored), **dataclasses.asdict(restored)}
 
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import bisect
 import dataclasses
 import heapq
 import itertools
@@ -278,6 +279,13 @@ def format_restored(restored: Restored, *, check_mode: bool) -> str:
     return "\n  ".join(lines)
 
 
+def _list_similar_prefixes(prefix: bytes) -> list[bytes]:
+    """Return what a prefix may have meant: the same without wildcards, and with or without a leading slash."""
+    literal = prefix.partition(b"*")[0]
+    candidates = (literal, literal[1:] if literal.startswith(b"/") else b"/" + literal)
+    return [candidate for candidate in candidates if candidate != prefix and candidate.strip(b"/")]
+
+
 class Restorer:
     """A restore of keys from a snapshot's database into a running cluster, with its counts in ``restored``.
 
@@ -291,6 +299,7 @@ class Restorer:
         self._clients = clients
         self._overwrite = overwrite
         self._delete = delete
+        self._matched: set[bytes] = set()
         self.restored = Restored()
 
     def run(self, prefixes: t.Sequence[bytes], *, check_mode: bool) -> Restored:
@@ -309,6 +318,27 @@ class Restorer:
                 self._apply_writes(batch)
         return self.restored
 
+    def describe_unmatched(self, prefixes: t.Sequence[bytes]) -> list[str]:
+        """Return a sentence for each prefix under which ``run`` has found no key in the snapshot."""
+        sentences = []
+        for prefix in prefixes:
+            if prefix not in self._matched:
+                similar = next(filter(self._has_written_key, _list_similar_prefixes(prefix)), None)
+                advice = f", but some keys begin with {similar.decode()}" if similar else ""
+                advice += " (a prefix has no wildcards)" if b"*" in prefix else ""
+                sentences.append(f"no key in the snapshot begins with {prefix.decode()}{advice}")
+        return sentences
+
+    def _has_written_key(self, prefix: bytes) -> bool:
+        """Return whether the snapshot records any write under a prefix."""
+        return any(revisions(self._database, (prefix,)))
+
+    def _noting_prefixes(self, stored: t.Iterable[KeyRevision], prefixes: t.Sequence[bytes]) -> t.Iterator[KeyRevision]:
+        """Yield the keys, and remember under which of the sorted, distinct prefixes they are."""
+        for revision in stored:
+            self._matched.add(prefixes[bisect.bisect(prefixes, revision.key) - 1])
+            yield revision
+
     def _value(self, revision: KeyRevision) -> bytes:
         """Read the value of a key's revision from the snapshot."""
         return self._database.read(revision.position, revision.size)
@@ -318,7 +348,9 @@ class Restorer:
 
         Skipped keys, and keys that will lose their lease, are counted in ``restored``.
         """
-        stored = latest_revisions(sort_by_key(revisions(self._database, tuple(prefixes))))
+        stored = self._noting_prefixes(
+            latest_revisions(sort_by_key(revisions(self._database, tuple(prefixes)))), prefixes
+        )
         read = reader_at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
         for difference in differences(stored, present, self._value):

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 import pytest
@@ -84,6 +85,19 @@ def test_keys_are_created_reset_and_deleted_as_the_options_say(cluster: FakeClus
     again = restore(cluster, snapshot, delete=True)
     assert not again.changed
     assert format_restored(again, check_mode=False) == "no key has to be changed"
+
+
+@pytest.mark.parametrize(
+    ("prefix", "suggested"), [(b"/app/*", ["/app/"]), (b"app/", ["/app/"]), (b"/*", []), (b"/zoo/", [])]
+)
+def test_a_prefix_without_keys_is_named_and_never_widened(
+    cluster: FakeCluster, snapshot: StoredKeys, prefix: bytes, suggested: list[str]
+) -> None:
+    restorer = Restorer(snapshot, [cluster.client("n1")], overwrite=True, delete=False)
+    prefixes = sorted([prefix, b"/other"])
+    assert restorer.run(prefixes, check_mode=False).created.names == ["/other"]
+    (sentence,) = restorer.describe_unmatched(prefixes)
+    assert re.findall(r"with ([^\s,]+)", sentence) == [prefix.decode(), *suggested]
 
 
 def test_keys_that_other_clients_change_meanwhile_are_skipped(

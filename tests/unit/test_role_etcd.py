@@ -472,6 +472,18 @@ def is_done(task: t.Mapping[str, t.Any], given: dict[str, t.Any]) -> bool:
     return all(results)
 
 
+@pytest.mark.parametrize(
+    ("version", "architecture", "tag"),
+    [("3.4.45", "arm64", "v3.4.45-arm64"), ("v3.4.45", "amd64", "v3.4.45"), ("3.5.35", "arm64", "v3.5.35")],
+)
+def test_the_default_images_fit_the_architecture(version: str, architecture: str, tag: str) -> None:
+    observed = {"server": {"system": {"architecture": architecture}}}
+    sources = value_of("etcd_image_sources", etcd_version=version, __etcd_observed=observed)
+    assert sources == [
+        f"{name}/etcd:{tag}" for name in ("gcr.io/etcd-development", "quay.io/coreos", "registry.k8s.io")
+    ]
+
+
 def test_installing_a_package_removes_no_other() -> None:
     files = [path for path in ROLE.parent.rglob("tasks/**/*.yml") if "builtin.apt:" in path.read_text()]
     options = [

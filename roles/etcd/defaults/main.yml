@@ -93,8 +93,9 @@ etcd_release_path: "{{ __etcd_release_paths[etcd_install] }}"
 # Only for etcd_deployment: docker or podman
 etcd_image: "gcr.io/etcd-development/etcd:v{{ etcd_version | regex_replace('^v') }}"
 etcd_image_sources:
-  - "gcr.io/etcd-development/etcd:v{{ etcd_version | regex_replace('^v') }}"
-  - "quay.io/coreos/etcd:v{{ etcd_version | regex_replace('^v') }}"
+  - "gcr.io/etcd-development/etcd:{{ __etcd_official_tag }}"
+  - "quay.io/coreos/etcd:{{ __etcd_official_tag }}"
+  - "registry.k8s.io/etcd:{{ __etcd_official_tag }}"
 etcd_image_registries: {}
 etcd_image_timeout: 300
 etcd_container_engine_install: false

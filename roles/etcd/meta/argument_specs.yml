@@ -377,8 +377,8 @@ argument_specs:
           - Where to pull the image from, in order of preference. The pulled image is tagged as O(etcd_image). See the
             module M(quorum.etcd.image).
           - Nothing is pulled if the container engine already has O(etcd_image) with the right O(etcd_version).
-          - By default, the official images C(gcr.io/etcd-development/etcd) and C(quay.io/coreos/etcd) of
-            O(etcd_version).
+          - By default, the official images C(gcr.io/etcd-development/etcd), C(quay.io/coreos/etcd) and
+            C(registry.k8s.io/etcd) of O(etcd_version).
         type: list
         elements: str
       etcd_image_registries:

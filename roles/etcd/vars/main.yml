@@ -96,6 +96,10 @@ __etcd_packages:
     podman: [podman]
     dnspython: [python3-dns]
 __etcd_architecture: "{{ __etcd_observed.server.system.architecture | default('') }}"
+# The official images of etcd 3.4 have a tag for each architecture. The plain tag is only for amd64.
+__etcd_official_tag: >-
+  v{{ etcd_version | regex_replace('^v') }}{{ '-' ~ __etcd_architecture
+  if etcd_version | string is match('v?3[.]4[.]') and __etcd_architecture in ['arm64', 'ppc64le'] else '' }}
 __etcd_family_packages: "{{ __etcd_packages[__etcd_observed.server.system.os_family] | default({}) }}"
 # The address on which a proxy listens, which is the address that etcd itself would listen on.
 __etcd_published: >-

@@ -63,6 +63,10 @@ options:
       - For O(source=moment), the directory that contains the snapshots and the WAL archive.
       - For O(source=data), the directory that contains the surviving data. Defaults to O(data_dir) in that case.
     type: path
+  surviving_wal:
+    description: For O(source=data), the directory that contains the surviving WAL. Defaults to O(wal_dir).
+    type: path
+    version_added: 1.3.0
   moment:
     description:
       - The point in time to restore, in seconds since the epoch. Defaults to the latest point that can be restored.
@@ -150,7 +154,7 @@ options:
     description: The etcd release to restore with, as a directory or an image.
     type: str
   wal_dir:
-    description: The WAL directory, if it is outside O(data_dir).
+    description: The WAL directory, unless it is C(member/wal) in O(data_dir).
     type: path
   group:
     description: The group that owns the data.
@@ -302,6 +306,7 @@ def argument_spec() -> ArgumentSpec:
         "restic": {"type": "dict", "default": {}, "no_log": True},
         "release": {"type": "str"},
         "wal_dir": {"type": "path"},
+        "surviving_wal": {"type": "path"},
         "group": {"type": "str"},
         "name": {"type": "str"},
         "peer_urls": {"type": "list", "elements": "str", "default": []},

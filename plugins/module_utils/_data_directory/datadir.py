@@ -355,6 +355,15 @@ def is_staging_path(path: str) -> bool:
     return path.endswith(f"{ASIDE}{_STAGING_SUFFIX}")
 
 
+def staged_wal_path(path: str, wal: str) -> str:
+    """Return the directory in which a restore prepares the WAL directory ``wal`` of the data directory ``path``.
+
+    A WAL inside the data directory is staged and moved as a part of that directory. An empty ``wal`` is the default.
+    """
+    relative = os.path.relpath(wal, path) if wal else os.path.join("member", "wal")
+    return staging_path(wal) if relative.split("/")[0] == ".." else os.path.join(staging_path(path), relative)
+
+
 def move_staged_data_into_place(path: str) -> None:
     """Move the data in the staging directory of ``path`` to ``path``, which must have no data.
 

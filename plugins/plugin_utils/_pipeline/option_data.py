@@ -110,6 +110,8 @@ def _encode_provide(options: ProvideOptions) -> dict[str, t.Any]:
     data: dict[str, t.Any] = {"source": options.kind, "keep": options.keep}
     if options.kind in _PLACE_OPTIONS:
         data[_PLACE_OPTIONS[options.kind]] = options.place
+    if options.wal_place:
+        data["surviving_wal"] = options.wal_place
     if options.download:
         data["copy_to"] = ""
     if options.allow_data_loss:
@@ -132,6 +134,7 @@ def _decode_provide(data: Data) -> ProvideOptions:
     return ProvideOptions(
         kind,
         place=data[_PLACE_OPTIONS[kind]] if kind in _PLACE_OPTIONS else "",
+        wal_place=data.get("surviving_wal", ""),
         keep=data["keep"],
         download="copy_to" in data,
         allow_data_loss=data.get("allow_data_loss", False),

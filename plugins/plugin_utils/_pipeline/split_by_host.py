@@ -306,7 +306,7 @@ def _operation_fields(
         "endpoints": [member.client_urls[0] for member in urls if member.name not in spec.remove],
         "cluster": cluster.name,
         "release": desired.release,
-        **({} if not wal_dir or wal_dir.startswith(f"{desired.data_dir}/") else {"wal_dir": wal_dir}),
+        **({"wal_dir": wal_dir} if wal_dir else {}),
     }
     return {"operation": options, "local": cluster.source.path}
 

@@ -78,6 +78,7 @@ class ProvideOptions:
 
     :ivar kind: see ``Source.kind``.
     :ivar place: see ``Source.place``. A restic repository has no place.
+    :ivar wal_place: the observed WAL directory of surviving data, which may differ from the desired directory.
     :ivar keep: whether the host keeps the snapshot for a later step.
     :ivar download: whether the snapshot is copied to the controller, for other hosts.
     :ivar wanted: the cluster whose backups are searched in a WAL archive or a restic repository.
@@ -89,6 +90,7 @@ class ProvideOptions:
 
     kind: str
     place: str = ""
+    wal_place: str = ""
     keep: bool = False
     download: bool = False
     allow_data_loss: bool = False

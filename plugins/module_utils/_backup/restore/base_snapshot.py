@@ -42,7 +42,7 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
     until ``publish_base_snapshot`` moves them. If there is not enough space, no snapshot is written, and the member
     takes its own base snapshot later.
 
-    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
+    :param wal_dir: the setting ``wal-dir``, or an empty string for the default.
     """
     cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
     prepared = datadir.staging_path(data_dir)
@@ -62,9 +62,7 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
     pack_snapshot(waiting, path)
     with contextlib.closing(Database(path)) as content:
         revision = content.read_index_and_revision()[1]
-    _member_id, cluster_id = wal.read_member_and_cluster_id(
-        datadir.staging_path(wal_dir) if wal_dir else os.path.join(prepared, "member", "wal")
-    )
+    _member_id, cluster_id = wal.read_member_and_cluster_id(datadir.staged_wal_path(data_dir, wal_dir))
     move_snapshot_into(
         Snapshot(
             path,

@@ -38,6 +38,7 @@ class RestoreRequest:
     # Where the snapshot comes from
     source: str = "file"
     backups: str = ""
+    surviving_wal: str = ""
     moment: float | None = None
     complete: bool = False
     allow_data_loss: bool = False

@@ -21,6 +21,7 @@ from ..._core.model import Space, format_size
 from ..._data_directory import datadir
 from ..._data_directory.restore_note import set_last_restore_time
 from ..._machine.files import remove_path, require_free_space, sync
+from ..._machine.mounts import is_below
 from ..._machine.owner_files import create_private_directory, open_directory
 from ..._machine.pinned_paths import descriptor_path
 from ..._machine.service_user import Owner, ensure_private_directory
@@ -74,9 +75,11 @@ def stage_restored_data(
     return ``None``.
 
     :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
-    :raises Refused: there is not enough disk space for the snapshot, or for two copies with ``rehearse``.
+    :raises Refused: the WAL cannot be replaced where it is, or there is not enough disk space for the snapshot, or for
+        two copies with ``rehearse``.
     """
     prepared = datadir.staging_path(data_dir)
+    _verify_wal_can_be_replaced(data_dir, wal_dir)
     discard_staged_data(data_dir, wal_dir)
     verify_space(data_dir, os.path.getsize(snapshot), copies=2 if rehearse else 1)
     content = None
@@ -86,15 +89,37 @@ def stage_restored_data(
     with create_private_directory(prepared) as staging:
         restored = os.path.join(staging, "data")
         programs.restore(snapshot, restored, *member.options)
-        if wal_dir:
-            _move_wal(os.path.join(restored, "member", "wal"), datadir.staging_path(wal_dir))
         os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
         os.rmdir(restored)
+        if _is_outside(wal_dir, data_dir):
+            _move_wal(os.path.join(staging, "member", "wal"), datadir.staging_path(wal_dir))
+        elif wal_dir:
+            os.rename(os.path.join(staging, "member", "wal"), os.path.join(staging, os.path.relpath(wal_dir, data_dir)))
+            sync(os.path.join(staging, "member"))
+            sync(staging)
         history = (*member.former_ids, *member.branches)
         datadir.mark_restored(staging, history, member.former_end, datadir.known_members(data_dir))
     for prepared_path in filter(os.path.isdir, (prepared, datadir.staging_path(wal_dir) if wal_dir else "")):
         ensure_private_directory(prepared_path, owner)
     return content
+
+
+def _is_outside(wal_dir: str, data_dir: str) -> bool:
+    """Return whether a member has a WAL directory that does not move with its data directory."""
+    return bool(wal_dir) and not is_below(os.path.normpath(wal_dir), os.path.normpath(data_dir))
+
+
+def _verify_wal_can_be_replaced(data_dir: str, wal_dir: str) -> None:
+    """Refuse a WAL inside the data directory that cannot be moved aside as a part of the member's data."""
+    if not wal_dir or _is_outside(wal_dir, data_dir):
+        return
+    is_nested = os.path.dirname(os.path.relpath(wal_dir, data_dir)) not in ("", "member")
+    if is_nested or os.path.islink(wal_dir) or os.path.ismount(wal_dir):
+        raise Refused(
+            f"The WAL directory {wal_dir} is inside the data directory, but is a link, a mount point or below a "
+            "directory that is not etcd's. A restore cannot replace it together with the data.",
+            remedy=f"Set wal-dir in etcd_settings to a directory outside {data_dir}, such as {data_dir}-wal/wal.",
+        )
 
 
 def _move_wal(source: str, target: str) -> None:
@@ -176,7 +201,7 @@ def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
 
     The server must be stopped.
 
-    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
+    :param wal_dir: the setting ``wal-dir``, or an empty string for the default.
     :param now: seconds since the epoch, for the names of the directories that are moved aside.
     """
     if not os.path.isdir(datadir.staging_path(data_dir)):

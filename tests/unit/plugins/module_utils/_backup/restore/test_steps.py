@@ -59,6 +59,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     ArchivedMember,
     write_data_dir,
 )
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 RUN = mock.Mock(return_value=(0, "", ""))
 BRANCH = str(Branch(RESTORED_CLUSTER_ID, "c1", REPLACEMENT, 500))
@@ -131,6 +132,32 @@ def test_a_separate_wal_directory_is_restored_and_synced(
     assert synced == [WAL_FILE, "wal.aside-restored"]
     place(request)
     assert (os.listdir(request.wal_dir), os.listdir(Path(request.data_dir, "member"))) == ([WAL_FILE], ["snap"])
+
+
+@pytest.mark.parametrize("is_link", [False, True], ids=["directory", "linked data directory"])
+@pytest.mark.parametrize("name", ["wal", "member/log", "member/wal"])
+def test_a_wal_inside_the_data_directory_is_restored_at_its_place(
+    asked: RestoreRequest, tmp_path: Path, name: str, is_link: bool
+) -> None:
+    data = tmp_path / "link" if is_link else Path(asked.data_dir)
+    (tmp_path / "link").symlink_to(asked.data_dir)
+    (data / name).mkdir()
+    (data / name / "former.wal").touch()
+    request = dataclasses.replace(asked, data_dir=str(data), wal_dir=str(data / name))
+    schedule_backups(request, tmp_path / "scheduled")
+    prepare_data(request, RUN)
+    place(request)
+    assert (os.listdir(request.wal_dir), restored_keys(request)) == ([WAL_FILE], ["110"])
+    assert len(list((tmp_path / "lib").glob(f"**/*.aside-*/{name}/former.wal"))) == 1
+
+
+def test_a_wal_that_cannot_move_with_the_data_is_refused_before_the_server_stops(asked: RestoreRequest) -> None:
+    tried(
+        "module_utils/_backup/restore/staging.py",
+        lambda: prepare_data(dataclasses.replace(asked, wal_dir=f"{asked.data_dir}/disk/wal"), RUN),
+        lambda: prepare_data(dataclasses.replace(asked, wal_dir=f"{asked.data_dir}-wal/wal"), RUN),
+        mentions=["wal-dir", f"{asked.data_dir}-wal/wal"],
+    )
 
 
 def test_a_placement_that_was_killed_after_the_wal_is_completed(asked: RestoreRequest, tmp_path: Path) -> None:

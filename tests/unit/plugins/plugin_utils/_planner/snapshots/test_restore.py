@@ -177,7 +177,9 @@ def test_surviving_data_is_only_restored_without_a_quorum() -> None:
     left = dataclasses.replace(SNAPSHOT, kind="data")
     assert Scene().refusal(operation=RESTORE, source=left) == {"quorum-present": ["etcd"]}
     made = Scene().down(1, 2, 3).wipe(1, 3).plan(operation=RESTORE, source=left)
-    assert made.turns[0].steps[0].options == ProvideOptions("data", "/srv/x.db", keep=True, download=True)
+    assert made.turns[0].steps[0].options == ProvideOptions(
+        "data", "/srv/x.db", "/var/lib/etcd/member/wal", keep=True, download=True
+    )
 
 
 def test_a_point_in_time_is_restored_on_the_host_with_the_wal_archive() -> None:

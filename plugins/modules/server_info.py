@@ -623,6 +623,13 @@ server:
               description: The peer URLs of the members that the database lists, by member ID.
               type: dict
               sample: {"8211f1d0f64f3269": ["https://192.0.2.11:2380"]}
+            may_be_lagging:
+              description:
+                - Whether the only fault is an intact WAL that ends before the database. A follower of etcd 3.6 or newer
+                  can be in that state after a crash, without any damage.
+              type: bool
+              version_added: 1.3.0
+              sample: false
         stuck_term:
           description:
             - The Raft term that the server has learned from other members, if the server has stored no entry of that
@@ -1359,6 +1366,11 @@ server:
       elements: str
       version_added: 1.1.0
       sample: []
+    wal_dir_problem:
+      description: Why etcd could not create a new WAL in O(wal_dir). Empty if no reason is known.
+      type: str
+      version_added: 1.3.0
+      sample: ""
     clients:
       description:
         - The established TCP connections to the client ports of the server, at the time of the observation.

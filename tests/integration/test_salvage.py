@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.datab
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir, wal
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.assessment import assess
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.assessment import assess, read_newest_database
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
@@ -90,6 +90,36 @@ def fingerprint(data: Path) -> dict[Path, tuple[int, int]]:
 
 def test_intact_data_is_not_called_damaged(member: Member) -> None:
     assert assessed(member.data) is None
+
+
+def test_a_database_from_the_leader_that_etcd_has_not_accepted_is_no_damage(member: Member, tmp_path: Path) -> None:
+    data = tmp_path / "data"
+    copy(member.earlier, data)
+    newer = member.data / "member/snap/db"
+    index = read_newest_database(str(member.data), verifies=False).index
+    (data / f"member/snap/{index:016x}.snap.db").write_bytes(newer.read_bytes())
+    assert assessed(data) is None
+    salvaged, keys = member.salvage(data)
+    assert (keys, salvaged.loss) == (KEYS, "")
+
+
+def test_a_database_ahead_of_an_intact_wal_may_be_lagging_since_etcd_3_6(member: Member, tmp_path: Path) -> None:
+    data = tmp_path / "data"
+    copy(member.earlier, data)
+    (data / "member/snap/db").write_bytes((member.data / "member/snap/db").read_bytes())
+    salvage = assess(datadir.observe(str(data), last_index=True))
+    assert salvage is not None
+    assert salvage.may_be_lagging == (not member.version.startswith(("3.4.", "3.5.")))
+
+
+def test_restored_data_loses_nothing_before_its_first_start(member: Member, tmp_path: Path) -> None:
+    member.salvage(member.damaged(tmp_path))
+    restored = tmp_path / "restored" / "data"
+    restored.parent.mkdir()
+    binaries = Binaries(str(release(member.version)))
+    binaries.restore(str(tmp_path / "snapshot.db"), str(restored), "--initial-cluster-token=another")
+    salvaged, keys = member.salvage(restored)
+    assert (keys, salvaged.loss) == (KEYS, "")
 
 
 @pytest.mark.parametrize("damage", DAMAGES, ids=str)

@@ -368,6 +368,7 @@ class ObservedSalvage:
     entries: int = 0
     loss: str = ""
     peer_urls: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    may_be_lagging: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -567,6 +568,10 @@ class ObservedFence:
     watcher: str = ""
 
 
+MOUNT_POINT = "it is a mount point"
+"""One value of ``ObservedHost.wal_dir_problem``."""
+
+
 @dataclasses.dataclass(frozen=True)
 class ObservedProxy:
     """The proxy that the collection has set up on a host."""
@@ -605,6 +610,7 @@ class ObservedHost:
     fence: t.Optional[ObservedFence] = None
     unsafe_paths: t.Tuple[UnsafePath, ...] = ()
     wal_neighbours: t.Tuple[str, ...] = ()
+    wal_dir_problem: str = ""
     clients: t.Optional[ObservedClients] = None
     links: t.Tuple[ObservedLink, ...] = ()
     disks: t.Tuple[ObservedDisk, ...] = ()

@@ -26,6 +26,7 @@ from .wal import TornWriteSigns, find_torn_write_signs, read_member_and_cluster_
 from .wal_scan import Scan, Stretch, scan_wal
 
 _READ_ATTEMPTS = 3
+_RECEIVED_SUFFIX = ".snap.db"
 # A database with overwritten pages can make its reader fail in any of these ways.
 _PARSE_ERRORS = (struct.error, LookupError, ValueError, TypeError, RecursionError, MemoryError, OverflowError)
 
@@ -35,6 +36,8 @@ class DatabaseState:
     """The state of a database file. With a ``fault``, or without any applied entry, its ``index`` is 0.
 
     :ivar is_broken: etcd exits when it opens the file. etcd recreates a database that is missing or empty.
+    :ivar applies_unsaved_entries: the database is from etcd 3.6 or newer, whose followers may apply committed entries
+        while they are still writing these entries to the WAL.
     """
 
     path: str
@@ -44,6 +47,7 @@ class DatabaseState:
     index: int = 0
     revision: int = 0
     peer_urls: t.Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    applies_unsaved_entries: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -90,13 +94,14 @@ def assess(data: ObservedData, *, is_thorough: bool = False) -> ObservedSalvage 
     :param is_thorough: also check every page of the database and, if the server has logged damage, the WAL.
     """
     try:
-        database = read_newest_database(data.path, verifies=is_thorough)
+        accepted_index = (data.snapshot_index or 0) if data.initialised and not data.problem else None
+        database = read_newest_database(data.path, verifies=is_thorough, accepted_index=accepted_index)
         if not data.initialised and not database.revision:
             return None  # at most the empty database that etcd creates before it finds that the WAL is missing
         fault = _find_fault(data, database, is_thorough=is_thorough)
         if not fault:
             return None
-        database = database if is_thorough else read_newest_database(data.path, verifies=True)
+        database = read_newest_database(data.path, verifies=True)
         best = next(find_recoveries(database, data.wal_path), None)
     except OSError:
         return None
@@ -105,7 +110,11 @@ def assess(data: ObservedData, *, is_thorough: bool = False) -> ObservedSalvage 
     revision = best.database.revision if best.database else 0
     entries = best.index - best.base_index
     urls = dict(database.peer_urls)
-    return ObservedSalvage(fault, best.source, best.term, best.index, revision, entries, best.loss, urls)
+    is_wal_behind = fault == _describe_outdated_wal(data.wal_path) and best.source == "database"
+    may_be_lagging = is_wal_behind and database.applies_unsaved_entries and best.scan.has_intact_end and not data.damage
+    return ObservedSalvage(
+        fault, best.source, best.term, best.index, revision, entries, best.loss, urls, may_be_lagging
+    )
 
 
 def find_recoveries(database: DatabaseState, wal: str) -> t.Iterator[Recovery]:
@@ -127,16 +136,20 @@ def describe_total_loss(database: DatabaseState, wal: str) -> str:
     return f"{fault}, and the WAL in {wal} does not reach back to the first write"
 
 
-def read_newest_database(path: str, *, verifies: bool) -> DatabaseState:
+def read_newest_database(path: str, *, verifies: bool, accepted_index: int | None = None) -> DatabaseState:
     """Return the state of the database in the data directory ``path``, or of a newer database from the leader.
 
-    etcd stores a database from the leader as ``INDEX.snap.db``, and renames it later, at the latest at its next start.
+    etcd stores a database from the leader as ``INDEX.snap.db``, and uses it only if its WAL records that raft snapshot.
 
     :param verifies: check every page.
+    :param accepted_index: the index of the raft snapshot that etcd would load. Databases from the leader with another
+        index are then ignored, as etcd ignores them. A recovery can use any of these databases.
     :raises OSError: a file cannot be opened, or keeps changing.
     """
     directory = os.path.join(path, "member", "snap")
-    received = [name for name in list_directory_strict(directory) if name.endswith(".snap.db")]
+    received = [name for name in list_directory_strict(directory) if name.endswith(_RECEIVED_SUFFIX)]
+    if accepted_index is not None:
+        received = [name for name in received if name == f"{accepted_index:016x}{_RECEIVED_SUFFIX}"]
     others = [_read_stable_database(os.path.join(directory, name), verifies=verifies) for name in received]
     own = _read_stable_database(os.path.join(directory, "db"), verifies=verifies)
     return max([own, *others], key=lambda database: database.index)
@@ -174,7 +187,10 @@ def _read_database(path: str, size: int, *, verifies: bool) -> DatabaseState:
     except (DataError, *_PARSE_ERRORS):
         return DatabaseState(path, f"{path} is {'truncated' if is_truncated else 'damaged'}", is_broken=True)
     term = int.from_bytes(meta.get(b"term", b""), "big")  # etcd 3.4 does not store the term
-    return DatabaseState(path, term=term, index=index, revision=revision, peer_urls=urls)
+    is_recent = b"storageVersion" in meta  # since etcd 3.6
+    return DatabaseState(
+        path, term=term, index=index, revision=revision, peer_urls=urls, applies_unsaved_entries=is_recent
+    )
 
 
 def _find_fault(data: ObservedData, database: DatabaseState, *, is_thorough: bool) -> str:
@@ -211,10 +227,15 @@ def _find_early_end(wal: str, observed_index: int, database_index: int) -> str:
     scan = scan_wal(wal, database_index, verifies_all=signs.has_zeroed_sector)
     last_index = max((stretch.last for stretch in scan.stretches), default=0)
     if last_index < database_index:
-        return scan.damage or f"the WAL in {wal} is older than the database"
+        return scan.damage or _describe_outdated_wal(wal)
     # A power cut can leave zeros between entries that were never acknowledged, but it leaves no wrong length.
     required_index = last_index if signs.has_oversized_frame else database_index
     return scan.damage if scan.index_before_damage < required_index else ""
+
+
+def _describe_outdated_wal(wal: str) -> str:
+    """Return the fault of an intact WAL that ends before the last entry in the database."""
+    return f"the WAL in {wal} is older than the database"
 
 
 def _has_damaged_header(wal: str) -> bool:
@@ -228,9 +249,14 @@ def _has_damaged_header(wal: str) -> bool:
 
 def _recover_with_database(database: DatabaseState, wal: str) -> Recovery:
     """Return the recovery from an intact database, and from the entries after it if the WAL has them."""
-    if _is_of_another_member(database, wal):
-        return Recovery(database, Scan(), None, f"the WAL in {wal} does not belong to the database")
     scan = scan_wal(wal, database.index)
+    intact_until = scan.stretches[-1].last if scan.has_intact_end and not scan.damage else None
+    # A restore with etcd 3.4, which stores no term, leaves the previous members in the database until the first start.
+    is_unstarted_restore = scan.is_restored and not database.term and intact_until == database.index
+    if _is_of_another_member(database, wal) and not is_unstarted_restore:
+        return Recovery(database, Scan(), None, f"the WAL in {wal} does not belong to the database")
+    if database.path.endswith(_RECEIVED_SUFFIX) and intact_until is not None and intact_until < database.index:
+        return Recovery(database, scan, None, "")  # the member has not used this database, so it has no later writes
     stretch = scan.stretch_after(database.index)
     if stretch is not None and 0 < stretch.term < database.term:
         stretch = None  # an outdated WAL, whose last entries a later leader has replaced
@@ -245,7 +271,7 @@ def _recover_without_database(database: DatabaseState, wal: str) -> Recovery | N
         return None
     loss = _describe_loss(scan, stretch, wal)
     if not loss and stretch.last < database.index:
-        loss = f"the WAL in {wal} is older than the database"
+        loss = _describe_outdated_wal(wal)
     return Recovery(None, scan, stretch, loss)
 
 

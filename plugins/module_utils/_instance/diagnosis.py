@@ -18,6 +18,7 @@ from .._data_directory.datadir import find_damage_message
 from .._deployment.server_log import fatal_error
 from .._deployment.service import Service
 from .._machine.files import inode_change_time
+from .._machine.mounts import unmounted_parent
 
 _MAX_LOG_LINES = 200
 _LOG_MARGIN_SECONDS = 2.0  # journal lines from just before the change of the WAL directory are included
@@ -43,10 +44,28 @@ def diagnose_unhealthy_server(
     return state, data
 
 
-def with_salvage(data: ObservedData, *, is_thorough: bool) -> ObservedData:
+def assess_data(data: ObservedData, *, is_answering: bool, is_thorough: bool) -> ObservedData:
+    """Return the data of an unhealthy server with its damage. A server that answers has opened its files."""
+    data = _with_salvage(data, is_thorough=is_thorough and not is_answering)
+    return data if is_answering else _without_unmounted_data(data)
+
+
+def _with_salvage(data: ObservedData, *, is_thorough: bool) -> ObservedData:
     """Return the data with what can be recovered from it, if its files are damaged."""
     salvage = assess(data, is_thorough=is_thorough)
     return data if salvage is None else dataclasses.replace(data, salvage=salvage, damage=data.damage or salvage.fault)
+
+
+def _without_unmounted_data(data: ObservedData) -> ObservedData:
+    """Return the data as incomplete instead of damaged if the missing files may be on a disk that is not mounted.
+
+    With a separate WAL directory, either disk can be missing while the other disk shows a member's files. etcd would
+    create a new database below the empty mount point.
+    """
+    has_database = os.path.lexists(os.path.join(data.path, "member", "snap", "db"))
+    if (has_database and data.salvage is None) or not any(map(unmounted_parent, (data.path, data.wal_path))):
+        return data
+    return ObservedData(data.path, data.wal_path, "incomplete")
 
 
 def find_prepared_data(data: ObservedData) -> ObservedData | None:
@@ -56,7 +75,8 @@ def find_prepared_data(data: ObservedData) -> ObservedData | None:
     """
     if assess(data) is not None:
         return None
-    prepared = _datadir.observe(_datadir.staging_path(data.path), last_index=True)
+    wal_path = _datadir.staged_wal_path(data.path, data.wal_path)
+    prepared = _datadir.observe(_datadir.staging_path(data.path), wal_path=wal_path, last_index=True)
     return prepared if prepared.initialised else None
 
 

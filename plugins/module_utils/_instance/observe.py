@@ -32,6 +32,7 @@ from .._core.identity import Identity
 from .._core.image_name import ImageName
 from .._core.links import ObservedLink
 from .._core.model import (
+    MOUNT_POINT,
     DataMove,
     Member,
     ObservedBackup,
@@ -200,13 +201,13 @@ def observe(
         desired=DataDirectories.of(instance.data_dir, wal_dir) if wal_dir else None,
     )
     if unhealthy and data.state in ("initialised", "incomplete"):
-        from .diagnosis import diagnose_unhealthy_server, with_salvage
+        from .diagnosis import assess_data, diagnose_unhealthy_server
 
         if data.initialised:
             state, data = diagnose_unhealthy_server(service, state, data, process, local)
         if not hidden:
             is_answering = local is not None and local.has_answered
-            data = with_salvage(data, is_thorough=not is_answering and (last_entry or bool(data.damage)))
+            data = assess_data(data, is_answering=is_answering, is_thorough=last_entry or bool(data.damage))
     if not data.initialised or data.unused:
         places = (instance.data_dir, wal_dir, data.path, data.wal_path)
         data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
@@ -251,6 +252,7 @@ def observe(
         fence=_observe_fence(instance, files, data, process, run),
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
         wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
+        wal_dir_problem=_find_wal_dir_problem(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
         links=_observe_links(process, local, data, on_host, run) if verify_ports and process and local else (),
         disks=observe_disks([data.path, data.wal_path, *DataDirectories.of(instance.data_dir, wal_dir)]),
@@ -369,6 +371,38 @@ def _list_foreign_entries_beside_wal(instance: Instance, wal_dir: str, owner: Re
             if not is_ours and (owner is None or os.lstat(os.path.join(parent, name)).st_uid != owner.uid):
                 names.append(name)
     return tuple(names[:_MAX_WAL_NEIGHBOURS])
+
+
+def _find_wal_dir_problem(instance: Instance, wal_dir: str, owner: Reader | None) -> str:
+    """Return why etcd could not create a new WAL, which it writes next to ``wal_dir`` and then renames.
+
+    :param owner: the server's user, or ``None`` if that user does not exist yet.
+    """
+    parent = os.path.dirname(os.path.normpath(wal_dir))
+    if not wal_dir or instance.deployment == "procfile":
+        return ""
+    if os.path.ismount(wal_dir):
+        return MOUNT_POINT
+    if is_below(wal_dir, instance.data_dir):
+        return ""
+    try:
+        status = os.stat(parent)
+    except OSError:  # a missing parent is created for the server's user
+        return ""
+    is_owner = owner is not None and owner.uid in (0, status.st_uid)
+    is_in_group = owner is not None and status.st_gid in owner.gids
+    # An access control list shows as the permissions of the group.
+    has_access_list = "system.posix_acl_access" in _list_attributes(parent)
+    is_writable = status.st_mode & (stat.S_IWOTH | (stat.S_IWGRP if is_in_group or has_access_list else 0))
+    return "" if is_owner or is_writable else f"its user may not write to {parent}"
+
+
+def _list_attributes(path: str) -> list[str]:
+    """Return the names of a file's extended attributes, which are none if its file system has no such attributes."""
+    try:
+        return os.listxattr(path)
+    except OSError:
+        return []
 
 
 def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -> _Backups:

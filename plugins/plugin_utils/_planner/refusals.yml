@@ -234,6 +234,14 @@ Variables:
     reason: no host of this cluster has the etcd_name {subject} (etcd_replace_members)
     remedy: Use one of {names}.
 
+  host-instead-of-member:
+    page: |
+      `etcd_remove_members` contains the inventory name of a host whose member has another `etcd_name`.
+    reason: "{subject} (etcd_remove_members) is the name of a host, whose member has the name {name}"
+    remedy: >-
+      To remove that member, use -e etcd_remove_members={name}. To keep the member, remove {subject} from
+      etcd_remove_members.
+
   member-kept-and-removed:
     page: |
       You asked to remove a member, but the inventory keeps that member under a new `etcd_name`.
@@ -417,6 +425,13 @@ Data:
       would hide any new data.
     reason: the new data of {subject} would be created in {path}, but {mounts} should be mounted there, and is not
     remedy: Mount the file system. If it no longer exists, remove it from /etc/fstab, or remove its mount unit.
+
+  wal-dir-unusable:
+    page: |
+      etcd creates a new WAL next to `wal-dir`, and then renames it. So `wal-dir` must not be a mount point, and etcd
+      must be able to write to its parent. The playbook creates a missing parent, but changes no existing directory.
+    reason: "etcd on {subject} cannot create its WAL in {path}, because {problem}"
+    remedy: Set wal-dir in etcd_settings to {suggestion}.
 
   data-dir-taken:
     page: |

@@ -54,6 +54,7 @@ def find_removals(
         for name in view.options.remove
         if name not in matched_names
     ]
+    messages += _check_names_of_hosts(view, set(view.options.remove) - matched_names, listed)
 
     changes = PendingChanges()
     for member in removed:
@@ -90,6 +91,26 @@ def _plan_removal_from_other_host(view: ClusterView, member: Member, candidates:
     if not member.started or any(member.id in local.silent_peers for local in answers):
         return PendingChanges(early_removals=(step,))
     return PendingChanges(hostless_removals=(step,))
+
+
+def _check_names_of_hosts(
+    view: ClusterView, unmatched: t.Collection[str], listed: t.Mapping[str, Member]
+) -> t.Iterator[Refusal]:
+    """Refuse each unmatched name in etcd_remove_members that is the inventory name of a host with a member.
+
+    The run would otherwise succeed, and the user might go on to delete the machine of a voter.
+    """
+    members = {member.name: member for member in view.known_members if member.name}
+    by_host = {
+        **{missing.host: members[missing.name] for missing in view.absent if missing.name in members},
+        **listed,
+    }
+    for name in sorted(set(unmatched) - set(view.options.elsewhere)):
+        member = by_host.get(name)
+        if member is not None:
+            names = {desired.host: desired.name for desired in view.desired}
+            own_name = next((names[host] for host in names if listed.get(host) == member), member.name)
+            yield Refusal.of("host-instead-of-member", name, name=own_name)
 
 
 def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Refusal]:

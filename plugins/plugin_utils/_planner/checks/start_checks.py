@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._core.model import Desired, ObservedHost, Space, format_size
+from ....module_utils._core.model import MOUNT_POINT, Desired, ObservedHost, Space, format_size
 from ....module_utils._core.settings.listen_addresses import (
     listen_addresses,
     port_conflicts,
@@ -34,6 +34,7 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     desired, observed = view.get_desired(step.host), view.observed[step.host]
     yield from _check_mounts(step, observed)
     yield from _check_other_files(step, observed)
+    yield from _check_wal_dir(step, desired, observed)
     yield from _check_config_dir(desired, observed)
     yield from check_security_policy(desired, observed)
     yield from _check_drop_ins(desired, observed)
@@ -61,6 +62,18 @@ def _check_other_files(step: Step, observed: ObservedHost) -> t.Iterator[Refusal
     """
     if observed.data.other_files and (step.starts_new_member or step.action == RESTORE):
         yield Refusal.of("data-dir-taken", step.host, files=", ".join(observed.data.other_files))
+
+
+def _check_wal_dir(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+    """Refuse a first start if etcd could not create its WAL. The directories above ``wal-dir`` are not ours."""
+    wal_dir = desired.environment.get("ETCD_WAL_DIR", "").rstrip("/")
+    if wal_dir and observed.wal_dir_problem and step.starts_new_member:
+        # The role creates a missing parent for the server's user.
+        suggestion = (
+            f"{wal_dir}.d/wal" if observed.wal_dir_problem != MOUNT_POINT else f"{wal_dir}/{desired.service}/wal"
+        )
+        problem = observed.wal_dir_problem
+        yield Refusal.of("wal-dir-unusable", step.host, path=wal_dir, problem=problem, suggestion=suggestion)
 
 
 def _check_config_dir(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:

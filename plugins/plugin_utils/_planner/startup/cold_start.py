@@ -24,6 +24,7 @@ from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
 from .bootstrap import has_only_initial_entries
+from .lagging_members import admit_lagging_members
 from .last_membership import (
     estimate_voter_count,
     find_last_member_list,
@@ -45,6 +46,8 @@ def draft_cold_start(view: ClusterView) -> Draft:
     size, warnings = estimate_voter_count(view)
     messages += warnings
     needed = quorum(size)
+    view, with_data, warnings = admit_lagging_members(view, with_data, size)
+    messages += warnings
     copies, refusals = check_copies(view, find_last_member_list(view) or list_members_in_data(view, with_data))
     messages += refusals
     with_data = [desired for desired in with_data if desired.host not in copies]

@@ -44,6 +44,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment import dat
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import diagnosis
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import instance as _instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import observe as _observe
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
@@ -126,6 +127,32 @@ def test_backups_below_a_missing_mount_are_unknown(instance: Instance, monkeypat
     backup = observe(instance, run=no_command, connect=no_server, backup=place).backup
     assert backup is not None
     assert "/mnt/share" in backup.problem
+
+
+@pytest.mark.parametrize("missing", [(), ("/srv/data",)])
+def test_a_database_below_a_missing_mount_is_neither_damaged_nor_created_again(
+    instance: Instance, monkeypatch: pytest.MonkeyPatch, missing: tuple[str, ...]
+) -> None:
+    wal = Path(instance.data_dir, "member/wal")
+    wal.mkdir(parents=True)
+    (wal / f"{1:016x}-{9:016x}.wal").touch()
+    monkeypatch.setattr(_observe, "missing_mounts", lambda _paths: missing)
+    monkeypatch.setattr(diagnosis, "unmounted_parent", lambda _path: "".join(missing))
+    data = observe(instance, run=no_command, connect=no_server).data
+    assert (data.initialised, data.salvage is not None) == (not missing, not missing)
+    assert (data.missing_mounts or ()) == missing
+
+
+@pytest.mark.parametrize(("mode", "is_usable"), [(0o755, False), (0o1777, True), (None, True)])
+def test_a_new_wal_needs_a_parent_that_is_writable_or_missing(
+    instance: Instance, tmp_path: Path, mode: int | None, is_usable: bool
+) -> None:
+    parent = tmp_path / "disk"
+    if mode is not None:
+        parent.mkdir()
+        parent.chmod(mode)
+    instance = dataclasses.replace(instance, deployment="systemd")
+    assert (not _observe._find_wal_dir_problem(instance, str(parent / "etcd"), None)) == is_usable
 
 
 def test_other_files_in_a_new_data_directory_are_observed(instance: Instance) -> None:

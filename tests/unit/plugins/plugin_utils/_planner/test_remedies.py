@@ -156,6 +156,11 @@ def desired(number: int, **changes: t.Any) -> Follow:
     return lambda scene: scene.set_desired(number, **changes)
 
 
+def with_wal_dir(scene: Scene, path: str, problem: str) -> Scene:
+    """Give the first member a WAL directory, and let its host report that problem with the directory."""
+    return scene.set_desired(1, settings={"ETCD_WAL_DIR": path}).change(1, "", wal_dir_problem=problem)
+
+
 def shows(number: int, part: str = "", **changes: t.Any) -> Follow:
     """Return a remedy that changes the observed state of a host, or of all hosts if ``number`` is 0."""
 
@@ -768,6 +773,18 @@ CASES: dict[str, Case] = {
             "mount the file system": shows(1, "data", missing_mounts=()),
             "remove it from `/etc/fstab`": shows(1, "data", missing_mounts=()),
         },
+    ),
+    "wal-dir-unusable": Case(
+        lambda: with_wal_dir(Scene(formed=False), "/mnt/wal", "it is a mount point"),
+        {"`/mnt/wal/etcd/wal`": lambda scene: with_wal_dir(scene, "/mnt/wal/etcd/wal", "")},
+    ),
+    "host-instead-of-member": Case(
+        lambda: Scene(4).set_desired(2, name="second").relist(2, name="second"),
+        {
+            "`-e etcd_remove_members=second`": lambda _scene: {"remove": ("second",)},
+            "from `etcd_remove_members`": lambda _scene: {"remove": ()},
+        },
+        {"remove": ("etcd2",)},
     ),
     "data-dir-taken": Case(
         lambda: Scene(formed=False).change(1, "data", other_files=("/var/lib/etcd/postgresql",)),

@@ -27,6 +27,26 @@ def test_a_cold_start_leaves_out_a_member_whose_wal_is_unreadable() -> None:
     assert [step.host for turn in scene.plan().turns for step in turn.steps] == ["etcd1", "etcd3"]
 
 
+def with_lagging_member(first_index: int = 90, *, wiped: tuple[int, ...] = ()) -> Scene:
+    """Return a stopped cluster in which the database of etcd2 is at the index 90, and ahead of its WAL."""
+    lagging = ObservedSalvage("the WAL is older than the database", "database", 4, 90, may_be_lagging=True)
+    scene = damaged(Scene().down(1, 3).wipe(*wiped), lagging, 2).change(2, "data", last_term=4, last_index=85)
+    return scene.change(1, "data", last_term=4, last_index=first_index)
+
+
+def test_a_lagging_member_starts_only_if_the_quorum_needs_it() -> None:
+    def started(scene: Scene) -> list[str]:
+        return [step.host for turn in scene.plan().turns for step in turn.steps]
+
+    assert started(with_lagging_member()) == ["etcd1", "etcd3"]
+    assert started(with_lagging_member(wiped=(3,))) == ["etcd1", "etcd2"]
+
+
+def test_a_lagging_member_never_helps_to_elect_a_leader_without_its_entries() -> None:
+    assert "member-data-damaged" in with_lagging_member(first_index=89, wiped=(3,)).refusal()
+    assert "member-data-damaged" in with_lagging_member().leave_out(3).refusal()
+
+
 def test_a_damaged_majority_is_not_started_and_not_replaced() -> None:
     refused = damaged(Scene().down(1), RECOVERABLE, 2, 3).refused(replace=("etcd2", "etcd3"))
     assert {refusal.code for refusal in refused.refusals} == {"member-data-damaged", "quorum-lost"}

@@ -1,0 +1,61 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide whether a cold start may use members whose database is ahead of their WAL.
+
+A follower that is killed while its WAL lags has not acknowledged the missing entries, and receives them again. A WAL
+that has lost acknowledged entries looks the same, so such a member only starts if the quorum needs it, and if every
+possible leader has the entries.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._cluster.quorum import quorum
+from ....module_utils._core.model import Desired
+from ..hosts.damaged_data import is_damaged
+from ..messages import Message, PlanWarning
+from ..view import ClusterView
+from .last_membership import last_term_and_index
+
+
+def admit_lagging_members(
+    view: ClusterView, intact: t.Sequence[Desired], size: int
+) -> tuple[ClusterView, list[Desired], list[Message]]:
+    """Return a view in which the lagging members that may start count as intact, all intact members, and warnings.
+
+    :param intact: the members that have undamaged data of the cluster.
+    :param size: the number of voters in the cluster.
+    """
+    cluster_ids = {view.observed[desired.host].data.cluster_id for desired in intact}
+    lagging = {
+        desired.host: observed.data.salvage
+        for desired, observed in ((desired, view.observed[desired.host]) for desired in view.desired)
+        if observed.data.salvage and observed.data.salvage.may_be_lagging
+        if is_damaged(observed) and observed.data.cluster_id in cluster_ids
+    }
+    needed = quorum(size)
+    if not len(intact) < needed <= len(intact) + len(lagging):
+        return view, list(intact), []
+    required = max((salvage.term, salvage.index) for salvage in lagging.values())
+    behind = [desired for desired in intact if last_term_and_index(view.observed[desired.host].data) < required]
+    unobserved = max(size - len(view.desired), 0)
+    if len(lagging) + len(behind) + unobserved >= needed:
+        return view, list(intact), []
+
+    observed = dict(view.observed)
+    for host in lagging:
+        data = dataclasses.replace(observed[host].data, salvage=None, damage="")
+        observed[host] = dataclasses.replace(observed[host], data=data)
+    warnings: list[Message] = [
+        PlanWarning(
+            f"the WAL of {host} ends before its database, as after a crash with a slow disk. The member starts, "
+            "because the quorum needs it, and another member has the missing entries"
+        )
+        for host in lagging
+    ]
+    admitted = [desired for desired in view.desired if desired in intact or desired.host in lagging]
+    return dataclasses.replace(view, observed=observed), admitted, warnings

@@ -122,6 +122,7 @@ _SERVERS = (
     Case("etcd_peer_port", {"etcd_peer_port": 2480}, _HOST),
     Case("etcd_listen_address", {"etcd_listen_address": "0.0.0.0"}, _HOST),
     Case("etcd_address", {"etcd_address": "{{ second_address }}"}, _HOST),
+    Case("etcd_verify_ports", {"etcd_verify_ports": False}, _HOST),
     Case("etcd_shutdown_wait", {"etcd_shutdown_wait": 60}, _HOST),
     Case("etcd_cluster_name", {"etcd_cluster_name": "production"}),
     _BACK_TO_EXAMPLE,
@@ -311,16 +312,21 @@ _WITHOUT_EFFECT = (
         etcd_release_checksums={"3.7.3": {"amd64": "0" * 64}},
         etcd_start_timeout=60,
         etcd_upgrade_through=["3.5.35"],
-        etcd_verify_ports=False,
     ),
     _without_effect(
         "unused-features",
-        etcd_connect_ca_path="/etc/ssl/etcd/ca.crt",
-        etcd_connect_client_cert="/etc/ssl/etcd/client.crt",
-        etcd_connect_client_key="/etc/ssl/etcd/client.key",
         etcd_procfile_dir="/srv/procfile",
         etcd_procfile_runner="foreman",
         etcd_python_requirements=["etcd3"],
+    ),
+    Case(
+        "own-client-certificate",
+        extra_variables={
+            "etcd_connect_ca_path": "/etc/ssl/etcd/ca.crt",
+            "etcd_connect_client_cert": "/etc/ssl/etcd/client.crt",
+            "etcd_connect_client_key": "/etc/ssl/etcd/client.key",
+        },
+        expected=Expected.REFUSAL,
     ),
     _BACK_WITHOUT_CHANGE,
 )

@@ -178,6 +178,11 @@ def test_removed_protection_needs_a_warning(change: Change, edit: Edit) -> None:
     assert find_faults([{**change, "removes_protection": True}], edit) == []
 
 
+def test_a_removed_server_loses_its_repository_without_a_warning() -> None:
+    edits: list[Edit] = [(("processes", "server"), None), (("backup_schedule", "RESTIC_REPOSITORY"), None)]
+    assert find_faults([announce("server-remove", "etcd2")], *edits) == []
+
+
 def test_the_files_of_a_new_package_belong_to_its_installation() -> None:
     edits: list[Edit] = [(("files", "/etc/podman.conf"), "new"), (("packaged_paths",), ["/etc/podman.conf"])]
     assert find_faults([announce("package-install", "etcd2")], *edits) == []

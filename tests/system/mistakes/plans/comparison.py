@@ -49,7 +49,7 @@ def _find_unannounced_effects(changes: t.Sequence[Change], effects: t.Sequence[E
         announcements = [change for change in changes if _announces(change, effect)]
         if not announcements:
             yield f"not announced: {effect}"
-        elif _removes_protection(effect) and not any(change["removes_protection"] for change in announcements):
+        elif _removes_protection(effect) and not any(map(_excuses_lost_protection, announcements)):
             yield f"announced without a warning: {effect}"
 
 
@@ -79,3 +79,8 @@ def _removes_protection(effect: Effect) -> bool:
     if effect.kind is Kind.BACKUP_RETENTION and isinstance(effect.before, int) and isinstance(effect.after, int):
         return effect.after < effect.before
     return effect.kind in (Kind.AUTHENTICATION, Kind.BACKUP_REPOSITORY) and effect.after is None
+
+
+def _excuses_lost_protection(change: Change) -> bool:
+    # A removed member's backups need no warning, because the remaining members continue theirs.
+    return bool(change["removes_protection"]) or change["code"] == "server-remove"

@@ -229,7 +229,7 @@ _CONTAINERS = (
 _PROXIES = (
     Case(
         "etcd_bootstrap-discovery",
-        {"etcd_bootstrap": "discovery", "etcd_discovery_endpoints": ["http://127.0.0.1:9"], "etcd_discovery_size": 3},
+        {"etcd_bootstrap": "discovery", "etcd_discovery_endpoints": ["{{ mirror }}"], "etcd_discovery_size": 3},
         expected=Expected.NO_CHANGE,
     ),
     Case("proxy-added", host=SPARE_HOST),
@@ -238,7 +238,7 @@ _PROXIES = (
 )
 
 _DATA_CENTERS = (
-    Case("etcd_datacenter", {"etcd_datacenter": "first"}, expected=Expected.NO_CHANGE),
+    Case("etcd_datacenter", {"etcd_datacenter": "first"}),
     Case("standby-added", {"etcd_datacenter": "second"}, SPARE_HOST),
     _REMOVE_SPARE_HOST,
 )
@@ -246,7 +246,12 @@ _DATA_CENTERS = (
 _DNS = (
     Case(
         "etcd_bootstrap-dns",
-        {"etcd_bootstrap": "dns", "etcd_dns_domain": "etcd.test", "dnsmasq_manage_resolv_conf": True},
+        {
+            "etcd_address": REMOVED,
+            "etcd_bootstrap": "dns",
+            "etcd_dns_domain": "etcd.test",
+            "dnsmasq_manage_resolv_conf": True,
+        },
         preparation=preparations.dns_group("etcd1"),
     ),
     Case("etcd_dns_service_name", {"etcd_dns_service_name": "main"}),

@@ -78,7 +78,7 @@ _USERS = (
     Case("user-deleted", {"etcd_users": {**_EXAMPLE["etcd_users"], "reports": {"state": "absent"}}}),
     Case(
         "etcd_auth_user",
-        {"etcd_auth_user": "admin", "etcd_auth_password": _ADMIN_PASSWORD},
+        {"etcd_auth": REMOVED, "etcd_auth_user": "admin", "etcd_auth_password": _ADMIN_PASSWORD},
         preparation=preparations.user_with_root_role("admin", _ADMIN_PASSWORD),
     ),
     _BACK_TO_EXAMPLE,
@@ -230,7 +230,6 @@ _PROXIES = (
     Case(
         "etcd_bootstrap-discovery",
         {"etcd_bootstrap": "discovery", "etcd_discovery_endpoints": ["{{ mirror }}"], "etcd_discovery_size": 3},
-        expected=Expected.NO_CHANGE,
     ),
     Case("proxy-added", host=SPARE_HOST),
     Case("etcd_proxy_kind", {"etcd_proxy_kind": "grpc-proxy"}),

@@ -66,7 +66,7 @@ def _removed(*kinds: Kind) -> tuple[Pattern, ...]:
     return tuple(Pattern(kind, Direction.REMOVED) for kind in kinds)
 
 
-_SERVER_FILES = _any(Kind.SERVER_FILE, Kind.HOST_TOOL, Kind.FENCING)
+_SERVER_FILES = _any(Kind.CONFIG_DIRECTORY, Kind.SERVER_FILE, Kind.HOST_TOOL, Kind.FENCING)
 # A server that starts removes the CA files that its settings no longer name, and publishes its name and client URLs.
 _START = (*_SERVER_FILES, *_any(Kind.ACCOUNT, Kind.DATA, Kind.MEMBER_ATTRIBUTES), *_removed(Kind.CA_FILE))
 _TLS_FILES = _any(Kind.CERTIFICATE, Kind.CA_FILE)
@@ -103,7 +103,7 @@ MEANINGS = {
     "member-peer-url": Meaning(_altered(Kind.PEER_URL)),
     "cluster-downgrade": Meaning(()),
     # TLS and other protection
-    "certificates": Meaning(_TLS_FILES),
+    "certificates": Meaning(_TLS_FILES, _created(Kind.CONFIG_DIRECTORY)),
     "ca-trust": Meaning(_created(Kind.TRUSTED_CA), _any(Kind.CA_FILE)),
     "ca-distrust": Meaning(_removed(Kind.TRUSTED_CA), _any(Kind.CA_FILE)),
     "tls-on": Meaning(_any(Kind.SERVER_FILE), _created(Kind.TRUSTED_CA)),

@@ -21,6 +21,7 @@ class Kind(enum.Enum):
     # On one host
     SERVER = "server process"
     PROXY = "proxy"
+    CONFIG_DIRECTORY = "configuration directory"
     SERVER_FILE = "file of the server"
     TRUSTED_CA = "trusted CA"
     CA_FILE = "CA file"
@@ -84,7 +85,8 @@ _PATHS: tuple[tuple[Kind | None, tuple[str, ...]], ...] = (
     (Kind.BACKUP_DIRECTORY, ("/var/backups/etcd", "/srv/backups")),
     (Kind.BACKUP_UNIT, ("/etc/etcd/backup.*", "/etc/systemd/*/etcd-backup*")),
     (Kind.FENCING, ("*/fencing.json", "/etc/etcd/fenc*", "/etc/systemd/*/etcd-fenc*")),
-    (Kind.PROXY, ("/etc/etcd-proxy*", "/etc/systemd/*/etcd-proxy*")),
+    (Kind.PROXY, ("/etc/etcd-proxy*", "/var/lib/*etcd-proxy*", "/etc/systemd/*/etcd-proxy*")),
+    (Kind.CONFIG_DIRECTORY, ("/etc/etcd",)),
     (Kind.HOST_TOOL, ("*/quorum-etcd.pyz", "/etc/etcd/python")),
     (Kind.CA_FILE, ("/etc/etcd/tls/*ca*.crt",)),
     (Kind.CERTIFICATE, ("/etc/etcd/tls", "/etc/etcd/tls/*")),
@@ -97,7 +99,7 @@ _PATHS: tuple[tuple[Kind | None, tuple[str, ...]], ...] = (
     (
         Kind.SERVER_FILE,
         (
-            *("/etc/etcd", "/etc/etcd/*", "/etc/systemd/*/etcd.service*", "/etc/systemd/*/etcd-shutdown*"),
+            *("/etc/etcd/*", "/etc/systemd/*/etcd.service*", "/etc/systemd/*/etcd-shutdown*"),
             *("/usr/local/bin/etcd*", "/usr/local/sbin/etcd-away", "/etc/dpkg/*/quorum-etcd", "/etc/needrestart*"),
         ),
     ),

@@ -57,7 +57,9 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
         text = f"the {salvage.source} on {host} ({_describe_revision(salvage)})"
     loss = "; ".join(_describe_losses(observed, newest_id))
     path, size = data_by_host[host].path, observed[host].db_size
-    return Source("data", text, passing, host, path, now, size=size, origin=end, loss=loss)
+    return Source(
+        "data", text, passing, host, path, now, size=size, origin=end, loss=loss, wal_place=data_by_host[host].wal_path
+    )
 
 
 def compare_with_backup(survivor: Source, backup: Source, observed: ObservedHosts) -> Source:

@@ -114,6 +114,7 @@ class Source:
     :ivar loss: for surviving data, why damage may have destroyed later writes; otherwise empty.
     :ivar other_backup: with a ``loss``, a description of a backup that may have a later state; otherwise empty.
     :ivar is_backup_newer: whether ``other_backup`` certainly has a later state.
+    :ivar wal_place: for surviving data, the observed WAL directory on ``host``; otherwise empty.
     """
 
     kind: str = ""
@@ -134,6 +135,7 @@ class Source:
     loss: str = ""
     other_backup: str = ""
     is_backup_newer: bool = False
+    wal_place: str = ""
 
     def __str__(self) -> str:
         return self.text

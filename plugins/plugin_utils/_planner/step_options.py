@@ -78,7 +78,7 @@ class ProvideOptions:
 
     :ivar kind: see ``Source.kind``.
     :ivar place: see ``Source.place``. A restic repository has no place.
-    :ivar wal_place: the observed WAL directory of surviving data, which may differ from the desired directory.
+    :ivar wal_place: see ``Source.wal_place``. The desired WAL directory may be another directory.
     :ivar keep: whether the host keeps the snapshot for a later step.
     :ivar download: whether the snapshot is copied to the controller, for other hosts.
     :ivar wanted: the cluster whose backups are searched in a WAL archive or a restic repository.

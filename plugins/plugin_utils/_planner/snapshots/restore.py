@@ -117,7 +117,7 @@ def make_provide_options(
     return ProvideOptions(
         source.kind,
         place="" if source.kind == "restic" else source.place,
-        wal_place=view.observed[source.host].data.wal_path if source.kind == "data" else "",
+        wal_place=source.wal_place,
         keep=keep,
         download=download,
         allow_data_loss=source.kind == "data" and view.options.allow_data_loss,

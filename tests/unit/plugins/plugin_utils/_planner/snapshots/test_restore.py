@@ -176,6 +176,7 @@ def test_an_interrupted_restore_onto_empty_hosts_continues_without_consent(lost:
 def test_surviving_data_is_only_restored_without_a_quorum() -> None:
     left = dataclasses.replace(SNAPSHOT, kind="data")
     assert Scene().refusal(operation=RESTORE, source=left) == {"quorum-present": ["etcd"]}
+    left = dataclasses.replace(left, wal_place="/var/lib/etcd/member/wal")
     made = Scene().down(1, 2, 3).wipe(1, 3).plan(operation=RESTORE, source=left)
     assert made.turns[0].steps[0].options == ProvideOptions(
         "data", "/srv/x.db", "/var/lib/etcd/member/wal", keep=True, download=True

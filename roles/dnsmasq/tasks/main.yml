@@ -39,7 +39,7 @@
 - name: Show the changes
   quorum.etcd.dns_changes:
     results: [__dnsmasq_result, __dnsmasq_served]
-    closed_port: "{{ dnsmasq_port if __dnsmasq_opens_port else 0 }}"
+    closed_port: "{{ dnsmasq_port | int if __dnsmasq_opens_port else 0 }}"
     previous: "{{ __dnsmasq_shown.msg | default('') }}"
   register: __dnsmasq_shown
   when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined or __dnsmasq_opens_port

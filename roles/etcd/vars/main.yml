@@ -112,13 +112,13 @@ __etcd_container_nameservers:
   bridge: "{{ (__etcd_dns_addresses if __etcd_bootstrap == 'dns' else __etcd_needed_dns_addresses)[:3] }}"
 __etcd_dns_addresses: >-
   {{ __etcd_dns_hosts | quorum.etcd.nameservers(hostvars, container_on=inventory_hostname, without_absent=true,
-  in_use=__etcd_present_nameservers, keep_unobserved=not etcd_dns_hosts) }}
+  in_use=__etcd_present_nameservers, keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list')) }}
 __etcd_present_nameservers: >-
   {{ __etcd_observed.server.files.unit | default('', true) | regex_findall('--dns=([0-9A-Fa-f.:]+)') }}
 # While a cluster leaves DNS, a container keeps its DNS hosts to resolve the peers that still have names.
 __etcd_needed_dns_addresses: >-
   {{ __etcd_present_nameservers | select('in', __etcd_dns_hosts | quorum.etcd.nameservers(hostvars,
-  in_use=__etcd_present_nameservers, keep_unobserved=not etcd_dns_hosts)) | list
+  in_use=__etcd_present_nameservers, keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list'))) | list
   if __etcd_has_named_peers else [] }}
 __etcd_has_named_peers: >-
   {{ __etcd_observed.server.local.members | default([], true) | map(attribute='peer_urls') | flatten

@@ -10,6 +10,7 @@ TLS is enabled by default.
 from __future__ import annotations
 
 import json
+import typing as t
 from pathlib import Path
 
 import pytest
@@ -20,7 +21,7 @@ PASSWORD, NEW_PASSWORD, APP_PASSWORD = "rather-secret-7193", "newly-secret-5520"
 # Tokens expire after a second, so most requests meet an expired token.
 SETTINGS = {"bcrypt-cost": 4, "auth-token": "simple", "auth-token-ttl": 1}
 CHANGED = {**SETTINGS, "snapshot-count": 20000}
-USERS = {
+USERS: dict[str, dict[str, t.Any]] = {
     "app": {"password": APP_PASSWORD, "readwrite": ["/app/*"], "read": ["/common"]},
     "backup": {"certificate": True, "read": ["*"]},
 }

@@ -183,7 +183,7 @@ PLACES = {
     "`CLUSTER-SERVICE.stored`": notes,
     "the restic repository": repository,
     "`restored`": data,
-    "`backup.json` in the configuration directory": schedules,
+    "`backup.json` and `backup.env`": schedules,
     "`/etc/dnsmasq-etcd.conf`": names,
     "`etcd_backup_metrics_dir`": metrics,
 }

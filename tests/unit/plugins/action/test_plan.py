@@ -873,7 +873,10 @@ def test_the_host_plan_lists_the_expected_srv_records() -> None:
     }
     specs["etcd1"] |= {"reached_at": "192.0.2.1"}
     specs["etcd2"] |= {"reached_at": "192.0.2.2", "dns_addresses": ["2001:db8::2"]}
-    _cluster, parts = planned(observe(world()), **specs)
+    observed = observe(world())
+    assert planned(observed, **specs)[1]["etcd2"]["expected"][0]["addresses"] == [], "the address may belong to NAT"
+    system = dataclasses.replace(observed["etcd1"].system, addresses=("192.0.2.1",))
+    _cluster, parts = planned({**observed, "etcd1": dataclasses.replace(observed["etcd1"], system=system)}, **specs)
     assert parts["etcd2"]["expected"] == [
         {"name": "etcd1", "host": "etcd1.example.com", "port": 2390, "scheme": "http", "addresses": ["192.0.2.1"]},
         {"name": "etcd2", "host": "etcd2.example.com", "port": 2390, "scheme": "http", "addresses": ["2001:db8::2"]},

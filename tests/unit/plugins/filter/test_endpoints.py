@@ -14,6 +14,7 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.filter.endpoints import endpoints
 from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape_targets
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.endpoints import list_endpoints
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
@@ -51,9 +52,7 @@ def after_plan(operation: str = "converge", **spec: t.Any) -> dict[str, Variable
         "groups": {"all": plans.HOSTS, "etcd": plans.HOSTS},
     }
     run = plans.run_of(plans.HOSTS, known, operation=operation, check_mode=True)
-    result = plan_run(
-        run._replace(open_directory=lambda _host, _path: plans.Directory("")), None, client_installed=True
-    )
+    result = plan_run(run._replace(open_directory=lambda _host, _path: Directory("")), None, client_installed=True)
     assert not [part for part in result["hosts"].values() if part.get("failed")]
     return {host: {"__etcd_plans": result} for host in plans.HOSTS}
 

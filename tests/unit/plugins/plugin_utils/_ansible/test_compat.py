@@ -39,6 +39,7 @@ EXPECTED = {
     "mark_unsafe": "{{ 6 * 7 }}",
     "is_vaulted": [True, False],
     "copy_templar": "copied copied",
+    "load_trusted_file": "is 42",
     "evaluate_condition": [True, False],
     "flatten_terms": ["a", "b", "c"],
     "raw_variables": "{{ 6 * 7 }}",
@@ -76,6 +77,7 @@ def answers(tmp_path_factory: pytest.TempPathFactory) -> dict[str, t.Any]:
         "password": "the vault password",
         "ansible.cfg": "",
         "playbook.yml": PLAYBOOK,
+        "trusted.yml": "answer: is {{ 6 * 7 }}",
         "included.yml": "- probe:\n- probe: {hides: true}\n  vars: {ansible_pipelining: false}\n",
         "inventory.yml": f"etcd:\n  hosts: {hosts}\n  vars:\n    vaulted: !vault {json.dumps(vaulted)}\n",
     }

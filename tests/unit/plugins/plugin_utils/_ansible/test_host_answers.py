@@ -172,7 +172,14 @@ def test_copies_are_private_and_stay_out_of_git(tmp_path: Path) -> None:
 
 def test_no_included_file_has_a_name_from_a_host() -> None:
     """Each expression in the name of a file is a choice between constants, or a value of the controller."""
-    of_controller = ("role_path", "etcd_reboot_tasks", "__etcd_installs[", "__etcd_next.tasks", "__etcd_read ")
+    of_controller = (
+        "role_path",
+        "etcd_reboot_tasks",
+        "__etcd_installs[",
+        "__etcd_next.tasks",
+        "__etcd_read ",
+        "__etcd_method ",
+    )
     expressions = [
         expression.strip()
         for path in ROOT.glob("roles/*/tasks/**/*.yml")

@@ -33,7 +33,8 @@ def codes_by_host(scene: Scene, **options: t.Any) -> dict[str, list[str]]:
     plan = with_readable_differences(scene.plan(**options), scene.desired, scene.observed, {})
     codes: dict[str, list[str]] = {}
     for change in list_step_changes(plan, scene.desired, scene.observed):
-        codes.setdefault(*change.hosts, []).append(change.code)
+        (host,) = change.hosts
+        codes.setdefault(host, []).append(change.code)
     return codes
 
 

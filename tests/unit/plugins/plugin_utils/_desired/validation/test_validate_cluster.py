@@ -313,7 +313,7 @@ def test_variables_of_another_bootstrap_method_are_named(variables: dict[str, t.
 
 
 def test_a_discovery_service_in_the_inventory_causes_no_note() -> None:
-    served = {"address": "127.0.0.1", "discovery_endpoints": ("http://192.0.2.21:2379",)}
+    served: dict[str, t.Any] = {"address": "127.0.0.1", "discovery_endpoints": ("http://192.0.2.21:2379",)}
     assert not list(warnings([spec(**served, discovery_hosts=("registry",))], 3))
     assert not list(warnings([spec(**served, discovery_hosts=("etcd1",), discovery_size=3)], 3))
 

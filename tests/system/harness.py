@@ -424,7 +424,10 @@ class Playbook:
                 flush=True,
             )
         names = [field.name for field in dataclasses.fields(Result)]
-        results = [] if code < 0 else map(json.loads, (self.directory / "results").read_text().splitlines())
+        records = self.directory / "results"
+        # Ansible loads no callback if it cannot parse the playbook.
+        has_records = code == 0 or (code > 0 and records.exists())
+        results = map(json.loads, records.read_text().splitlines() if has_records else [])
         return Run(code, self.output, tuple(Result(**{name: record[name] for name in names}) for record in results))
 
 

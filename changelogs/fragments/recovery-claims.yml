@@ -4,7 +4,8 @@ minor_changes:
 bugfixes:
   - restore - a cluster whose ``wal-dir`` is inside its data directory is restored, instead of being left unable to
     start. ``etcd_restore=survivors`` reads the WAL where it is, even if the inventory has changed ``wal-dir``.
-  - restore - ``latest@ID`` and ``restic@ID`` use the backups of that cluster, instead of the backups of its replacement.
+  - restore - ``latest@ID`` and ``restic@ID`` use the backups of that cluster, instead of the backups of its
+    replacement.
   - restore - a drill asks for the cluster if a presumed copy has outlived its original, as after a move.
   - restore - a database that mixes two states, as a copy of a running member can, is rejected if its revisions have
     gaps. The output warns about every copy of a database, and about Gardener's incremental snapshots.

@@ -355,13 +355,19 @@ def is_staging_path(path: str) -> bool:
     return path.endswith(f"{ASIDE}{_STAGING_SUFFIX}")
 
 
+def is_wal_outside(path: str, wal: str) -> bool:
+    """Return whether the WAL directory ``wal`` is outside the data directory ``path``. An empty ``wal`` is inside."""
+    return bool(wal) and os.path.relpath(wal, path).split("/")[0] == ".."
+
+
 def staged_wal_path(path: str, wal: str) -> str:
     """Return the directory in which a restore prepares the WAL directory ``wal`` of the data directory ``path``.
 
     A WAL inside the data directory is staged and moved as a part of that directory. An empty ``wal`` is the default.
     """
-    relative = os.path.relpath(wal, path) if wal else os.path.join("member", "wal")
-    return staging_path(wal) if relative.split("/")[0] == ".." else os.path.join(staging_path(path), relative)
+    if is_wal_outside(path, wal):
+        return staging_path(wal)
+    return os.path.join(staging_path(path), os.path.relpath(wal, path) if wal else os.path.join("member", "wal"))
 
 
 def move_staged_data_into_place(path: str) -> None:

@@ -21,7 +21,6 @@ from ..._core.model import Space, format_size
 from ..._data_directory import datadir
 from ..._data_directory.restore_note import set_last_restore_time
 from ..._machine.files import remove_path, require_free_space, sync
-from ..._machine.mounts import is_below
 from ..._machine.owner_files import create_private_directory, open_directory
 from ..._machine.pinned_paths import descriptor_path
 from ..._machine.service_user import Owner, ensure_private_directory
@@ -91,7 +90,7 @@ def stage_restored_data(
         programs.restore(snapshot, restored, *member.options)
         os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
         os.rmdir(restored)
-        if _is_outside(wal_dir, data_dir):
+        if datadir.is_wal_outside(data_dir, wal_dir):
             _move_wal(os.path.join(staging, "member", "wal"), datadir.staging_path(wal_dir))
         elif wal_dir:
             os.rename(os.path.join(staging, "member", "wal"), os.path.join(staging, os.path.relpath(wal_dir, data_dir)))
@@ -104,14 +103,9 @@ def stage_restored_data(
     return content
 
 
-def _is_outside(wal_dir: str, data_dir: str) -> bool:
-    """Return whether a member has a WAL directory that does not move with its data directory."""
-    return bool(wal_dir) and not is_below(os.path.normpath(wal_dir), os.path.normpath(data_dir))
-
-
 def _verify_wal_can_be_replaced(data_dir: str, wal_dir: str) -> None:
     """Refuse a WAL inside the data directory that cannot be moved aside as a part of the member's data."""
-    if not wal_dir or _is_outside(wal_dir, data_dir):
+    if not wal_dir or datadir.is_wal_outside(data_dir, wal_dir):
         return
     is_nested = os.path.dirname(os.path.relpath(wal_dir, data_dir)) not in ("", "member")
     if is_nested or os.path.islink(wal_dir) or os.path.ismount(wal_dir):

@@ -246,8 +246,7 @@ class History:
         """
         originals = self.originals(cluster_id)
         is_declared = bool(self.originals(cluster_id, only_declared=True))
-        leads = [self._last_backup(cluster_id) - self._last_backup(original) for original in originals]
-        is_copy = is_declared or min(leads, default=math.inf) < _DECISIVE_LEAD_SECONDS
+        is_copy = is_declared or not self._has_outlived_all(cluster_id, originals)
         return originals if is_copy else {*originals, cluster_id}
 
     def _choose_by_data(self, cluster_id: str) -> set[str]:
@@ -287,8 +286,12 @@ class History:
     def _yields_to_original(self, cluster_id: str, chosen: set[str]) -> bool:
         """Return whether a cluster is a declared copy of a chosen cluster, and has not outlived its original."""
         originals = chosen & self.originals(cluster_id, only_declared=True)
-        leads = [self._last_backup(cluster_id) - self._last_backup(original) for original in originals]
-        return min(leads, default=math.inf) < _DECISIVE_LEAD_SECONDS
+        return not self._has_outlived_all(cluster_id, originals)
+
+    def _has_outlived_all(self, cluster_id: str, others: t.Iterable[str]) -> bool:
+        """Return whether a cluster has made backups for decisively longer than each of the other clusters."""
+        last_backup = self._last_backup(cluster_id)
+        return all(last_backup - self._last_backup(other) >= _DECISIVE_LEAD_SECONDS for other in others)
 
     def originals(self, cluster_id: str, *, only_declared: bool = False) -> set[str]:
         """Return the current successors of the clusters that a cluster is a copy of, if they have backups."""

@@ -45,7 +45,10 @@ def diagnose_unhealthy_server(
 
 
 def assess_data(data: ObservedData, *, is_answering: bool, is_thorough: bool) -> ObservedData:
-    """Return the data of an unhealthy server with its damage. A server that answers has opened its files."""
+    """Return an unhealthy server's data with any damage that its files show.
+
+    :param is_answering: whether the server answers requests. It has then opened its files, so no disk can be missing.
+    """
     data = _with_salvage(data, is_thorough=is_thorough and not is_answering)
     return data if is_answering else _without_unmounted_data(data)
 

@@ -53,7 +53,7 @@ def _plan_cluster_users(cluster: Cluster, cluster_plan: Plan) -> UsersPlan:
 
 
 def _find_accounts(cluster: Cluster, cluster_plan: Plan) -> ObservedAccounts | None:
-    """Return the last reading of the planned cluster's users, or ``None`` if no host has read them."""
+    """Return a successful reading of the cluster's users, or else a failed reading, or ``None`` if no host tried."""
     readings = [
         observed.accounts
         for observed in cluster.observed.values()

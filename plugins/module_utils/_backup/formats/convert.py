@@ -107,7 +107,7 @@ def _convert_data_directory(backup: Unpacked, file: str, find_binaries: FindBina
 
 @contextlib.contextmanager
 def _hiding_mixed_database(backup: Unpacked) -> t.Iterator[None]:
-    """Hide a database that mixes two states for a while, so that a replay uses only the WAL."""
+    """Keep a database that mixes two states out of a replay, which then uses only the WAL."""
     if not mixes_states(backup.database):
         yield
         return
@@ -121,7 +121,7 @@ def _hiding_mixed_database(backup: Unpacked) -> t.Iterator[None]:
 
 def _describe_replay(backup: Unpacked, salvaged: Salvaged) -> str:
     """Return sentences that say whether a snapshot has all writes of the data directory that it was made from."""
-    caveat = "" if salvaged.source == "WAL" else f" {_IF_RUNNING}"  # the WAL has checksums
+    caveat = "" if salvaged.source == "WAL" else f" {_IF_RUNNING}"  # only the database lacks checksums
     if not salvaged.loss:
         return f"The backup is a data directory, and the writes in its WAL are included.{caveat}"
     loss = salvaged.loss.replace(os.path.join(backup.directory, ""), "")

@@ -167,7 +167,8 @@ class Runner:
                 return 1, 0.0
             try:
                 process = subprocess.Popen(
-                    command,
+                    # A priority that is set after the start would miss the children that the command is just creating.
+                    ("nice", "-n", str(_LOW_PRIORITY_NICENESS), *command) if has_low_priority else command,
                     cwd=ROOT,
                     env={
                         **environment.variables(),
@@ -184,7 +185,7 @@ class Runner:
                 return 1, 0.0
             self._processes.add(process)
             if has_low_priority:
-                _lower_priority(process.pid)
+                _lower_session_priority(process.pid)
         _pid, wait_status, usage = os.wait4(process.pid, 0)
         with self._lock:
             process.returncode = os.waitstatus_to_exitcode(wait_status)
@@ -219,11 +220,9 @@ def _can_start(stage: Stage, running: t.Collection[Stage], waiting: t.Collection
     return sum(other.has_low_priority == stage.has_low_priority for other in running) < places
 
 
-def _lower_priority(session_id: int) -> None:
-    """Lower the CPU priority of a new session's processes, as far as the kernel allows."""
+def _lower_session_priority(session_id: int) -> None:
+    """Lower the CPU priority of a session. With autogroups, a process's priority counts only within its session."""
     with contextlib.suppress(OSError):
-        os.setpriority(os.PRIO_PGRP, session_id, _LOW_PRIORITY_NICENESS)
-        # With autogroups, a process's priority counts only within its session. See sched(7).
         Path(f"/proc/{session_id}/autogroup").write_text(str(_LOW_PRIORITY_NICENESS))
 
 

@@ -7,11 +7,10 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
 from ....module_utils._core.model import Desired, Member
-from ....module_utils._core.settings.unit import DIGEST
+from ....module_utils._core.settings.unit import parse_managed_unit
 from ....module_utils._core.version import MIN_VERSION_FOR_PROMOTION
 from ..draft import make_first_start_step, make_step, warn_of_incomplete_data
 from ..hosts.adoption import find_adoption_obstacles, list_stranded_containers
@@ -25,8 +24,6 @@ from ..view import ClusterView
 from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
 from .lost_data import LostMembers, find_lost_data, refuse_lost_data
 from .pending_changes import PendingChanges
-
-_OWN_ENVIRONMENT_FILE = re.compile(r"^EnvironmentFile=(/\S+)/etcd\.env$", re.MULTILINE)
 
 
 def find_member_changes(
@@ -110,14 +107,15 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
         refusals = [*refusals, Refusal.of(code, desired.host, containers=", ".join(stranded))]
     if refusals or classify_host(observed) != "unmanaged":
         return refusals
+    own_unit = parse_managed_unit(observed.files.unit)
+    if own_unit is not None and own_unit.config_dir != desired.config_dir.rstrip("/"):
+        return [
+            Refusal.of("config-dir-changed", desired.host, current=own_unit.config_dir, config_dir=desired.config_dir)
+        ]
     state = "is not managed by this collection" if observed.process is not None else "has lost its configuration"
-    obstacles = list(find_adoption_obstacles(desired, member, observed, find_cluster_version(view)))
-    current = _OWN_ENVIRONMENT_FILE.search(observed.files.unit or "")
-    if obstacles and current and DIGEST in observed.running and current.group(1) != desired.config_dir.rstrip("/"):
-        return [Refusal.of("config-dir-changed", desired.host, current=current.group(1), config_dir=desired.config_dir)]
     return [
         Refusal.of("adoption-differs", desired.host, state=state, reason=reason, remedy=remedy)
-        for reason, remedy in obstacles
+        for reason, remedy in find_adoption_obstacles(desired, member, observed, find_cluster_version(view))
     ]
 
 

@@ -903,11 +903,11 @@ CASES: dict[str, Case] = {
         lambda: unmanaged(Scene()).set_desired(2, name="other"), {"set `etcd_name` to `etcd2`": desired(2)}
     ),
     "config-dir-changed": Case(
-        lambda: (
-            Scene()
-            .set_desired(2, name="other")
-            .run_with({"QUORUM_CONFIG_DIGEST": "1"}, 2)
-            .change(2, "files", environment=None, unit="EnvironmentFile=/etc/former/etcd.env\n")
+        lambda: Scene().change(
+            2,
+            "files",
+            environment=None,
+            unit="# etcd: member etcd2. Written by quorum.etcd;\nEnvironmentFile=/etc/former/etcd.env\n",
         ),
         {"set `etcd_config_dir` to `/etc/former`": reset},
     ),

@@ -190,6 +190,7 @@ def mirror_data(
     if not _recorded_moves(previous):
         with reporting_os_errors(os.path.join(previous, _MOVES_FILE), "written", DataError):
             write_atomically(os.path.join(previous, _MOVES_FILE), json.dumps([encode(move) for move in found]), 0o644)
+    _give_to_new_user(before, owner)
     for source, target in zip(before.all, after.all):
         ensure_private_directory(target, owner, owns_parent=os.path.dirname(target) == os.path.dirname(after.log))
         if source != target:
@@ -203,6 +204,17 @@ def mirror_data(
         if before.data != after.data and os.path.exists(source):
             with reporting_os_errors(target, "written", DataError), pinned_directory(after.data) as directory:
                 write_atomically(os.path.join(directory, name), read_pinned(source), mode)
+
+
+def _give_to_new_user(present: DataDirectories, owner: Owner) -> None:
+    """Give data of another user to ``owner`` before a move, because links and copies keep the owner of a file."""
+    if owner.unprivileged:
+        return
+    for directory, files_directory in zip((present.data, present.log), present.directories):
+        with reporting_os_errors(files_directory, "read", DataError):
+            has_other_user = os.stat(files_directory).st_uid != owner.ids()[0]
+        if has_other_user:
+            ensure_private_directory(directory, owner, owns_parent=False)
 
 
 def _copy_attributes(source_path: str, target_path: str) -> None:

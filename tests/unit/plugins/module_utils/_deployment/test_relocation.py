@@ -135,6 +135,16 @@ def test_the_data_is_in_both_places_until_the_move_is_finished(
     assert machine.found(machine.before) == EVERYTHING
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can change the owner of a file")
+@pytest.mark.parametrize(("data", "wal"), [(data, wal) for data, wal, _directories in TARGETS])
+def test_a_move_gives_the_data_of_a_previous_user_to_the_new_user(machine: Machine, data: str, wal: str) -> None:
+    for path in (machine.root / "old", *(machine.root / "old").rglob("*")):
+        os.chown(path, 12345, 12345)
+    after = machine.places(data, wal)
+    machine.carry(after)
+    assert {path.stat().st_uid for directory in after.directories for path in Path(directory).iterdir()} == {0}
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(("data", "wal", "_directories"), TARGETS)
 def test_a_move_that_is_killed_at_any_step_can_be_repeated(

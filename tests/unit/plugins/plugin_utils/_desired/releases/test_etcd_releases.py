@@ -1,0 +1,88 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test the data about etcd's releases, and the rules that follow from the data."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import (
+    AVOIDED_BUGS,
+    DEFAULT_RELEASE,
+    MINOR_VERSIONS,
+    SERIOUS_BUGS,
+    describe_serious_bugs,
+    list_serious_bugs,
+    release_to_use,
+)
+
+BUGS = {**SERIOUS_BUGS, **AVOIDED_BUGS}
+
+
+def releases_up_to_recommended(line: str) -> list[Version]:
+    recommended = MINOR_VERSIONS[line].recommended
+    return [recommended._replace(patch=patch) for patch in range(recommended.patch + 1)]
+
+
+@pytest.mark.parametrize(
+    ("bug", "version", "is_affected"),
+    [
+        ("inconsistent-data", "3.5.2", True),
+        ("inconsistent-data", "3.5.3", False),
+        ("inconsistent-data", "3.4.23", False),
+        ("snapshot-during-defragmentation", "3.5.23", False),
+        ("snapshot-during-defragmentation", "3.6.4", True),
+        ("snapshot-during-defragmentation", "3.7.0", False),
+        ("defragmentation-not-synced", "3.4.45", True),
+        ("defragmentation-not-synced", "3.6.17", True),
+        ("defragmentation-not-synced", "3.6.18", False),
+    ],
+)
+def test_a_fix_applies_only_to_its_own_minor_version(bug: str, version: str, is_affected: bool) -> None:
+    assert (SERIOUS_BUGS[bug] in list_serious_bugs(Version.parse(version))) is is_affected
+
+
+@pytest.mark.parametrize("line", MINOR_VERSIONS)
+def test_an_affected_release_gets_one_line_that_names_a_newer_release_without_bugs(line: str) -> None:
+    for version in filter(list_serious_bugs, releases_up_to_recommended(line)):
+        text, better = describe_serious_bugs(version), release_to_use(version)
+
+        assert better > version
+        assert not list_serious_bugs(better)
+        assert text.endswith(f"use {better}")
+        assert list_serious_bugs(version)[0].summary in text
+        assert "\n" not in text
+
+
+@pytest.mark.parametrize(("version", "line"), [("3.4.45", "3.5"), ("3.5.0", "3.5"), ("3.6.16", "3.6")])
+def test_the_minor_version_changes_only_if_it_has_no_fix(version: str, line: str) -> None:
+    assert release_to_use(Version.parse(version)) == MINOR_VERSIONS[line].recommended
+
+
+@pytest.mark.parametrize("version", [DEFAULT_RELEASE, Version(3, 6, 999), Version(3, 99, 0), Version(3, 3, 27)])
+def test_nothing_is_claimed_about_a_fixed_or_unknown_release(version: Version) -> None:
+    assert describe_serious_bugs(version) == ""
+
+
+@pytest.mark.parametrize("name", BUGS)
+def test_each_bug_has_a_source_and_at_most_one_entry_for_each_minor_version(name: str) -> None:
+    bug = BUGS[name]
+    lines = [*(fix.line for fix in bug.fixed_in), *bug.unfixed_in]
+
+    assert bug.sources
+    assert len(lines) == len(set(lines))
+    assert all(fix <= MINOR_VERSIONS[fix.line].recommended for fix in bug.fixed_in)
+    assert all(MINOR_VERSIONS[line].end_of_support for line in bug.unfixed_in)
+
+
+@pytest.mark.parametrize("line", MINOR_VERSIONS)
+def test_each_minor_version_has_a_source_and_lists_its_releases_newest_first(line: str) -> None:
+    minor = MINOR_VERSIONS[line]
+    releases = [minor.recommended, *minor.fallbacks]
+
+    assert minor.sources
+    assert {release.line for release in releases} == {line}
+    assert releases == sorted(set(releases), reverse=True)

@@ -131,6 +131,7 @@ from ..module_utils._cluster.lock import Lock
 from ..module_utils._core.defragmentation import MIN_FREE_PERCENT, MIN_SIZE_BYTES
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.model import dataclass_from_mapping
+from ..module_utils._core.settings.data_directories import DataDirectories
 from ..module_utils._deployment.files import note_change
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
@@ -152,7 +153,7 @@ def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
     if not params["endpoints"]:
         raise InvalidInput("endpoints is empty.", remedy="Set it to the client URL of the member on this host.")
     url, *peers = params["endpoints"]
-    database = os.path.join(params["data_dir"], "member", "snap", "db")
+    database = DataDirectories.of(params["data_dir"]).database
     return dataclass_from_mapping(DefragmentRequest, params, name="", url=url, database=database, peers=tuple(peers))
 
 

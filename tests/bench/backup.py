@@ -32,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.stagin
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 
@@ -64,7 +65,9 @@ def measure(directory: Path, size: int) -> None:
         def new(name: str, *, rehearse: bool = False) -> None:
             server = cluster.servers[name]
             member = NewMember(name, (server.peer_url,), cluster.initial_cluster(), f"restored-{size}", 10**9)
-            stage_restored_data(programs, found.path, member, str(server.data), "", Owner.current(), rehearse=rehearse)
+            stage_restored_data(
+                programs, found.path, member, DataDirectories.of(str(server.data)), Owner.current(), rehearse=rehearse
+            )
 
         rehearsed, _none = timed(lambda: new("n1", rehearse=True))
         with ThreadPoolExecutor() as pool:
@@ -76,7 +79,7 @@ def measure(directory: Path, size: int) -> None:
                 list(pool.map(lambda name: cluster.servers[name].stop(), followers))
                 cluster.servers[leader].stop()
                 for server in cluster.servers.values():
-                    move_into_place(str(server.data), "", time.time())
+                    move_into_place(DataDirectories.of(str(server.data)), time.time())
                     server.start()
                 cluster.wait_healthy()
 

@@ -40,6 +40,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import dataclass_from_mapping
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import history_info
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import format_history
@@ -345,8 +346,8 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
     archiver.stop()
     server.stop()
     member = NewMember("n1", (server.peer_url,), cluster.initial_cluster(), "restored", 10**9, taken.ids)
-    stage_restored_data(own, taken.path, member, str(server.data), "", Owner.current(), rehearse=False)
-    move_into_place(str(server.data), "", time.time())
+    stage_restored_data(own, taken.path, member, DataDirectories.of(str(server.data)), Owner.current(), rehearse=False)
+    move_into_place(DataDirectories.of(str(server.data)), time.time())
     server.start()
     cluster.wait_healthy()
     archiver.start()

@@ -36,6 +36,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import list_chains
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
@@ -112,7 +113,7 @@ def test_data_with_v2_keys_and_many_learners_is_salvaged(clusters: t.Callable[..
         cluster.client().member_add([f"http://127.0.0.1:{port}"], learner=True)
     server.kill()
     file = str(tmp_path / "snapshot.db")
-    salvage_snapshot(Binaries(str(release("3.6.16"))), str(server.data), "", file)
+    salvage_snapshot(Binaries(str(release("3.6.16"))), DataDirectories.of(str(server.data)), file)
     assert hash_snapshot(Binaries(str(release("3.6.16"))), file, str(tmp_path)).revision == revision
 
 
@@ -125,13 +126,13 @@ def restore(cluster: Cluster, archiver: Archiver, directory: Path) -> float:
     former = (list_chains(str(archiver.backups), "etcd")[0].cluster_id,)
     member = NewMember("n1", (server.peer_url,), f"n1={server.peer_url}", "restored", 10**9, former)
     config_dir, data = str(archiver.config_dir), str(server.data)
-    stage_restored_data(programs, file, member, data, "", Owner.current(), rehearse=False)
+    stage_restored_data(programs, file, member, DataDirectories.of(data), Owner.current(), rehearse=False)
     before = list_local_snapshots(str(archiver.backups))
-    stage_base_snapshot(programs, config_dir, data, "", member)
+    stage_base_snapshot(programs, config_dir, DataDirectories.of(data), member)
     assert list_local_snapshots(str(archiver.backups)) == before, "the restore may still fail"
     server.stop()
     placed = time.time()
-    move_into_place(data, "", placed)
+    move_into_place(DataDirectories.of(data), placed)
     publish_base_snapshot(config_dir, data)
     assert list_local_snapshots(str(archiver.backups))[0].version == server.version
     server.start()

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import open_database
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir, wal
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.assessment import assess, read_newest_database
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
@@ -51,7 +52,7 @@ class Member:
         """Recover a data directory, and return the result and the number of keys, which must have no gap."""
         file = str(data.parent / "snapshot.db")
         binaries = Binaries(str(release(self.version)))
-        salvaged = salvage_snapshot(binaries, str(data), "", file, allow_data_loss=allow_data_loss)
+        salvaged = salvage_snapshot(binaries, DataDirectories.of(str(data)), file, allow_data_loss=allow_data_loss)
         with open_database(file) as database:
             written = [
                 (each.key, each.revision, database.read(each.position, each.size)) for each in revisions(database)

@@ -43,6 +43,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.re
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, NoSpace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import make_password_cheap
 from ansible_collections.quorum.etcd.tests.integration.support import (
@@ -120,9 +121,14 @@ def test_the_alarm_of_a_full_cluster_does_not_survive_a_restore(
     server.stop()
     member = NewMember("n1", (server.peer_url,), cluster.initial_cluster(), "restored", 10**9)
     stage_restored_data(
-        programs(cluster, "3.6.16"), found.path, member, str(server.data), "", Owner.current(), rehearse=False
+        programs(cluster, "3.6.16"),
+        found.path,
+        member,
+        DataDirectories.of(str(server.data)),
+        Owner.current(),
+        rehearse=False,
     )
-    move_into_place(str(server.data), "", time.time())
+    move_into_place(DataDirectories.of(str(server.data)), time.time())
     server.start(ETCD_QUOTA_BACKEND_BYTES=str(64 << 20))
     cluster.wait_healthy()
     with pytest.raises(NoSpace):
@@ -210,13 +216,15 @@ def test_one_disk_gives_every_write_that_it_has(
     left, written = cluster.servers[longest], logs[longest]
 
     tools, file = Binaries(str(release(version))), str(tmp_path / "snapshot.db")
-    salvage_snapshot(tools, str(left.data), "", file)
+    salvage_snapshot(tools, DataDirectories.of(str(left.data)), file)
     initial = ",".join(f"{name}={server.peer_url}" for name, server in cluster.servers.items())
     token = f"restored-{time.time_ns()}"
     for name, server in cluster.servers.items():
         member = NewMember(name, (server.peer_url,), initial, token, 10**9)
-        stage_restored_data(tools, file, member, str(server.data), "", Owner.current(), rehearse=name == "n1")
-        move_into_place(str(server.data), "", time.time())
+        stage_restored_data(
+            tools, file, member, DataDirectories.of(str(server.data)), Owner.current(), rehearse=name == "n1"
+        )
+        move_into_place(DataDirectories.of(str(server.data)), time.time())
         assert list(server.directory.glob("data.aside-*/member")), "the former data is kept"
         server.start()
     cluster.wait_healthy()
@@ -240,7 +248,7 @@ def test_the_disk_of_a_learner_gives_every_write(
     for server in cluster.servers.values():
         server.kill()
     file, tools = str(tmp_path / "snapshot.db"), Binaries(str(release(version)))
-    salvage_snapshot(tools, str(learner.data), "", file)
+    salvage_snapshot(tools, DataDirectories.of(str(learner.data)), file)
     assert hash_snapshot(tools, file, str(tmp_path)).revision == revision
 
 
@@ -262,4 +270,7 @@ def test_no_lease_ends_while_a_log_is_applied(
 
     monkeypatch.setattr(salvage, "apply_wal", apply_slowly)
     tools = Binaries(str(release("3.6.16")))
-    assert salvage_snapshot(tools, str(server.data), "", str(tmp_path / "snapshot.db")).revision == revision
+    assert (
+        salvage_snapshot(tools, DataDirectories.of(str(server.data)), str(tmp_path / "snapshot.db")).revision
+        == revision
+    )

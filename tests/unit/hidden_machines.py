@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
     dataclass_from_mapping,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
@@ -173,7 +174,7 @@ class Machines(simulation.World):
         instance = Instance("etcd", "systemd", "/etc/etcd", self.path(host), "/opt/etcd")
         mounts = mock.patch.object(data_locations, "missing_mounts", return_value=())
         with mock.patch.object(datadir, "observe", look), mounts:
-            service, desired = t.cast("t.Any", None), data_locations.DataDirectories.of(self.path(host))
+            service, desired = t.cast("t.Any", None), DataDirectories.of(self.path(host))
             return _observe_data(instance, service, observed.files, None, reads_log=True, desired=desired)
 
 

@@ -19,6 +19,7 @@ import time
 import typing as t
 
 from .._core.errors import DataError, Refused
+from .._core.settings.data_directories import DataDirectories
 from .._data_directory import wal
 from .._data_directory.assessment import Recovery, describe_total_loss, find_recoveries, read_newest_database
 from .._data_directory.wal_record import (
@@ -64,27 +65,25 @@ class Salvaged:
 
 
 def salvage_snapshot(
-    programs: Binaries, data_dir: str, wal_dir: str, file: str, *, allow_data_loss: bool = False
+    programs: Binaries, places: DataDirectories, file: str, *, allow_data_loss: bool = False
 ) -> Salvaged:
     """Write a snapshot to ``file`` with the newest state that a copy of a member's data yields.
 
     The member does not know which of its last WAL entries were committed, so all entries are treated as committed. An
     unacknowledged write may appear, as after any lost connection.
 
-    :param wal_dir: the separate WAL directory, or an empty string if the WAL is in ``data_dir``.
     :raises Refused: writes of this member may be lost, and ``allow_data_loss`` is false. Or disk space is lacking.
     :raises DataError: the data is still changing, or nothing can be recovered from it.
     """
-    wal_dir = wal_dir or os.path.join(data_dir, "member", "wal")
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         copy = os.path.join(temporary, "copy")
-        copied_wal = os.path.join(copy, "member", "wal")
+        copied_wal = DataDirectories.of(copy).log
 
         def with_original_paths(text: str) -> str:
             """Return a text with the paths of the member's files in place of the paths of their copies."""
-            return text.replace(copied_wal, wal_dir).replace(copy, data_dir)
+            return text.replace(copied_wal, places.log).replace(copy, places.data)
 
-        _copy_member_data(data_dir, wal_dir, copy)
+        _copy_member_data(places, copy)
         database = read_newest_database(copy, verifies=True)
         failures = []
         for recovery in find_recoveries(database, copied_wal):
@@ -101,7 +100,7 @@ def salvage_snapshot(
             return salvaged
         reason = with_original_paths("; ".join(failures) or describe_total_loss(database, copied_wal))
     raise DataError(
-        f"Nothing could be recovered from {data_dir}: {reason}.",
+        f"Nothing could be recovered from {places.data}: {reason}.",
         remedy="If another member still has data, rename this directory and run again. Otherwise, restore a backup: "
         "run quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true.",
     )
@@ -129,7 +128,7 @@ def _replay(programs: Binaries, recovery: Recovery, directory: str) -> int:
     data_dir = os.path.join(directory, "data")
     programs.restore(database, data_dir, "--skip-hash-check")
     entries = read_entries(recovery.scan, recovery.stretch, recovery.base_index) if recovery.stretch else ()
-    index = _replace_wal(os.path.join(data_dir, "member", "wal"), filter(None, map(_client_request, entries)))
+    index = _replace_wal(DataDirectories.of(data_dir).log, filter(None, map(_client_request, entries)))
     with apply_wal(programs, data_dir, index):
         pass
     return max(read_newest_database(data_dir, verifies=False).revision, 1)  # an empty cluster has the revision 1
@@ -141,8 +140,8 @@ def _create_empty_database(programs: Binaries, directory: str) -> str:
     os.mkdir(data_dir, 0o700)
     with run_temporary_server(programs, data_dir):
         pass
-    shutil.rmtree(os.path.join(data_dir, "member", "wal"))
-    return os.path.join(data_dir, "member", "snap", "db")
+    shutil.rmtree(DataDirectories.of(data_dir).log)
+    return DataDirectories.of(data_dir).database
 
 
 def _client_request(entry: Fields) -> bytes:
@@ -182,25 +181,25 @@ def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
     return index - 1
 
 
-def _copy_member_data(data_dir: str, wal_dir: str, copy: str) -> None:
+def _copy_member_data(places: DataDirectories, copy: str) -> None:
     """Replace the directory ``copy`` with a copy of a member's database and WAL, as far as they exist.
 
     A server without quorum may keep running, because it only writes while it applies its last entries.
     """
-    database = os.path.join(data_dir, "member", "snap", "db")
+    database, copied = places.database, DataDirectories.of(copy)
     try:
         for _attempt in attempts(_COPY_TIMEOUT_SECONDS, _IDLE_SECONDS):
             modified = _modification_time(database)
             # After a power cut, the clock may be behind the time of the file.
             if abs(time.time() - modified) > _IDLE_SECONDS:
                 shutil.rmtree(copy, ignore_errors=True)
-                for name, source in (("wal", wal_dir), ("snap", os.path.dirname(database))):
+                for source, target in ((places.log, copied.log), (places.snap, copied.snap)):
                     if os.path.lexists(source):
-                        copy_files(source, os.path.join(copy, "member", name))
+                        copy_files(source, target)
                 if _modification_time(database) == modified:
                     return
     except (OSError, shutil.Error) as error:
-        raise DataError(f"The data in {data_dir} cannot be copied: {error}.") from error
+        raise DataError(f"The data in {places.data} cannot be copied: {error}.") from error
     raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
 
 

@@ -22,6 +22,7 @@ from .backup_schedule import ObservedSchedule
 from .clients import ObservedClients
 from .identity import Identity
 from .links import ObservedLink
+from .settings.data_directories import DataDirectories
 from .version import Version
 
 
@@ -411,6 +412,11 @@ class ObservedData:
         return (self.cluster_id, *self.former_ids)
 
     @property
+    def places(self) -> DataDirectories:
+        """The directories in which the member's files are."""
+        return DataDirectories.of(self.path, self.wal_path)
+
+    @property
     def initialised(self) -> bool:
         """Whether ``state`` is ``initialised``: etcd would use this data and ignore ``initial-*`` settings."""
         return self.state == "initialised"
@@ -420,11 +426,13 @@ class ObservedData:
         """The shell command that moves the data aside. Its paths are not quoted.
 
         The command renames ``member`` to ``.aside-member``, because the data directory itself may be a mount point. A
-        separate WAL directory gets the suffix ``.aside``.
+        WAL directory that is not in ``member`` gets the suffix ``.aside``.
         """
-        command = f"mv {self.path}/member {self.path}/.aside-member"
-        apart = self.wal_path != f"{self.path}/member/wal"
-        return f"{command}; mv {self.wal_path} {self.wal_path}.aside" if apart else command
+        places = self.places
+        command = f"mv {places.member} {places.data}/.aside-member"
+        return (
+            command if places.log.startswith(f"{places.member}/") else f"{command}; mv {places.log} {places.log}.aside"
+        )
 
 
 @dataclasses.dataclass(frozen=True)
@@ -742,6 +750,11 @@ class Desired:
     fence_record: t.Optional[FenceRecord] = None
     first_start: t.Dict[str, str] = dataclasses.field(default_factory=dict)
     connect_files: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+
+    @property
+    def places(self) -> DataDirectories:
+        """The directories in which the member's files are to be."""
+        return DataDirectories.of(self.data_dir, self.environment.get("ETCD_WAL_DIR"))
 
 
 # --- serialisation ------------------------------------------------------------------------------------------------

@@ -19,6 +19,7 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import ObservedData, ObservedSalvage
+from .._core.settings.data_directories import DataDirectories
 from .._machine.files import list_directory_strict
 from .._machine.owner_files import open_file
 from .bolt import Database
@@ -146,7 +147,7 @@ def read_newest_database(path: str, *, verifies: bool, accepted_index: int | Non
         index are then ignored, as etcd ignores them. A recovery can use any of these databases.
     :raises OSError: a file cannot be opened, or keeps changing.
     """
-    directory = os.path.join(path, "member", "snap")
+    directory = DataDirectories.of(path).snap
     received = [name for name in list_directory_strict(directory) if name.endswith(_RECEIVED_SUFFIX)]
     if accepted_index is not None:
         received = [name for name in received if name == f"{accepted_index:016x}{_RECEIVED_SUFFIX}"]

@@ -17,6 +17,7 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import ObservedData, ObservedEndpoint
+from .._core.settings.data_directories import DataDirectories
 from .._machine.files import list_directory
 from .._machine.progress import cpu_seconds, cpu_times, io_counters
 from .wal import last_entry, read_records, segments
@@ -76,9 +77,9 @@ def measure_progress(usage: Usage, stored_bytes: int, received_bytes: int) -> fl
     )
 
 
-def stored_size(data_dir: str, wal_dir: str) -> int:
+def stored_size(places: DataDirectories) -> int:
     """Return the size in bytes of the databases and the WAL, without the last WAL file, which is preallocated."""
-    snap = os.path.join(data_dir, "member", "snap")
+    snap, wal_dir = places.directories
     databases = [os.path.join(snap, name) for name in list_directory(snap) if name.endswith("db")]
     complete = [os.path.join(wal_dir, name) for name in sorted(list_directory(wal_dir)) if name.endswith(".wal")][:-1]
     return _total_size([*databases, *complete])
@@ -86,7 +87,7 @@ def stored_size(data_dir: str, wal_dir: str) -> int:
 
 def received_size(data_dir: str) -> int:
     """Return the bytes of a snapshot received from the leader so far: the size of all ``member/snap/tmp*`` files."""
-    snap = os.path.join(data_dir, "member", "snap")
+    snap = DataDirectories.of(data_dir).snap
     return _total_size(os.path.join(snap, name) for name in list_directory(snap) if name.startswith("tmp"))
 
 

@@ -20,6 +20,7 @@ import typing as t
 from .._core.errors import DataError
 from .._core.former_members import combine_members
 from .._core.model import ObservedData
+from .._core.settings.data_directories import DataDirectories
 from .._machine.files import list_directory_strict, remove_path, reporting_os_errors, sync, write_atomically
 from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import refuse_non_root_link
@@ -49,7 +50,7 @@ def find_newest_raft_snapshot(path: str, wal: str) -> tuple[int, str]:
     :param path: the data directory.
     :param wal: the WAL directory.
     """
-    directory = os.path.join(path, "member", "snap")
+    directory = DataDirectories.of(path).snap
     for name in reversed(list_directory_strict(directory)):
         match = _RAFT_SNAPSHOT_NAME.match(name)
         if match:
@@ -124,7 +125,7 @@ def read_members(path: str) -> dict[str, dict[str, t.Any]]:
 
     :raises DataError: the database is missing, unreadable or not safe to open.
     """
-    database_path = os.path.join(path, "member", "snap", "db")
+    database_path = DataDirectories.of(path).database
     with reporting_os_errors(database_path, "read", DataError):
         os.close(open_pinned(database_path, os.O_RDONLY))  # refuses a named pipe or an unsafe link
     with contextlib.closing(Database(database_path)) as database:
@@ -231,7 +232,7 @@ def observe(
         promotion that the database lacks.
     :param v2_keys: only search for use of the v2 API, which takes a third of the time.
     """
-    wal = wal_path or os.path.join(path, "member", "wal")
+    wal = DataDirectories.of(path, wal_path).log
     try:
         state = _classify_directory(path, wal)
     except OSError as error:
@@ -270,7 +271,7 @@ def is_database_locked(path: str) -> bool:
     The result is false if the database is missing or cannot be opened.
     """
     try:
-        with open(os.path.join(path, "member", "snap", "db"), "rb", opener=open_pinned) as database:
+        with open(DataDirectories.of(path).database, "rb", opener=open_pinned) as database:
             fcntl.flock(database, fcntl.LOCK_SH | fcntl.LOCK_NB)
     except OSError as error:
         return isinstance(error, BlockingIOError)
@@ -355,19 +356,15 @@ def is_staging_path(path: str) -> bool:
     return path.endswith(f"{ASIDE}{_STAGING_SUFFIX}")
 
 
-def is_wal_outside(path: str, wal: str) -> bool:
-    """Return whether the WAL directory ``wal`` is outside the data directory ``path``. An empty ``wal`` is inside."""
-    return bool(wal) and os.path.relpath(wal, path).split("/")[0] == ".."
+def staged_directories(places: DataDirectories) -> DataDirectories:
+    """Return the directories in which a restore prepares the data and the WAL for ``places``.
 
-
-def staged_wal_path(path: str, wal: str) -> str:
-    """Return the directory in which a restore prepares the WAL directory ``wal`` of the data directory ``path``.
-
-    A WAL inside the data directory is staged and moved as a part of that directory. An empty ``wal`` is the default.
+    A WAL inside the data directory is staged and moved as a part of that directory.
     """
-    if is_wal_outside(path, wal):
-        return staging_path(wal)
-    return os.path.join(staging_path(path), os.path.relpath(wal, path) if wal else os.path.join("member", "wal"))
+    data = staging_path(places.data)
+    if places.is_wal_outside:
+        return DataDirectories(data, staging_path(places.log))
+    return DataDirectories(data, os.path.join(data, os.path.relpath(places.log, places.data)))
 
 
 def move_staged_data_into_place(path: str) -> None:
@@ -418,7 +415,7 @@ def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] 
                 return ()  # the data that this restore has moved aside is gone
             with contextlib.suppress(DataError, IndexError, OSError):  # IndexError: there is no WAL file
                 at, ids, *_rest = read_restore_note(former)
-                cluster_id = read_member_and_cluster_id(os.path.join(former, "member", "wal"))[1]
+                cluster_id = read_member_and_cluster_id(DataDirectories.of(former).log)[1]
                 return (cluster_id, *(ids or _previous_cluster_ids(path, at, (*visited, former))))
     return ()
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Locate the data of a member: its directories, their place before an adoption, and data that a person has moved."""
+"""Locate a member's data that has moved: its place before an adoption, and data that a person has moved."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ import os
 import typing as t
 
 from .._core.errors import DataError
+from .._core.settings.data_directories import DataDirectories
 from .._data_directory.datadir import is_database_locked
 from .._data_directory.wal import segments
 from .._machine.files import read_text, reporting_os_errors, write_atomically
@@ -19,31 +20,8 @@ from .._machine.mounts import missing_mounts
 from .._machine.pinned_paths import open_pinned
 from .files import ADOPTED, PREVIOUS, Files
 
-SNAP_DIRECTORY = os.path.join("member", "snap")
 MOUNTS_UNREADABLE = "the configuration of the host's mounts cannot be read"
 _ORIGIN_FILE = "places.json"
-
-
-class DataDirectories(t.NamedTuple):
-    """The data directory and the WAL directory (``log``) of a member."""
-
-    data: str
-    log: str
-
-    @classmethod
-    def of(cls, data: str, log: str | None = None) -> DataDirectories:
-        """Return the normalized directories. The WAL directory defaults to ``member/wal`` in the data directory."""
-        return cls(os.path.normpath(data), os.path.normpath(log or os.path.join(data, "member", "wal")))
-
-    @property
-    def directories(self) -> tuple[str, str]:
-        """The two directories that contain etcd's files: ``member/snap`` and the WAL directory."""
-        return os.path.join(self.data, SNAP_DIRECTORY), self.log
-
-    @property
-    def all(self) -> tuple[str, ...]:
-        """The data directory, ``member``, ``member/snap`` and the WAL directory, in this order."""
-        return self.data, os.path.join(self.data, "member"), *self.directories
 
 
 # --- The original location of an adopted server's data ---
@@ -124,7 +102,7 @@ def find_manual_move(present: DataDirectories, desired: DataDirectories, *, runn
 
 def _has_database(data: str) -> bool:
     """Return whether a data directory contains the file ``member/snap/db``."""
-    return os.path.isfile(os.path.join(data, SNAP_DIRECTORY, "db"))
+    return os.path.isfile(DataDirectories.of(data).database)
 
 
 def _is_wal_open(log: str) -> bool:

@@ -25,6 +25,7 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import DataMove, decode, encode, format_size
+from .._core.settings.data_directories import SNAP_DIRECTORY, DataDirectories
 from .._data_directory.datadir import move_aside
 from .._data_directory.fence_record import FILE_NAME as FENCE_RECORD
 from .._data_directory.other_files import ASIDE
@@ -45,7 +46,7 @@ from .._machine.locks import try_lock
 from .._machine.mounts import is_below, missing_mounts, parse_mountinfo
 from .._machine.pinned_paths import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import Owner, ensure_private_directory, refuse_non_root_link
-from .data_locations import MOUNTS_UNREADABLE, SNAP_DIRECTORY, DataDirectories
+from .data_locations import MOUNTS_UNREADABLE
 
 _MOVES_FILE = "moves.json"
 _TEMPORARY_SUFFIX = ".tmp"  # etcd ignores files with this suffix, and recreates them
@@ -241,7 +242,7 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
 
     :raises DataError: a process has the database open, the database is missing, or the block raises ``OSError``.
     """
-    path = os.path.join(data_dir, SNAP_DIRECTORY, "db")
+    path = DataDirectories.of(data_dir).database
     with reporting_os_errors(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
         if not try_lock(database.fileno()):
             raise DataError(f"A process still uses {path}.", remedy="Stop it, and run again.")

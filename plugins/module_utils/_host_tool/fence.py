@@ -27,10 +27,10 @@ from .._cluster.fencing_rules import (
 )
 from .._core.errors import DataError
 from .._core.model import ObservedFence
+from .._core.settings.data_directories import DataDirectories
 from .._core.settings.environment import QUOTED, RAW
 from .._core.settings.unit import path_on_host
 from .._core.text import escape_unprintable
-from .._deployment.data_locations import DataDirectories
 from .._deployment.host_tool.doubt_note import write_wait_reason
 from .._deployment.host_tool.launcher import COMMAND, read_options
 from .._instance.fencing.check import Inquiry, prepare_inquiry
@@ -172,9 +172,7 @@ def _prepare_inquiry_from_options(options: t.Mapping[str, str]) -> Inquiry | Non
     """Call ``prepare_inquiry`` with the settings in the member's ``etcd.env``. ``options`` is its ``away.json``."""
     text = read_text(os.path.join(options["config_dir"], "etcd.env"))
     environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
-    places = DataDirectories.of(
-        environment.get("ETCD_DATA_DIR") or options["data_dir"], environment.get("ETCD_WAL_DIR")
-    )
+    places = DataDirectories.from_environment(environment, options["data_dir"])
     convert = functools.partial(path_on_host, read_text(f"/etc/systemd/system/{options['service']}.service"))
     return prepare_inquiry(*places, environment, convert)
 

@@ -38,7 +38,7 @@ def diagnose_unhealthy_server(
     if is_failing:
         data = dataclasses.replace(data, free=_measure_free_bytes(data))
     if process is None:
-        database = os.path.join(data.path, "member", "snap", "db")
+        database = data.places.database
         size = os.path.getsize(database) if os.path.isfile(database) else 0
         data = dataclasses.replace(data, held=_datadir.is_database_locked(data.path), size=size)
     return state, data
@@ -65,8 +65,8 @@ def _without_unmounted_data(data: ObservedData) -> ObservedData:
     With a separate WAL directory, either disk can be missing while the other disk shows a member's files. etcd would
     create a new database below the empty mount point.
     """
-    has_database = os.path.lexists(os.path.join(data.path, "member", "snap", "db"))
-    if (has_database and data.salvage is None) or not any(map(unmounted_parent, (data.path, data.wal_path))):
+    has_database = os.path.lexists(data.places.database)
+    if (has_database and data.salvage is None) or not any(map(unmounted_parent, data.places)):
         return data
     return ObservedData(data.path, data.wal_path, "incomplete")
 
@@ -78,15 +78,15 @@ def find_prepared_data(data: ObservedData) -> ObservedData | None:
     """
     if assess(data) is not None:
         return None
-    wal_path = _datadir.staged_wal_path(data.path, data.wal_path)
-    prepared = _datadir.observe(_datadir.staging_path(data.path), wal_path=wal_path, last_index=True)
+    staged = _datadir.staged_directories(data.places)
+    prepared = _datadir.observe(staged.data, wal_path=staged.log, last_index=True)
     return prepared if prepared.initialised else None
 
 
 def _measure_free_bytes(data: ObservedData) -> int | None:
     """Return the free bytes on the fuller of the disks of the data and the WAL, or ``None`` if it is unknown."""
     try:
-        return min(shutil.disk_usage(place).free for place in (data.path, data.wal_path or data.path))
+        return min(shutil.disk_usage(place).free for place in data.places)
     except OSError:  # only the owner may enter the data directory
         return None
 

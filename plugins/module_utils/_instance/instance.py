@@ -16,6 +16,7 @@ from .._client.transport import Connection
 from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import DataError, InvalidInput, ServiceError
 from .._core.model import ObservedProcess, RunCommand, Supervisor, dataclass_from_mapping
+from .._core.settings.data_directories import DataDirectories
 from .._core.settings.etcdctl_wrapper import Command
 from .._core.settings.unit import parse_managed_unit, path_on_host
 from .._deployment import containers as _containers
@@ -174,15 +175,13 @@ def host_path_mapper(instance: Instance, unit: str) -> t.Callable[[str], str]:
 
 def find_data_directories(
     instance: Instance, service: Service, environment: t.Mapping[str, str] | None, process: ObservedProcess | None
-) -> tuple[str, str | None]:
-    """Return the absolute data directory and WAL directory of a server. The latter is ``None`` unless it is set."""
+) -> DataDirectories:
+    """Return the absolute directories of a server: from its process, else from its files, else the instance's."""
     if process is not None and (process.environment or process.executable):
         return _process.data_directories(process)
     if environment is None and isinstance(service, AdoptableService):
         environment = service.environment()
-    environment = environment or {}
-    path, wal = environment.get("ETCD_DATA_DIR") or instance.data_dir, environment.get("ETCD_WAL_DIR", "")
-    return _process.absolute_directories(instance.working_dir, path, wal)
+    return DataDirectories.from_environment(environment or {}, instance.data_dir, instance.working_dir)
 
 
 def build_connect_function(

@@ -51,6 +51,7 @@ from .._core.model import (
     server_version,
 )
 from .._core.settings import environment as _environment
+from .._core.settings.data_directories import DataDirectories
 from .._core.settings.flags import variable_for_flag
 from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
@@ -58,7 +59,7 @@ from .._data_directory import datadir as _datadir
 from .._data_directory.disks import observe_disks
 from .._data_directory.other_files import find_occupying_files
 from .._deployment import containers as _containers
-from .._deployment.data_locations import DataDirectories, find_manual_move, original_directories_during_adoption
+from .._deployment.data_locations import find_manual_move, original_directories_during_adoption
 from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
 from .._deployment.service import Service
 from .._deployment.startup_files import find_changed_files
@@ -255,7 +256,7 @@ def observe(
         wal_dir_problem=_find_wal_dir_problem(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
         links=_observe_links(process, local, data, on_host, run) if verify_ports and process and local else (),
-        disks=observe_disks([data.path, data.wal_path, *DataDirectories.of(instance.data_dir, wal_dir)]),
+        disks=observe_disks([*data.places, *DataDirectories.of(instance.data_dir, wal_dir)]),
         container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),
         proxy=_observe_proxy(instance, run) if files.proxy else None,
     )
@@ -271,7 +272,7 @@ def _observe_proxy(instance: Instance, run: RunCommand) -> ObservedProxy | None:
 
 def _with_planned_moves(data: ObservedData, instance: Instance, wal_dir: str) -> ObservedData:
     """Return the data with the moves that lead to the instance's data directory and to ``wal_dir``."""
-    present, desired = DataDirectories(data.path, data.wal_path), DataDirectories.of(instance.data_dir, wal_dir)
+    present, desired = data.places, DataDirectories.of(instance.data_dir, wal_dir)
     if present == desired:
         return data
     from .._deployment.relocation import plan_moves
@@ -610,7 +611,7 @@ def _with_image_name(
 def _observe_directories(instance: Instance, data: ObservedData) -> tuple[ObservedPath, ...]:
     """Return the owner, group and mode of each of the instance's directories that exists."""
     places = [instance.config_dir, data.path, instance.release_dir]
-    if not data.wal_path.startswith(data.path + os.sep):
+    if data.places.is_wal_outside:
         places.append(data.wal_path)
     if instance.procfile_dir and instance.deployment == "procfile":
         places.append(instance.procfile_dir)
@@ -662,15 +663,16 @@ def _observe_data(
     :param finds_prepared: without data in the data directory, return the data in a restore's staging directory, if any.
     :param desired: the directories to which a person may have moved the data.
     """
-    path, wal = find_data_directories(instance, service, files.environment, process)
+    places = find_data_directories(instance, service, files.environment, process)
     if process is None and files.environment is None and files.previous:
         # Until an adoption that moves the data has finished, the original directories contain all of the data.
-        path, wal = original_directories_during_adoption(Files(instance.config_dir)) or (path, wal)
+        places = original_directories_during_adoption(Files(instance.config_dir)) or places
     found = None
     if desired is not None and files.environment is not None:
-        found = find_manual_move(DataDirectories.of(path, wal), desired, running=process is not None)
+        found = find_manual_move(places, desired, running=process is not None)
     if found is not None and not found.doubt:
-        path, wal = found.places
+        places = found.places
+    path, wal = places
     data = _datadir.observe(path, wal_path=wal, last_index=reads_log, v2_requests=v2_requests, v2_keys=v2_keys)
     if found is not None and found.doubt and not data.initialised:
         return dataclasses.replace(data, moves=(DataMove(path, found.places.data, problem=found.doubt),))

@@ -21,6 +21,7 @@ import typing as t
 
 from .._core.address import is_loopback, parse_ip, parse_url, without_credentials
 from .._core.model import Listener, ObservedProcess
+from .._core.settings.data_directories import DataDirectories
 from .._core.settings.environment import redact
 from .._core.settings.flags import is_proxy, parse_flags
 from .config_file_exchange import read_settings
@@ -366,22 +367,10 @@ def working_directory(pid: int, *, root: str = "/proc") -> str:
     return read_link_or_empty(f"{root}/{pid}/cwd")
 
 
-def data_directories(process: ObservedProcess) -> tuple[str, str | None]:
-    """Return the absolute data directory and WAL directory of a running server, managed or not.
-
-    The WAL directory is ``None`` unless the server has a separate setting for it.
-    """
-    settings, start = process.environment, working_directory(process.pid) or "/"
-    path = settings.get("ETCD_DATA_DIR") or f"{settings.get('ETCD_NAME') or 'default'}.etcd"
-    return absolute_directories(start, path, settings.get("ETCD_WAL_DIR", ""))
-
-
-def absolute_directories(start: str, path: str, wal: str) -> tuple[str, str | None]:
-    """Resolve the data directory ``path`` and the WAL directory ``wal`` against the working directory ``start``.
-
-    The second result is ``None`` if ``wal`` is empty.
-    """
-    return os.path.normpath(os.path.join(start, path)), os.path.normpath(os.path.join(start, wal)) if wal else None
+def data_directories(process: ObservedProcess) -> DataDirectories:
+    """Return the absolute data directory and WAL directory of a running server, managed or not."""
+    default = f"{process.environment.get('ETCD_NAME') or 'default'}.etcd"
+    return DataDirectories.from_environment(process.environment, default, working_directory(process.pid) or "/")
 
 
 def parse_hex_address(digits: str) -> str:

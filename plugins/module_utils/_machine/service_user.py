@@ -193,12 +193,11 @@ def ensure_private_directory(path: str, owner: Owner, *, owns_parent: bool = Tru
     """
     parent_path, name = os.path.split(os.path.normpath(path))
     with reporting_os_errors(path, "prepared", DataError):
-        is_new_parent = bool(parent_path) and not os.path.isdir(parent_path)
-        with pinned_directory(parent_path, create=True) as parent:  # public, as other instances may share it
-            if is_new_parent and owns_parent and not owner.unprivileged and not os.listdir(parent):
-                os.chown(parent, *owner.ids())
-            with contextlib.suppress(FileExistsError):
-                os.mkdir(os.path.join(parent, name), 0o700)
+        if parent_path and owns_parent:
+            ensure_parent_directory(os.path.join(parent_path, name), owner)
+        # The parent is public, because other instances may share it.
+        with pinned_directory(parent_path, create=True) as parent, contextlib.suppress(FileExistsError):
+            os.mkdir(os.path.join(parent, name), 0o700)
         refuse_non_root_link(path)
         with pinned_directory(path) as directory:
             if stat.S_IMODE(os.stat(directory).st_mode) != 0o700:
@@ -210,6 +209,20 @@ def ensure_private_directory(path: str, owner: Owner, *, owns_parent: bool = Tru
                 return
             for _name, descriptor in _foreign_entries(directory, owner.ids()[0]):
                 os.chown(descriptor_path(descriptor), *owner.ids())
+
+
+def ensure_parent_directory(wal_dir: str, owner: Owner) -> None:
+    """Create the missing parent of a WAL directory for ``owner``, so that etcd can create a new WAL there later.
+
+    :raises DataError: a system call fails.
+    """
+    parent_path = os.path.dirname(wal_dir)
+    if not os.path.isdir(parent_path):
+        with reporting_os_errors(parent_path, "prepared", DataError), pinned_directory(
+            parent_path, create=True
+        ) as parent:
+            if not owner.unprivileged and not os.listdir(parent):
+                os.chown(parent, *owner.ids())
 
 
 def _chown_tree(directory: str, ids: tuple[int, int]) -> None:

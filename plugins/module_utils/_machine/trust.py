@@ -21,6 +21,7 @@ import sys
 import typing as t
 
 from .._core.errors import Refused
+from .._core.settings.data_directories import DataDirectories
 
 _WAL_FILE = re.compile(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal")
 
@@ -174,7 +175,7 @@ def reclaim_directory(path: str, service_user: str) -> None:
 def _holds_etcd_data(directory: str) -> bool:
     """Return whether a directory is a data directory or a WAL directory."""
     names = os.listdir(directory)
-    return os.path.isdir(os.path.join(directory, "member", "snap")) or any(_WAL_FILE.fullmatch(name) for name in names)
+    return os.path.isdir(DataDirectories.of(directory).snap) or any(_WAL_FILE.fullmatch(name) for name in names)
 
 
 def give_to_root(path: str) -> None:

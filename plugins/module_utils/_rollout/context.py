@@ -26,6 +26,7 @@ from .._core.model import (
     RunCommand,
     dataclass_from_mapping,
 )
+from .._core.settings.data_directories import DataDirectories
 from .._data_directory.catching_up import Usage, read_resource_usage
 from .._deployment.dependents import Dependents
 from .._deployment.files import Files
@@ -180,6 +181,11 @@ class UpdateRequest:
     def wal_dir(self) -> str | None:
         """The separate WAL directory in ``ETCD_WAL_DIR``, or ``None`` if that variable is unset or empty."""
         return self.environment.get("ETCD_WAL_DIR") or None
+
+    @property
+    def places(self) -> DataDirectories:
+        """The directories in which the member's files are to be."""
+        return DataDirectories.of(self.data_dir, self.wal_dir)
 
     @property
     def gate(self) -> GateRequest:

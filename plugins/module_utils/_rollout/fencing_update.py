@@ -31,7 +31,7 @@ def update_fencing(
     actions = []
     service = context.service.observed()
     # Any other file in a data directory without data would make the directory look like a damaged member.
-    has_data = os.path.isdir(os.path.join(request.data_dir, "member"))
+    has_data = os.path.isdir(request.places.member)
     if has_data and read_record(request.data_dir) != record:
         actions.append("write the former members for fencing")
         if not check_mode:

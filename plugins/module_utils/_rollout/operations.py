@@ -9,7 +9,6 @@ from __future__ import annotations
 import dataclasses
 
 from .._core.model import FenceRecord, RunCommand
-from .._deployment.data_locations import DataDirectories
 from .._deployment.files import PREVIOUS
 from .._deployment.relocation import plan_moves
 from .._deployment.startup_files import digests
@@ -63,9 +62,5 @@ def copies_data(context: Context, instance: Instance, request: UpdateRequest) ->
     written = context.files.parse(context.files.environment() or "") or None
     process = None if written else context.observe(context.service.observed().main_pid)
     present = find_data_directories(instance, context.service, written, process)
-    moves = plan_moves(
-        DataDirectories.of(*present),
-        DataDirectories.of(request.data_dir, request.wal_dir),
-        context.files.path(PREVIOUS),
-    )
+    moves = plan_moves(present, request.places, context.files.path(PREVIOUS))
     return any(move.size for move in moves)

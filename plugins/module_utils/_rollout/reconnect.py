@@ -23,6 +23,7 @@ from .._client.client import Client
 from .._client.cluster import request_from_any
 from .._core.address import bracketed, parse_ip, parse_url
 from .._core.errors import ClientError, Refused, Unavailable
+from .._core.settings.data_directories import DataDirectories
 from .._data_directory import datadir
 from .._machine.waiting import Waiting, attempts
 from .relay import Relay, host_and_port
@@ -55,9 +56,8 @@ def reconnect(
     :raises Unavailable: a change was not applied in time.
     :raises SnapshotError: etcd does not start, or exits.
     """
-    listed = datadir.observe(
-        environment["ETCD_DATA_DIR"], wal_path=environment.get("ETCD_WAL_DIR"), last_index=True
-    ).peer_urls
+    places = DataDirectories.from_environment(environment)
+    listed = datadir.observe(places.data, wal_path=places.log, last_index=True).peer_urls
     moved = {member_id: urls for member_id, urls in present.items() if set(listed.get(member_id, urls)) != set(urls)}
     first = interim_peer_urls(listed, moved)
     peers = [host_and_port(url) for members in (listed, present, first) for urls in members.values() for url in urls]

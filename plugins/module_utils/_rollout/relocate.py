@@ -11,8 +11,8 @@ import typing as t
 
 from .._core.errors import DataError, QuorumError, Refused
 from .._core.model import DataMove, ObservedData
+from .._core.settings.data_directories import DataDirectories
 from .._deployment.data_locations import (
-    DataDirectories,
     find_manual_move,
     original_directories,
     original_directories_during_adoption,
@@ -38,7 +38,7 @@ class Relocation:
         self._context = context
         self._result = result
         self._previous = context.files.path(PREVIOUS)
-        self._desired = DataDirectories.of(request.data_dir, request.wal_dir)
+        self._desired = request.places
 
     def observe(self, settings: t.Mapping[str, str], *, running: bool) -> ObservedData:
         """Observe the member's data, wherever it currently is.
@@ -62,7 +62,7 @@ class Relocation:
 
         :raises Refused: a directory cannot be moved.
         """
-        present = DataDirectories(data.path, data.wal_path)
+        present = data.places
         moves = plan_moves(present, self._desired, self._previous) if data.initialised else ()
         for move in moves:
             if move.problem:
@@ -76,7 +76,7 @@ class Relocation:
 
         :raises QuorumError: the data could not be transferred.
         """
-        present = DataDirectories(data.path, data.wal_path)
+        present = data.places
         record_original_directories(self._context.files, present)
         self._context.service.stop()
         try:
@@ -147,7 +147,7 @@ class Relocation:
 
     def _data_directories(self, settings: t.Mapping[str, str]) -> DataDirectories:
         """Return the data and WAL directories in ``settings``."""
-        data = settings.get("ETCD_DATA_DIR", "")
-        if os.path.isabs(data):
-            return DataDirectories.of(data, settings.get("ETCD_WAL_DIR"))
+        places = DataDirectories.from_environment(settings)
+        if os.path.isabs(places.data):
+            return places
         return original_directories_during_adoption(self._context.files) or self._desired

@@ -43,8 +43,7 @@ def remove_server(
         been changed in that case.
     """
     process, written = context.observe(context.service.observed().main_pid), context.files.observed().environment
-    data_dir, wal_dir = find_data_directories(instance, context.service, written, process)
-    data = context.data(data_dir, wal_dir)
+    data = context.data(*find_data_directories(instance, context.service, written, process))
     has_grown = request.last_index is not None and (data.last_index or 0) > request.last_index
     if not data.initialised and request.member_id:  # the data may have been moved to data_dir by hand
         moved = context.data(instance.data_dir, None)
@@ -53,7 +52,7 @@ def remove_server(
         raise Refused(
             f"{data.path} has been written to since the plan was made. Nothing was changed.", remedy="Run again."
         )
-    directories = _directories_to_remove(data, instance.data_dir, has_wal_dir=bool(wal_dir))
+    directories = _directories_to_remove(data, instance.data_dir)
     if written is not None:
         _check_directory_owners(directories, instance.data_dir, context.owner)
     actions = Schedule(instance.service, instance.config_dir, run).remove(check_mode=check_mode)
@@ -78,11 +77,11 @@ def _is_other_data(request: RemovalRequest, data: ObservedData) -> bool:
     return is_replaced or (request.unused and data.initialised and not data.unused)
 
 
-def _directories_to_remove(data: ObservedData, data_dir: str, *, has_wal_dir: bool) -> list[str]:
+def _directories_to_remove(data: ObservedData, data_dir: str) -> list[str]:
     """Return the directories with the member's data. Data in a subdirectory of ``data_dir`` selects all of it."""
     is_inside = data.path.startswith(data_dir.rstrip("/") + "/")
     directories = [data_dir if is_inside else data.path] if data.state not in ("absent", "empty") else []
-    return [*directories, data.wal_path] if has_wal_dir and data.initialised else directories
+    return [*directories, data.wal_path] if data.initialised and not data.places.has_default_wal else directories
 
 
 def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: Owner) -> None:

@@ -15,6 +15,7 @@ from .._client.transport import local_url
 from .._cluster.health import cluster_version
 from .._core.errors import QuorumError, ServerFailed
 from .._core.model import ObservedProcess
+from .._core.settings.data_directories import DataDirectories
 from .._core.text import format_extra_vars_option
 from .._core.version import Version
 from .._data_directory.datadir import find_damage_message
@@ -199,8 +200,10 @@ class Rollback:
         self.context.service.write_unit(previous.unit)
         user, _colon, group = previous.owner.partition(":")
         if user and not Owner(user, group).is_missing():
-            settings = previous.variables or {"ETCD_DATA_DIR": self.request.data_dir, **self.request.environment}
-            for path in filter(os.path.isdir, (settings.get(name, "") for name in ("ETCD_DATA_DIR", "ETCD_WAL_DIR"))):
+            settings = previous.variables or self.request.environment
+            for path in filter(
+                os.path.isdir, DataDirectories.from_environment(settings, self.request.data_dir).configured
+            ):
                 ensure_private_directory(path, Owner(user, group), owns_parent=False)
 
     def _start_previous_server(self, previous: _instance.PreviousFiles | None) -> None:

@@ -21,7 +21,7 @@ from .._core.model import ObservedProcess
 from .._core.settings.environment import redact
 from .._core.settings.unit import DIGEST
 from .._core.version import Version
-from .._deployment.data_locations import DataDirectories, original_directories
+from .._deployment.data_locations import original_directories
 from .._deployment.files import PreviousFiles
 from .._machine.process import effective_settings
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
@@ -121,8 +121,7 @@ class Unadoption:
         if places is None:
             return self._settings
         others = {name: value for name, value in self._settings.items() if name != "ETCD_WAL_DIR"}
-        log = {"ETCD_WAL_DIR": places.log} if places != DataDirectories.of(places.data) else {}
-        return {**others, "ETCD_DATA_DIR": places.data, **log}
+        return {**others, **places.environment}
 
     def _refuse_upgraded(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
         """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit."""

@@ -53,12 +53,6 @@ def _parent_directory(path: str) -> str:
     return os.path.dirname(os.path.normpath(path))
 
 
-def _unmanaged_directories(process: ObservedProcess) -> dict[str, str]:
-    """Return ``ETCD_DATA_DIR`` and, if it is separate, ``ETCD_WAL_DIR`` of a running unmanaged server."""
-    data, log = data_directories(process)
-    return {"ETCD_DATA_DIR": data, **({"ETCD_WAL_DIR": log} if log else {})}
-
-
 @dataclasses.dataclass(frozen=True)
 class _HostState:
     """The state of the host before the update. ``pending`` are the changes that need a restart."""
@@ -161,7 +155,7 @@ class ServerUpdate:
         files = context.files.observed()
         settings = process.environment if process is not None and process.keeper is None else files.environment
         if files.environment is None:
-            settings = _unmanaged_directories(process) if process is not None else {}
+            settings = data_directories(process).environment if process is not None else {}
         settings = settings or {}
         data = self._relocation.observe(settings, running=process is not None)
         unit = context.service.unit()
@@ -603,7 +597,7 @@ class ServerUpdate:
                     context.service.stop()
                 aside = context.move_aside(host.data.path)
                 self._record(f"move {host.data.path} aside to {aside}, as it has no complete WAL")
-        for path in [request.data_dir] + ([request.wal_dir] if request.wal_dir else []):
+        for path in request.places.configured:
             problem = _owner.directory_problem(path, context.owner)
             if problem:
                 if not self._check_mode:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import os
 import typing as t
 
 from .._client.client import Client
@@ -286,12 +285,11 @@ class Wait:
 
         CPU time and disk I/O are capped by the size of the data on disk, so that a server in a loop makes no progress.
         """
-        data_dir = self.request.data_dir
-        stored = stored_size(data_dir, self.request.wal_dir or os.path.join(data_dir, "member", "wal"))
+        stored = stored_size(self.request.places)
         usage = self.context.usage_of(pid)
         if not counts_cpu:
             usage = usage._replace(cpu_seconds=0.0, queued_seconds=0.0)
-        return measure_progress(usage, stored, received_size(data_dir))
+        return measure_progress(usage, stored, received_size(self.request.data_dir))
 
     def _describe_progress(self) -> str:
         """Return "NAME has received SIZE of TOTAL" for a snapshot from the leader, or "NAME is reading its data"."""

@@ -23,6 +23,7 @@ from .._core.settings.container_mappings import (
     restart_policy,
     shares_network,
 )
+from .._core.settings.data_directories import DataDirectories
 from .._deployment.containers import Engine
 from .._deployment.service import Service
 from .._machine import process as _process
@@ -102,7 +103,7 @@ def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Su
     The supervisor may start the server again at any time. The result includes any problem that prevents the unit
     ``service`` from replacing the supervisor.
     """
-    if not os.path.isdir(os.path.join(data_dir, "member")):
+    if not os.path.isdir(DataDirectories.of(data_dir).member):
         return None
     keeper = find_pod_by_data_dir(data_dir) or _find_container_by_data_dir(data_dir, run)
     if keeper is not None and re.search(rf"{keeper.kind}\b.*\b{re.escape(keeper.name)}\b", service.unit() or ""):
@@ -139,7 +140,7 @@ def _can_disable_restarts(keeper: Supervisor, run: RunCommand) -> bool:
 def host_data_dir(pid: int) -> str:
     """Return a server's data directory on this host, or an empty string if there is none or the server has exited."""
     process = _process.observe(pid)
-    return host_path(pid, _process.data_directories(process)[0]) if process is not None else ""
+    return host_path(pid, _process.data_directories(process).data) if process is not None else ""
 
 
 def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:

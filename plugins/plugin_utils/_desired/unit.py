@@ -14,6 +14,7 @@ import typing as t
 
 from ...module_utils._core.address import bracketed, is_loopback
 from ...module_utils._core.settings.container_mappings import containing_volume
+from ...module_utils._core.settings.data_directories import DataDirectories
 from .settings import settings
 from .variables import MemberSpec, listen_address, parse_listeners, str_list
 
@@ -306,8 +307,8 @@ def _writable_dirs(spec: MemberSpec) -> list[str]:
 
     etcd creates a WAL directory next to its final path and then renames it, so the parent must be writable.
     """
-    log = str(spec.settings.get("wal-dir") or "").rstrip("/")
-    if not log or f"{log}/".startswith(f"{spec.data_dir.rstrip('/')}/"):
+    log = str(spec.settings.get("wal-dir") or "").rstrip("/")  # not normalized, because a changed unit restarts etcd
+    if not DataDirectories.of(spec.data_dir, log).is_wal_outside:
         return [spec.data_dir]
     parent = posixpath.dirname(log)
     return list(dict.fromkeys([spec.data_dir, log if parent == "/" else parent]))

@@ -10,6 +10,7 @@ import typing as t
 
 from ...module_utils._core.backup_schedule import compute_digests, describe_schedule
 from ...module_utils._core.choices import CONTAINER_ENGINES
+from ...module_utils._core.settings.data_directories import DataDirectories
 from .._desired.backup import render_schedule_files, timer_environment, timer_options
 from .._desired.restore_setting import asks_for_survivors, moment_to_observe
 from .._desired.variables import connect_options
@@ -47,7 +48,7 @@ def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -
     options = {
         **{name: spec.get(name) for name in _PASSED_FIELDS},
         **connect_options(spec),
-        "wal_dir": settings.get("wal-dir") or f"{spec.get('data_dir')}/member/wal",
+        "wal_dir": settings.get("wal-dir") or DataDirectories.of(str(spec.get("data_dir"))).log,
         "owner": spec.get("user"),
         "user": spec.get("auth_user"),
         "tls_files": {name: settings.get(name) or "" for name in _TLS_FILES},

@@ -299,14 +299,13 @@ def _operation_fields(
     if kind not in (RESTORE, RESTORE_KEYS):
         return {}
     urls = [desired, *(member for member in members.desired.values() if member.host != desired.host)]
-    wal_dir = desired.environment.get("ETCD_WAL_DIR", "")
     options = {
         **{name: value for name, value in server_options(spec, desired).items() if name not in _SERVER_ONLY_OPTIONS},
         **login,
         "endpoints": [member.client_urls[0] for member in urls if member.name not in spec.remove],
         "cluster": cluster.name,
         "release": desired.release,
-        **({"wal_dir": wal_dir} if wal_dir else {}),
+        **({} if desired.places.has_default_wal else {"wal_dir": desired.places.log}),
     }
     return {"operation": options, "local": cluster.source.path}
 
@@ -330,7 +329,7 @@ def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> 
     steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
     if not any(step.starts_new_member for step in steps):
         return ""
-    return posixpath.join(spec.procfile_dir, desired.environment.get("ETCD_WAL_DIR") or desired.data_dir)
+    return posixpath.join(spec.procfile_dir, desired.places.configured[-1])
 
 
 def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:

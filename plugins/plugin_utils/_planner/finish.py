@@ -7,11 +7,11 @@
 from __future__ import annotations
 
 import dataclasses
-import posixpath
 import typing as t
 
 from ...module_utils._core.address import url_host
 from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.settings.data_directories import DataDirectories
 from .checks.addresses import address_warnings
 from .checks.start_checks import check_start
 from .checks.storage import warn_of_unfit_storage
@@ -104,9 +104,7 @@ def _describe_moves(observed: ObservedHost) -> str:
 def _find_manual_move(observed: ObservedHost) -> str:
     """Return the directory to which a person has moved the data or the WAL, or an empty string."""
     settings, data = observed.environment or {}, observed.data
-    data_dir = settings.get("ETCD_DATA_DIR", "")
-    if not data.initialised or not data_dir.startswith("/"):
+    configured = DataDirectories.from_environment(settings)
+    if not data.initialised or not configured.data.startswith("/"):
         return ""
-    wal_dir = settings.get("ETCD_WAL_DIR") or posixpath.join(data_dir, "member", "wal")
-    pairs = ((data_dir, data.path), (wal_dir, data.wal_path))
-    return next((now for before, now in pairs if posixpath.normpath(before) != posixpath.normpath(now)), "")
+    return next((now for before, now in zip(configured, data.places) if before != now), "")

@@ -511,7 +511,7 @@ def find_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change,
         changes += unit_changes(desired.unit, observed.files.unit)
     if observed.files.release != desired.release:
         changes.append(Change("release", observed.files.release, desired.release))
-    places = (desired.data_dir, desired.environment.get("ETCD_WAL_DIR", ""))
+    places = desired.places.configured
     for directory in observed.directories if observed.data.initialised else ():
         owner = desired.user or directory.owner
         if directory.path in places and (directory.owner, directory.mode) != (owner, _PRIVATE_MODE):

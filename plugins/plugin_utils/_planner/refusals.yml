@@ -430,8 +430,14 @@ Data:
     page: |
       etcd creates a new WAL next to `wal-dir`, and then renames it. So `wal-dir` must not be a mount point, and etcd
       must be able to write to its parent. The playbook creates a missing parent, but changes no existing directory.
-    reason: "etcd on {subject} cannot create its WAL in {path}, because {problem}"
-    remedy: Set wal-dir in etcd_settings to {suggestion}.
+    outside:
+      reason: "etcd on {subject} cannot create its WAL in {path}, because {problem}"
+      remedy: Set wal-dir in etcd_settings to {suggestion}.
+    inside:
+      reason: "etcd on {subject} cannot create its WAL in {path}, because {problem}"
+      remedy: >-
+        Mount that file system at {mount_point} instead, because a restore replaces the whole data directory. Then set
+        wal-dir in etcd_settings to {suggestion}.
 
   data-dir-taken:
     page: |

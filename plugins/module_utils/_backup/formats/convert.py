@@ -13,6 +13,7 @@ import tempfile
 import typing as t
 
 from ..._core.errors import QuorumError, Refused
+from ..._core.settings.data_directories import DataDirectories
 from ..._core.version import Version
 from ..._data_directory import datadir
 from ..._data_directory.bolt import Database
@@ -142,7 +143,7 @@ def _replay_wal(backup: Unpacked, file: str, find_binaries: FindBinaries) -> Sal
     needed_bytes = _directory_size_bytes(backup.directory) + _REPLAY_RESERVE_BYTES
     require_free_space(os.path.realpath(backup.directory), needed_bytes, "replaying the WAL", SnapshotError)
     try:
-        return salvage_snapshot(programs, backup.directory, "", file, allow_data_loss=True)
+        return salvage_snapshot(programs, DataDirectories.of(backup.directory), file, allow_data_loss=True)
     except Refused:  # the disk is full
         raise
     except QuorumError as error:

@@ -15,6 +15,7 @@ import shutil
 import tempfile
 import typing as t
 
+from ..._core.settings.data_directories import DataDirectories
 from ..._machine.files import reporting_os_errors
 from ..._machine.owner_files import open_file
 from ..snapshot.database import is_of_other_program
@@ -43,7 +44,7 @@ class Unpacked:
     @property
     def database(self) -> str:
         """The path of the copy's database, which a data directory may lack."""
-        return os.path.join(self.directory, "member", _DATABASE)
+        return DataDirectories.of(self.directory).database
 
     @property
     def database_location(self) -> Location:
@@ -56,7 +57,7 @@ class Unpacked:
     @property
     def wal(self) -> str:
         """The path of the copy's WAL directory, which only exists if the backup has WAL files."""
-        return os.path.join(self.directory, "member", "wal")
+        return DataDirectories.of(self.directory).log
 
 
 def unpack(path: str, scratch: str) -> Unpacked:

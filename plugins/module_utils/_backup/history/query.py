@@ -19,6 +19,7 @@ from ..._core.errors import InvalidInput, Refused
 from ..._core.identity import known_ids
 from ..._core.lineage import Trace, WantedCluster
 from ..._core.model import RunCommand
+from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.datadir import observe
 from ..._machine.unresponsive import require_responsive
 from ..point_in_time import find_compatible_binaries
@@ -108,7 +109,8 @@ def find_cluster_ids(request: HistoryRequest) -> tuple[str, ...]:
     settings = read_variables(os.path.join(request.config_dir, "etcd.env")) if request.config_dir else {}
     if request.cluster_id or not settings.get("ETCD_DATA_DIR"):
         return known_ids([request.cluster_id])
-    return known_ids(observe(settings["ETCD_DATA_DIR"], wal_path=settings.get("ETCD_WAL_DIR")).ids)
+    places = DataDirectories.from_environment(settings)
+    return known_ids(observe(places.data, wal_path=places.log).ids)
 
 
 def open_repository(request: HistoryRequest, ids: tuple[str, ...]) -> OwnBackups | None:

@@ -22,6 +22,7 @@ import os
 import re
 import typing as t
 
+from ..._core.settings.data_directories import DataDirectories
 from ..._core.text import key_text
 from ..._data_directory.bolt import Database
 from ..._data_directory.revisions import KeyRevision, revisions
@@ -236,7 +237,7 @@ class Reader:
         with scratch_directory(self._directory, programs.owner) as temporary:
             data_dir = os.path.join(temporary, "data")
             create_data_dir(replay.base.path, replay.raft, data_dir)
-            path = os.path.join(data_dir, "member", "snap", "db")
+            path = DataDirectories.of(data_dir).database
             reached = self._replay_early_pieces(programs, replay, data_dir, max(read_applied_index(path), 0))
             (index, revision), state, leases = self._read_initial_state(path)
             while reached < replay.index and not self.is_full:

@@ -11,6 +11,7 @@ import os
 import shutil
 import time
 
+from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory import datadir, wal
 from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, move_atomically
@@ -35,18 +36,16 @@ def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str
     return config["cluster"], os.path.join(config["directory"], f".restored{data_dir.replace(os.sep, '-')}")
 
 
-def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
+def stage_base_snapshot(programs: Binaries, config_dir: str, places: DataDirectories, member: NewMember) -> None:
     """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
 
     The new snapshot and its description are written to a hidden subdirectory of the backup directory, where they stay
     until ``publish_base_snapshot`` moves them. If there is not enough space, no snapshot is written, and the member
     takes its own base snapshot later.
-
-    :param wal_dir: the setting ``wal-dir``, or an empty string for the default.
     """
-    cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
-    prepared = datadir.staging_path(data_dir)
-    database = os.path.join(prepared, "member", "snap", "db")
+    cluster, waiting = _pending_snapshot_location(config_dir, places.data)
+    staged = datadir.staged_directories(places)
+    database = staged.database
     if not waiting:
         return
     shutil.rmtree(waiting, ignore_errors=True)
@@ -55,14 +54,14 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
         return
     now = time.time()
     path = os.path.join(waiting, f"{safe_file_name(cluster)}-{format_timestamp(now)}-{safe_file_name(member.name)}.db")
-    copy = os.path.join(waiting, "member", "snap")
-    os.makedirs(copy)
+    copy = DataDirectories.of(waiting)
+    os.makedirs(copy.snap)
     with open_file(database) as source:
-        copy_stream(source, os.path.join(copy, "db"))
+        copy_stream(source, copy.database)
     pack_snapshot(waiting, path)
     with contextlib.closing(Database(path)) as content:
         revision = content.read_index_and_revision()[1]
-    _member_id, cluster_id = wal.read_member_and_cluster_id(datadir.staged_wal_path(data_dir, wal_dir))
+    _member_id, cluster_id = wal.read_member_and_cluster_id(staged.log)
     move_snapshot_into(
         Snapshot(
             path,

@@ -33,6 +33,6 @@ def place_data(
         return {"changed": True, "actions": [f"restore {request.data_dir}"]}
     poll_until(find_running_peers, lambda running: not running, _PEER_STOP_TIMEOUT_SECONDS, _POLL_INTERVAL_SECONDS)
     actions = stop_server()
-    actions += move_into_place(request.data_dir, request.wal_dir, time.time())
+    actions += move_into_place(request.places, time.time())
     publish_base_snapshot(request.config_dir, request.data_dir)
     return {"changed": True, "actions": actions}

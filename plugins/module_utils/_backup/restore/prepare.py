@@ -33,7 +33,7 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
 
     :raises QuorumError: an option is missing, the snapshot is damaged or exceeds the quota, or the disk is too full.
     """
-    data_dir, wal_dir = request.data_dir, request.wal_dir
+    data_dir, places = request.data_dir, request.places
     if not request.keep:
         remove_kept_snapshot(data_dir)  # a killed run may have left the snapshot behind
     snapshot = staged_snapshot_path(data_dir) if request.keep else request.snapshot
@@ -50,16 +50,16 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
     member = _describe_member(request, former_ids, branches)
     try:
         verify_quota(Space(os.path.getsize(snapshot), request.quota))
-        content = stage_restored_data(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=request.rehearse)
+        content = stage_restored_data(programs, snapshot, member, places, owner, rehearse=request.rehearse)
         if not request.check_mode:
-            stage_base_snapshot(programs, request.config_dir, data_dir, wal_dir, member)
+            stage_base_snapshot(programs, request.config_dir, places, member)
     except BaseException:
-        discard_staged_data(data_dir, wal_dir)
+        discard_staged_data(places)
         raise
     finally:
         remove_kept_snapshot(data_dir)
     if request.check_mode:
-        discard_staged_data(data_dir, wal_dir)
+        discard_staged_data(places)
     return result if content is None else {**result, "revision": content.revision}
 
 

@@ -33,7 +33,7 @@ def provide_snapshot(request: RestoreRequest, run: RunCommand) -> Result:
         if request.check_mode:
             return _end_test_restore("the data belongs to an interrupted restore")
         # The work directory would replace the staged data, which may be all that is left.
-        move_into_place(request.data_dir, request.wal_dir, time.time())
+        move_into_place(request.places, time.time())
         request = dataclasses.replace(request, backups="", surviving_wal="")
     with work_directory(request.data_dir) as directory:
         programs = find_binaries(request, run)

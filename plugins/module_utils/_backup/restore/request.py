@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ..._core.lineage import Restore, WantedCluster
+from ..._core.settings.data_directories import DataDirectories
 from ..._machine.service_user import Owner
 from ..wal_archive.own_backups import OwnBackups
 
@@ -62,6 +63,16 @@ class RestoreRequest:
     size: int | None = None
     quota: int = 0
     rehearse: bool = False
+
+    @property
+    def places(self) -> DataDirectories:
+        """The directories that receive the restored data."""
+        return DataDirectories.of(self.data_dir, self.wal_dir)
+
+    @property
+    def surviving_places(self) -> DataDirectories:
+        """The directories in which the member's data was observed, for the source ``data``."""
+        return DataDirectories.of(self.backups or self.data_dir, self.surviving_wal or self.wal_dir)
 
     def open_repository(self, **limits: t.Any) -> OwnBackups:
         """Return access to the cluster's backups in the restic repository, with the ``limits`` of ``OwnBackups``."""

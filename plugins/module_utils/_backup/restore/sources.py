@@ -46,9 +46,8 @@ def build_snapshot(request: RestoreRequest, programs: Binaries, file: str, run: 
 
 def _build_from_data(request: RestoreRequest, programs: Binaries, file: str) -> Result:
     """Build the snapshot from the surviving data of this host's member."""
-    data_dir, wal_dir = request.backups or request.data_dir, request.surviving_wal or request.wal_dir
     allow_data_loss = request.allow_data_loss or request.check_mode
-    salvaged = salvage_snapshot(programs, data_dir, wal_dir, file, allow_data_loss=allow_data_loss)
+    salvaged = salvage_snapshot(programs, request.surviving_places, file, allow_data_loss=allow_data_loss)
     text = f"cluster {request.cluster}: revision {salvaged.revision:,} comes back from the {salvaged.source}"
     return {"progress": text + (f". Later writes may be lost, because {salvaged.loss}" if salvaged.loss else "")}
 

@@ -18,12 +18,13 @@ import typing as t
 
 from ..._core.errors import DataError, Refused
 from ..._core.model import Space, format_size
+from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory import datadir
 from ..._data_directory.restore_note import set_last_restore_time
 from ..._machine.files import remove_path, require_free_space, sync
 from ..._machine.owner_files import create_private_directory, open_directory
 from ..._machine.pinned_paths import descriptor_path
-from ..._machine.service_user import Owner, ensure_private_directory
+from ..._machine.service_user import Owner, ensure_parent_directory, ensure_private_directory
 from ..snapshot.binaries import Binaries
 from ..snapshot.server import Hash
 from ..snapshot.verification import hash_snapshot
@@ -62,7 +63,7 @@ class NewMember:
 
 
 def stage_restored_data(
-    programs: Binaries, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
+    programs: Binaries, snapshot: str, member: NewMember, places: DataDirectories, owner: Owner, *, rehearse: bool
 ) -> Hash | None:
     """Restore a snapshot file into the staging directories of a member's data and WAL.
 
@@ -77,48 +78,51 @@ def stage_restored_data(
     :raises Refused: the WAL cannot be replaced where it is, or there is not enough disk space for the snapshot, or for
         two copies with ``rehearse``.
     """
-    prepared = datadir.staging_path(data_dir)
-    _verify_wal_can_be_replaced(data_dir, wal_dir)
-    discard_staged_data(data_dir, wal_dir)
+    data_dir, staged = places.data, datadir.staged_directories(places)
+    _verify_wal_can_be_replaced(places)
+    discard_staged_data(places)
     verify_space(data_dir, os.path.getsize(snapshot), copies=2 if rehearse else 1)
     content = None
     if rehearse:
         with work_directory(data_dir) as temporary:
             content = hash_snapshot(programs, snapshot, temporary)
-    with create_private_directory(prepared) as staging:
+    with create_private_directory(staged.data) as staging:
         restored = os.path.join(staging, "data")
         programs.restore(snapshot, restored, *member.options)
         os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
         os.rmdir(restored)
-        if datadir.is_wal_outside(data_dir, wal_dir):
-            _move_wal(os.path.join(staging, "member", "wal"), datadir.staging_path(wal_dir))
-        elif wal_dir:
-            os.rename(os.path.join(staging, "member", "wal"), os.path.join(staging, os.path.relpath(wal_dir, data_dir)))
+        restored_wal = DataDirectories.of(staging).log
+        if places.is_wal_outside:
+            _move_wal(restored_wal, staged.log, owner)
+        elif not places.has_default_wal:
+            os.rename(restored_wal, os.path.join(staging, os.path.relpath(places.log, data_dir)))
             sync(os.path.join(staging, "member"))
             sync(staging)
         history = (*member.former_ids, *member.branches)
         datadir.mark_restored(staging, history, member.former_end, datadir.known_members(data_dir))
-    for prepared_path in filter(os.path.isdir, (prepared, datadir.staging_path(wal_dir) if wal_dir else "")):
-        ensure_private_directory(prepared_path, owner)
+    ensure_private_directory(staged.data, owner)
+    if places.is_wal_outside:
+        ensure_private_directory(staged.log, owner)
     return content
 
 
-def _verify_wal_can_be_replaced(data_dir: str, wal_dir: str) -> None:
+def _verify_wal_can_be_replaced(places: DataDirectories) -> None:
     """Refuse a WAL inside the data directory that cannot be moved aside as a part of the member's data."""
-    if not wal_dir or datadir.is_wal_outside(data_dir, wal_dir):
+    if places.is_wal_outside:
         return
-    is_nested = os.path.dirname(os.path.relpath(wal_dir, data_dir)) not in ("", "member")
-    if is_nested or os.path.islink(wal_dir) or os.path.ismount(wal_dir):
+    is_link = os.path.islink(places.log) and not places.has_default_wal
+    if places.is_wal_nested or is_link or os.path.ismount(places.log):
         raise Refused(
-            f"The WAL directory {wal_dir} is inside the data directory, but is a link, a mount point or below a "
+            f"The WAL directory {places.log} is inside the data directory, but is a link, a mount point or below a "
             "directory that is not etcd's. A restore cannot replace it together with the data.",
-            remedy=f"Set wal-dir in etcd_settings to a directory outside {data_dir}, such as {data_dir}-wal/wal.",
+            remedy=f"Set wal-dir in etcd_settings to a directory outside {places.data}, such as "
+            f"{places.suggest_wal_directory()}.",
         )
 
 
-def _move_wal(source: str, target: str) -> None:
+def _move_wal(source: str, target: str, owner: Owner) -> None:
     """Move the WAL files to the new private directory ``target``, sync them to disk, and remove ``source``."""
-    os.makedirs(os.path.dirname(target), exist_ok=True)
+    ensure_parent_directory(target, owner)
     with create_private_directory(target) as staging:
         for name in os.listdir(source):
             sync(shutil.move(os.path.join(source, name), os.path.join(staging, name)))
@@ -170,7 +174,7 @@ def work_directory(data_dir: str) -> t.Iterator[str]:
     restore removes the directory. The service user may own the parent directory, so the path that is yielded does not
     lead through that parent.
     """
-    discard_staged_data(data_dir, "")
+    discard_staged_data(DataDirectories.of(data_dir))
     path = datadir.staging_path(data_dir)
     os.makedirs(os.path.dirname(path), exist_ok=True)
     try:
@@ -179,30 +183,29 @@ def work_directory(data_dir: str) -> t.Iterator[str]:
             os.mkdir(work, 0o700)
             yield work
     finally:
-        discard_staged_data(data_dir, "")
+        discard_staged_data(DataDirectories.of(data_dir))
 
 
-def discard_staged_data(data_dir: str, wal_dir: str) -> None:
-    """Remove the staging directories of ``data_dir`` and, unless it is empty, of ``wal_dir``, ignoring errors."""
-    for path in filter(None, (data_dir, wal_dir)):
+def discard_staged_data(places: DataDirectories) -> None:
+    """Remove the staging directories of the data and the WAL, ignoring errors."""
+    for path in places.configured:
         parent, name = os.path.split(datadir.staging_path(path))
         with contextlib.suppress(OSError), open_directory(parent) as directory:
             remove_path(os.path.join(descriptor_path(directory), name))
 
 
-def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
+def move_into_place(places: DataDirectories, now: float) -> list[str]:
     """Move the current data and WAL aside, and move the staged directories into place. Return the actions.
 
     The server must be stopped.
 
-    :param wal_dir: the setting ``wal-dir``, or an empty string for the default.
     :param now: seconds since the epoch, for the names of the directories that are moved aside.
     """
-    if not os.path.isdir(datadir.staging_path(data_dir)):
-        raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")
-    set_last_restore_time(datadir.staging_path(data_dir), now)
+    if not os.path.isdir(datadir.staging_path(places.data)):
+        raise DataError(f"No data was prepared for {places.data}.", remedy="Run again.")
+    set_last_restore_time(datadir.staging_path(places.data), now)
     done = []
-    for path in filter(None, (wal_dir, data_dir)):  # the data last, because it marks the member as restored
+    for path in reversed(places.configured):  # the data last, because it marks the member as restored
         if not os.path.isdir(datadir.staging_path(path)):
             continue
         aside = datadir.move_aside(path, now=now)

@@ -18,6 +18,7 @@ import typing as t
 from ..._core.errors import QuorumError
 from ..._core.identity import Identity, peer_addresses
 from ..._core.lineage import History, Trace
+from ..._core.settings.data_directories import DataDirectories
 from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
 from ..._machine.owner_files import open_file, read_file
 
@@ -238,7 +239,7 @@ def pack_snapshot(data_dir: str, file: str) -> None:
     The database is moved out of ``data_dir``, because there may be no space for two copies. ``file`` gets mode 0600.
     """
     digest = hashlib.sha256()
-    database = os.path.join(data_dir, "member", "snap", "db")
+    database = DataDirectories.of(data_dir).database
     with open(database, "r+b") as stream:
         for block in iter(lambda: stream.read(_BLOCK_BYTES), b""):
             digest.update(block)

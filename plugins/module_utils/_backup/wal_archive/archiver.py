@@ -31,6 +31,7 @@ import time
 import typing as t
 
 from ..._core.errors import DataError
+from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.bolt import Database
 from ..._data_directory.wal_record import as_integer, decode_fields, is_whole_raft_snapshot
 from ..._data_directory.wal_tail import (
@@ -106,11 +107,13 @@ class Config(t.NamedTuple):
         :raises SnapshotError: the WAL directory does not exist yet.
         """
         settings = read_variables(os.path.join(os.path.dirname(self.path), "etcd.env"))
-        data = self.values.get("data_dir") or settings.get("ETCD_DATA_DIR", "")
-        log = self.values.get("wal_dir") or settings.get("ETCD_WAL_DIR") or os.path.join(data, "member", "wal")
-        if not os.path.isdir(log):
-            raise SnapshotError(f"There is no WAL in {log} yet.")
-        return log, os.path.join(data, "member", "snap")
+        if self.values.get("data_dir"):  # an unmanaged server
+            places = DataDirectories.of(self.values["data_dir"], self.values.get("wal_dir"))
+        else:
+            places = DataDirectories.from_environment(settings)
+        if not os.path.isdir(places.log):
+            raise SnapshotError(f"There is no WAL in {places.log} yet.")
+        return places.log, places.snap
 
 
 @dataclasses.dataclass(frozen=True)

@@ -18,6 +18,7 @@ import shutil
 import time
 import typing as t
 
+from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.wal_record import (
     CHECKSUM,
     ENTRY,
@@ -85,7 +86,7 @@ def create_data_dir(base: str, raft: Piece, data_dir: str) -> None:
     :param data_dir: may exist, but must not contain ``member/snap``.
     :raises SnapshotError: the piece is damaged or has an invalid raft snapshot name, or there is not enough disk space.
     """
-    database = os.path.join(data_dir, "member", "snap")
+    database = DataDirectories.of(data_dir).snap
     os.makedirs(database, mode=0o700)
     _verify_space(data_dir, (os.path.getsize(base) if base else 0) + 2 * PORTION_BYTES)
     if base:
@@ -122,7 +123,7 @@ def write_next_portion(
     :param adapt: a function that converts the records of a piece to records that etcd can apply.
     :param end: a piece after which the portion ends even if it is small.
     """
-    database, log = os.path.join(data_dir, "member", "snap"), os.path.join(data_dir, "member", "wal")
+    database, log = DataDirectories.of(data_dir).directories
     shutil.rmtree(log, ignore_errors=True)
     os.makedirs(log, mode=0o700)
     mark = _snapshot_record(os.path.join(database, newest_raft_snapshot(database)[0]))
@@ -162,7 +163,7 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
     :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: etcd does not start with this data, does not apply the WAL, or the disk fills up.
     """
-    database = os.path.join(data_dir, "member", "snap")
+    database = DataDirectories.of(data_dir).snap
     skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP_V2_CHECK} if programs.help_mentions(_SKIP_V2_CHECK) else {}
     with run_temporary_server(
         programs,

@@ -15,6 +15,7 @@ import typing as t
 
 from ..._core.errors import DataError
 from ..._core.model import ObservedData
+from ..._core.settings.data_directories import DataDirectories
 from ..._core.text import format_extra_vars_option
 from ..._data_directory.datadir import find_newest_raft_snapshot
 from ..._machine.pinned_paths import open_pinned, pinned_directory
@@ -43,8 +44,8 @@ _IMMUTABLE_ATTRIBUTE = 0x10
 def find_data_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
     """Yield the data that is gone, or that the next process could not write."""
     process = launch.start.process
-    data_dir, separate_wal_dir = data_directories(process)
-    wal_dir = separate_wal_dir or os.path.join(data_dir, "member", "wal")
+    places = data_directories(process)
+    wal_dir = places.log
     wal_files = poll_until(
         lambda: _list_open_wal_files(process.pid),
         lambda paths: not any(path.endswith(DELETED_SUFFIX) for path in paths),
@@ -53,35 +54,28 @@ def find_data_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
     )
     if not wal_files:
         return  # the process cannot be examined, or is a proxy
-    deleted = _find_deleted_file(data_dir, wal_dir, wal_files)
+    deleted = _find_deleted_file(places, wal_files)
     if deleted:
         replace = format_extra_vars_option("etcd_replace_members", [setting_value(launch, "name") or "default"])
         yield StartObstacle(
             f"{deleted} was deleted while the server was running",
             "If this is the only member, run quorum.etcd.backup while the server still runs, and then restore that "
             "backup. Otherwise, replace the member while all other members are healthy: stop its server, run "
-            f"`{ObservedData(data_dir, wal_dir, 'initialised').aside_command}`, and run quorum.etcd.site {replace}.",
+            f"`{ObservedData(*places, 'initialised').aside_command}`, and run quorum.etcd.site {replace}.",
         )
     elif launch.start.after_reboot and _has_moved(launch, wal_dir, wal_files):
         yield StartObstacle(
             f"the WAL was moved from {wal_dir} to {os.path.dirname(wal_files[0])} while the server was running",
             f"Move the data back, so that the WAL is in {wal_dir}.",
         )
-    elif launch.start.after_reboot or next_data_directories(launch) == (data_dir, separate_wal_dir):
-        member_dir = os.path.join(data_dir, "member")
-        paths = [
-            data_dir,
-            member_dir,
-            os.path.join(member_dir, "snap"),
-            os.path.join(member_dir, "snap", "db"),
-            wal_dir,
-        ]
+    elif launch.start.after_reboot or next_data_directories(launch) == places:
+        paths = [places.data, places.member, places.snap, places.database, wal_dir]
         paths += [os.path.join(wal_dir, os.path.basename(path)) for path in wal_files]
         reasons = (_find_write_denial(launch, path) for path in paths)
         for reason in [*filter(None, reasons)][:1]:
             yield StartObstacle(
                 f"the server cannot write its data, because {reason}",
-                f"Make {data_dir}{f' and {wal_dir}' if separate_wal_dir else ''} writable for the server's user again, "
+                f"Make {' and '.join(places.configured)} writable for the server's user again, "
                 "with all files and subdirectories.",
             )
 
@@ -91,16 +85,15 @@ def _list_open_wal_files(pid: int) -> list[str]:
     return sorted(path for path in open_files(pid) if path.endswith((".wal", f".wal{DELETED_SUFFIX}")))
 
 
-def _find_deleted_file(data_dir: str, wal_dir: str, wal_files: t.Iterable[str]) -> str:
+def _find_deleted_file(places: DataDirectories, wal_files: t.Iterable[str]) -> str:
     """Return the path of a deleted file without which etcd cannot start, or an empty string."""
     for path in wal_files:
         if path.endswith(DELETED_SUFFIX):
             return path[: -len(DELETED_SUFFIX)]
-    database = os.path.join(data_dir, "member", "snap", "db")
     with contextlib.suppress(DataError, OSError):
         # Until its first raft snapshot, etcd rebuilds the database from the WAL.
-        if is_missing(database) and find_newest_raft_snapshot(data_dir, wal_dir)[0]:
-            return database
+        if is_missing(places.database) and find_newest_raft_snapshot(*places)[0]:
+            return places.database
     return ""
 
 
@@ -129,7 +122,7 @@ def _find_mode_denial(launch: Launch, file: HostFile, access: int) -> str:
     """Return what denies ``access`` even after an update has corrected the owners and the top directories' modes."""
     if launch.user is None or launch.user.uid == 0:
         return ""
-    if file.path in next_data_directories(launch):
+    if file.path in next_data_directories(launch).configured:
         parent = HostFile(os.path.dirname(file.path))
         is_reached_directly = not launch.in_container and not is_prepared_by_update(launch, parent.path)
         return find_denial(launch, parent, os.X_OK) if is_reached_directly else ""

@@ -52,7 +52,7 @@ def _check_mount_sources(launch: Launch) -> t.Iterator[StartObstacle]:
     """Yield the missing sources of volumes, except for the directories that the unit or the update creates."""
     if launch.may_prepare_host:
         return
-    data_directories = [] if launch.start.after_reboot else [*filter(None, next_data_directories(launch))]
+    data_directories = [] if launch.start.after_reboot else [*next_data_directories(launch).configured]
     for source in list_volumes(launch.start.unit).values():
         is_created = (
             source == os.path.join(launch.instance.config_dir, TLS)

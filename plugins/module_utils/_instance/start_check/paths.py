@@ -11,9 +11,9 @@ import os
 import re
 import typing as t
 
+from ..._core.settings.data_directories import DataDirectories
 from ..._machine.mounts import is_below, missing_mounts
 from ..._machine.pinned_paths import open_pinned
-from ..._machine.process import absolute_directories
 from ..tls.certificates import find_access_obstacle
 from .launch import Launch
 from .next_start import StartObstacle
@@ -101,15 +101,14 @@ def may_change_at_boot(launch: Launch, path: str) -> bool:
 def is_prepared_by_update(launch: Launch, path: str) -> bool:
     """Return whether a path is in the data or WAL directory, which an update creates and gives to the server's user."""
     return not launch.start.after_reboot and any(
-        is_below(os.path.normpath(path), directory) for directory in next_data_directories(launch) if directory
+        is_below(os.path.normpath(path), directory) for directory in next_data_directories(launch)
     )
 
 
-def next_data_directories(launch: Launch) -> tuple[str, str | None]:
-    """Return the data directory of the next process, and its WAL directory if that is separate."""
-    environment, instance = launch.start.environment, launch.instance
-    data_dir = environment.get("ETCD_DATA_DIR") or instance.data_dir
-    return absolute_directories(instance.working_dir, data_dir, environment.get("ETCD_WAL_DIR", ""))
+def next_data_directories(launch: Launch) -> DataDirectories:
+    """Return the directories of the next process."""
+    instance = launch.instance
+    return DataDirectories.from_environment(launch.start.environment, instance.data_dir, instance.working_dir)
 
 
 def is_missing(path: str) -> bool:

@@ -66,5 +66,5 @@ def _find_fault(certificate: InputFile, key: InputFile, urls: t.Sequence[str]) -
 def _read_members(launch: Launch) -> list[dict[str, t.Any]]:
     """Return etcd's records of the members from the running server's database, or an empty list if that fails."""
     with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):  # the database is changing
-        return list(read_members(data_directories(launch.start.process)[0]).values())
+        return list(read_members(data_directories(launch.start.process).data).values())
     return []

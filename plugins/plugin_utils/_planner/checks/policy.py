@@ -23,9 +23,8 @@ def check_security_policy(desired: Desired, observed: ObservedHost) -> t.Iterato
     policy = observed.policy
     if policy is None:
         return
-    log = desired.environment.get("ETCD_WAL_DIR", "")
     if policy.beside_log and desired.deployment in ("docker", "podman"):
-        log = log.rstrip("/")
+        log = desired.places.log
         others = ", ".join(policy.beside_log)
         yield Refusal.of("log-beside-others", desired.host, directory=posixpath.dirname(log), others=others, log=log)
     if desired.deployment != "systemd" or (observed.process and observed.process.release == desired.release):

@@ -60,11 +60,12 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
         for unsafe in observed.unsafe_paths:
             if unsafe.correction == "refuse" or (unsafe.correction == "reinstall" and not desired.managed_release):
                 yield Refusal.of("path-untrusted", desired.host, path=unsafe.path, problem=unsafe.reason)
-        wal_dir = desired.environment.get("ETCD_WAL_DIR", "").rstrip("/")
-        if wal_dir and observed.wal_neighbours:
+        places = desired.places
+        if places.is_wal_outside and observed.wal_neighbours:
             yield PlanWarning(
-                f"{desired.host}: the sandbox of etcd does not protect {wal_dir.rpartition('/')[0]}, the parent of "
-                f"wal-dir, which also contains {', '.join(observed.wal_neighbours)}. Set wal-dir to {wal_dir}.d/wal"
+                f"{desired.host}: the sandbox of etcd does not protect {places.log.rpartition('/')[0]}, the parent of "
+                f"wal-dir, which also contains {', '.join(observed.wal_neighbours)}. "
+                f"Set wal-dir to {places.suggest_wal_directory()}"
             )
 
 

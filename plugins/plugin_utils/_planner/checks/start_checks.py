@@ -64,16 +64,30 @@ def _check_other_files(step: Step, observed: ObservedHost) -> t.Iterator[Refusal
         yield Refusal.of("data-dir-taken", step.host, files=", ".join(observed.data.other_files))
 
 
-def _check_wal_dir(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse a first start if etcd could not create its WAL. The directories above ``wal-dir`` are not ours."""
-    wal_dir = desired.environment.get("ETCD_WAL_DIR", "").rstrip("/")
-    if wal_dir and observed.wal_dir_problem and step.starts_new_member:
-        # The role creates a missing parent for the server's user.
-        suggestion = (
-            f"{wal_dir}.d/wal" if observed.wal_dir_problem != MOUNT_POINT else f"{wal_dir}/{desired.service}/wal"
+def _check_wal_dir(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
+    """Refuse a first start if etcd could not create its WAL, and warn if a restore could not replace that WAL.
+
+    The directories above ``wal-dir`` are not ours.
+    """
+    if not step.starts_new_member:
+        return
+    places, problem = desired.places, observed.wal_dir_problem
+    suggestion = places.suggest_wal_directory(desired.service, is_mount_point=problem == MOUNT_POINT)
+    if problem:
+        is_misplaced_mount = problem == MOUNT_POINT and not places.is_wal_outside
+        yield Refusal.of(
+            "wal-dir-unusable/inside" if is_misplaced_mount else "wal-dir-unusable/outside",
+            step.host,
+            path=places.log,
+            problem=problem,
+            suggestion=suggestion,
+            mount_point=places.mount_point_for_wal,
         )
-        problem = observed.wal_dir_problem
-        yield Refusal.of("wal-dir-unusable", step.host, path=wal_dir, problem=problem, suggestion=suggestion)
+    elif places.is_wal_nested:
+        yield PlanWarning(
+            f"{step.host}: a restore cannot replace the WAL in {places.log}, which is below another directory in the "
+            f"data directory. Set wal-dir to {suggestion}"
+        )
 
 
 def _check_config_dir(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import dataclasses
-import posixpath
 import typing as t
 
 from ....module_utils._core.finding import Finding
@@ -40,9 +39,8 @@ def _forecast_storage(desired: Desired, observed: ObservedHost, database_bytes: 
 
     :param keeps_data: whether the member continues with its data. Data that is moved aside still takes its space.
     """
-    wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
-    data, wal = observed.find_disk(desired.data_dir), observed.find_disk(wal_dir)
-    present_data, present_wal = observed.find_disk(observed.data.path), observed.find_disk(observed.data.wal_path)
+    data, wal = map(observed.find_disk, desired.places)
+    present_data, present_wal = map(observed.find_disk, observed.data.places)
     has_wal = keeps_data and _needs_no_copy(present_wal, wal)
     return Storage(
         data,

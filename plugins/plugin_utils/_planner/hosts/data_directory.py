@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import posixpath
 import typing as t
 
 from ....module_utils._core.model import Desired, ObservedData, ObservedHost, Space
@@ -63,13 +62,12 @@ def move_aside_hint(observed: ObservedHost) -> str:
 
 def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
     """Return a refusal if the data or WAL is outside the desired directory and cannot move there, or else ``[]``."""
-    wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
     problem = next((move.problem for move in observed.data.moves if move.problem), "")
     if classify_host(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):
         problem = "another tool runs the server. Its data can move once it is adopted"
-    path, wal_path = observed.data.path, observed.data.wal_path
-    if problem and posixpath.normpath(path) != posixpath.normpath(desired.data_dir):
-        return [Refusal.of("data-dir-changed", desired.host, path=path, target=desired.data_dir, problem=problem)]
-    if problem and posixpath.normpath(wal_path) != posixpath.normpath(wal_dir):
-        return [Refusal.of("wal-dir-changed", desired.host, path=wal_path, target=wal_dir, problem=problem)]
+    present, wanted = observed.data.places, desired.places
+    if problem and present.data != wanted.data:
+        return [Refusal.of("data-dir-changed", desired.host, path=present.data, target=wanted.data, problem=problem)]
+    if problem and present.log != wanted.log:
+        return [Refusal.of("wal-dir-changed", desired.host, path=present.log, target=wanted.log, problem=problem)]
     return []

@@ -11,7 +11,6 @@ what is going to happen, and allow the run to refuse it before the first step.
 from __future__ import annotations
 
 import dataclasses
-import posixpath
 import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
@@ -175,7 +174,6 @@ def _forecast_observations(
     for desired in desired_hosts:
         host, own = observed[desired.host], ids[desired.host]
         size = host.local.status.db_size if host.local is not None and host.local.status is not None else 0
-        wal = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
         forecast[desired.host] = dataclasses.replace(
             host,
             service=dataclasses.replace(host.service, exists=True, enabled=desired.enabled, keeper=None),
@@ -191,7 +189,7 @@ def _forecast_observations(
             data=dataclasses.replace(
                 host.data,
                 path=desired.data_dir,
-                wal_path=wal,
+                wal_path=desired.places.log,
                 state="initialised",
                 member_id=own,
                 cluster_id=cluster,

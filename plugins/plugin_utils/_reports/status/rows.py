@@ -172,7 +172,7 @@ def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other
 def _describe_disk_problems(data: ObservedData) -> t.Iterator[str]:
     """Yield a phrase if a disk of the data lacks 64 MiB for a new WAL file, and a phrase if a disk is not mounted."""
     if data.free is not None and data.free < _WAL_SEGMENT_BYTES:
-        place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
+        place = " or ".join(data.places) if data.places.is_wal_outside else data.path
         yield f"the disk of {place} is full ({format_size(data.free)} free)"
     if data.missing_mounts:
         yield describe_missing_mounts(data)

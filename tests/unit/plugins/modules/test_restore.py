@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Un
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space, encode
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
@@ -120,8 +121,8 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
     prepared = Path(datadir.staging_path(str(data)))
     (prepared / "member").mkdir(parents=True)
 
-    def snapshot_of_data(_programs: object, left: str, _wal_dir: str, file: str, **_options: bool) -> Salvaged:
-        assert (left, os.listdir(left)) == (str(data), ["member"])
+    def snapshot_of_data(_programs: object, left: DataDirectories, file: str, **_options: bool) -> Salvaged:
+        assert (left.data, os.listdir(left.data)) == (str(data), ["member"])
         Path(file).touch()
         return Salvaged(1, "database", "")
 
@@ -176,9 +177,13 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
 
     def run_again() -> None:
         os.mkdir(datadir.staging_path(data))
-        assert staging.move_into_place(data, "", 5.0) == [f"restore {data}"]
+        assert staging.move_into_place(DataDirectories.of(data), 5.0) == [f"restore {data}"]
 
-    tried("module_utils/_backup/restore/staging.py", lambda: staging.move_into_place(data, "", 5.0), run_again)
+    tried(
+        "module_utils/_backup/restore/staging.py",
+        lambda: staging.move_into_place(DataDirectories.of(data), 5.0),
+        run_again,
+    )
 
 
 def test_members_that_were_restored_from_different_data_are_refused() -> None:

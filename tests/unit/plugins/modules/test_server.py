@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFiles,
     ObservedService,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
@@ -199,7 +200,7 @@ def test_data_that_a_person_has_moved_is_moved_aside(
 
     retired: list[t.Sequence[str]] = []
     monkeypatch.setattr(_datadir, "observe", observe)
-    monkeypatch.setattr(removal, "find_data_directories", lambda *_arguments: ("/former", None))
+    monkeypatch.setattr(removal, "find_data_directories", lambda *_arguments: DataDirectories.of("/former"))
 
     def decommission(*arguments: t.Any, **_options: object) -> list[str]:
         retired.append(arguments[2])
@@ -223,7 +224,7 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
     context = mock.Mock(data=lambda _path, _wal: data)
     context.service.observed.return_value = ObservedService("etcd", exists=True)
     context.files.observed.return_value = ObservedFiles()
-    monkeypatch.setattr(removal, "find_data_directories", lambda *_args: ("/var/lib/etcd/default", None))
+    monkeypatch.setattr(removal, "find_data_directories", lambda *_args: DataDirectories.of("/var/lib/etcd/default"))
     retired: list[t.Sequence[str]] = []
 
     def decommission(

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.reques
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged, salvage_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import is_intact
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import (
@@ -45,7 +46,7 @@ def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch
     def copy(written: float) -> None:
         database.touch()
         os.utime(database, (written, written))
-        salvage._copy_member_data(str(tmp_path), str(tmp_path / "member" / "wal"), str(tmp_path / "copy"))
+        salvage._copy_member_data(DataDirectories.of(str(tmp_path)), str(tmp_path / "copy"))
 
     tried(
         "module_utils/_backup/salvage.py",
@@ -62,7 +63,7 @@ def write_member(data_dir: Path, member: ArchivedMember, database: FakeStore | N
 def recover(etcd: FakeEtcd, data_dir: Path, wal_dir: str = "", **options: bool) -> tuple[Salvaged, list[str]]:
     """Return what was recovered, and the keys in the snapshot."""
     file = data_dir.parent / "snapshot.db"
-    salvaged = salvage_snapshot(etcd.binaries, str(data_dir), wal_dir, str(file), **options)
+    salvaged = salvage_snapshot(etcd.binaries, DataDirectories.of(str(data_dir), wal_dir), str(file), **options)
     assert is_intact(str(file))
     return salvaged, list(FakeStore(file).keys)
 

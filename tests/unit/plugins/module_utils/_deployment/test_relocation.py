@@ -18,12 +18,10 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation as _relocation
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import (
-    DataDirectories,
-    find_manual_move,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import find_manual_move
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
     clean_up_moves,
     database_lock,

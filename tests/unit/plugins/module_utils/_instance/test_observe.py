@@ -38,6 +38,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     decode,
     encode,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
@@ -401,7 +402,7 @@ def test_the_data_of_an_interrupted_adoption_is_found(instance: Instance, tmp_pa
     (volume / "member/wal").mkdir(parents=True)
     (volume / "member/wal/0.wal").touch()
     files.save_previous(unit=None, unmanaged=True, keeper=Supervisor("docker", "kv"))
-    data_locations.record_original_directories(files, data_locations.DataDirectories.of(str(volume)))
+    data_locations.record_original_directories(files, DataDirectories.of(str(volume)))
     observed = observe(instance, run=no_command, connect=no_server)
     assert (observed.data.path, observed.data.initialised) == (str(volume), True)
     assert observed.files.previous, "and so it is no member that is yet to be adopted"
@@ -477,8 +478,10 @@ def test_the_data_is_found_through_the_unit_of_a_package(tmp_path: Path, instanc
 
     systemd = SystemdService("etcd", run, root=str(tmp_path))
     service = AdoptableService(systemd, run, instance.data_dir, Files(instance.config_dir))
-    assert find_data_directories(instance, service, None, None) == ("/var/lib/etcd/default", None)
-    assert find_data_directories(instance, service, {"ETCD_DATA_DIR": "/written"}, None) == ("/written", None)
+    assert find_data_directories(instance, service, None, None) == DataDirectories.of("/var/lib/etcd/default")
+    assert find_data_directories(instance, service, {"ETCD_DATA_DIR": "/written"}, None) == DataDirectories.of(
+        "/written"
+    )
 
 
 # --- unreadable files ---------------------------------------------------------------------------------------------

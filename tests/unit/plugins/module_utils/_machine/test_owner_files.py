@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metri
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import Content, Piece, write_piece
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_tail
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import (
@@ -127,7 +128,7 @@ def test_the_copy_of_a_survivor_follows_no_link(tmp_path: Path, secret: Path) ->
     (member / "snap" / "db").touch()
     (member / "snap" / "link").symlink_to(secret)
     with pytest.raises(DataError, match="Not a regular file"):
-        salvage._copy_member_data(str(member.parent), str(member / "wal"), str(tmp_path / "copy"))
+        salvage._copy_member_data(DataDirectories.of(str(member.parent)), str(tmp_path / "copy"))
     assert not list((tmp_path / "copy").rglob("link"))
 
 

@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
     clean_up_moves,
     database_lock,

@@ -19,11 +19,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedService,
     Supervisor,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Engine
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import (
-    DataDirectories,
-    record_original_directories,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.data_locations import record_original_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process

@@ -774,7 +774,15 @@ CASES: dict[str, Case] = {
             "remove it from `/etc/fstab`": shows(1, "data", missing_mounts=()),
         },
     ),
-    "wal-dir-unusable": Case(
+    "wal-dir-unusable/inside": Case(
+        lambda: with_wal_dir(Scene(formed=False), "/var/lib/etcd/wal", "it is a mount point"),
+        {
+            "mount it at `/var/lib/etcd-wal`, and set `/var/lib/etcd-wal/etcd/wal`": (
+                lambda scene: with_wal_dir(scene, "/var/lib/etcd-wal/etcd/wal", "")
+            )
+        },
+    ),
+    "wal-dir-unusable/outside": Case(
         lambda: with_wal_dir(Scene(formed=False), "/mnt/wal", "it is a mount point"),
         {"`/mnt/wal/etcd/wal`": lambda scene: with_wal_dir(scene, "/mnt/wal/etcd/wal", "")},
     ),
@@ -1301,6 +1309,10 @@ NOTES: dict[str, Case] = {
                 lambda scene: {"replace": ("etcd2",), "again": bool(scene.wipe(2))}
             ),
         },
+    ),
+    "a WAL that a restore could not replace": Case(
+        lambda: with_wal_dir(Scene(formed=False), "/var/lib/etcd/disk/wal", ""),
+        {"`/var/lib/etcd-wal/etcd/wal`": lambda scene: with_wal_dir(scene, "/var/lib/etcd-wal/etcd/wal", "")},
     ),
     "a learner whose promotion would be forgotten": Case(
         lambda: mixed("3.5.10", "3.5.10", "3.5.10", desired="3.5.10", cluster="3.5.0").relist(2, is_learner=True),

@@ -33,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.stream
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DamagedBackup, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, encode_message
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
     PAGE_BYTES,
@@ -107,8 +108,8 @@ def converted(tmp_path: Path) -> Convert:
 def replay(monkeypatch: pytest.MonkeyPatch) -> None:
     """Replace the replay of a WAL with a fake that only accepts etcd 3.6, and the WAL in ``DATA``."""
 
-    def snapshot_of_data(programs: t.Any, data_dir: str, _wal_dir: str, file: str, **_options: bool) -> Salvaged:
-        if not programs.version.startswith("3.6") or Path(data_dir, "member/wal", WAL_FILE).read_bytes() != b"entries":
+    def snapshot_of_data(programs: t.Any, places: DataDirectories, file: str, **_options: bool) -> Salvaged:
+        if not programs.version.startswith("3.6") or Path(places.log, WAL_FILE).read_bytes() != b"entries":
             raise SnapshotError("etcd does not start with this data.")
         Path(file).write_bytes(REPLAYED)
         return Salvaged(1, "database and WAL", "")
@@ -439,9 +440,9 @@ def test_a_database_may_lack_revisions_that_etcd_has_skipped_or_compacted(conver
 def test_a_database_that_mixes_two_states_is_never_restored(
     converted: Convert, monkeypatch: pytest.MonkeyPatch, revisions: list[int]
 ) -> None:
-    def replay_wal_alone(_programs: t.Any, data_dir: str, _wal_dir: str, file: str, **_options: bool) -> Salvaged:
-        assert not Path(data_dir, "member/snap/db").exists()
-        if Path(data_dir, "member/wal", WAL_FILE).read_bytes() != b"entries":
+    def replay_wal_alone(_programs: t.Any, places: DataDirectories, file: str, **_options: bool) -> Salvaged:
+        assert not Path(places.database).exists()
+        if Path(places.log, WAL_FILE).read_bytes() != b"entries":
             raise SnapshotError("The WAL does not reach back to the first write.")
         Path(file).write_bytes(REPLAYED)
         return Salvaged(1, "WAL", "")

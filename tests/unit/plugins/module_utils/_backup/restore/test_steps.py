@@ -46,7 +46,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, ensure_parent_directory
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import WAL_FILE, tar_of
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import (
@@ -155,9 +155,19 @@ def test_a_wal_that_cannot_move_with_the_data_is_refused_before_the_server_stops
     tried(
         "module_utils/_backup/restore/staging.py",
         lambda: prepare_data(dataclasses.replace(asked, wal_dir=f"{asked.data_dir}/disk/wal"), RUN),
-        lambda: prepare_data(dataclasses.replace(asked, wal_dir=f"{asked.data_dir}-wal/wal"), RUN),
-        mentions=["wal-dir", f"{asked.data_dir}-wal/wal"],
+        lambda: prepare_data(dataclasses.replace(asked, wal_dir=f"{asked.data_dir}-wal/etcd/wal"), RUN),
+        mentions=["wal-dir", f"{asked.data_dir}-wal/etcd/wal"],
     )
+
+
+def test_a_restore_creates_the_parent_of_the_wal_for_the_user_of_the_server(
+    asked: RestoreRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Otherwise, the member could not be replaced later, because etcd creates a new WAL in that parent."""
+    create = mock.Mock(wraps=ensure_parent_directory)
+    monkeypatch.setattr(staging, "ensure_parent_directory", create)
+    prepare_data(dataclasses.replace(asked, wal_dir=str(tmp_path / "disk/etcd/wal")), RUN)
+    create.assert_called_once_with(str(tmp_path / "disk/etcd/wal.aside-restored"), asked.owner)
 
 
 def test_a_placement_that_was_killed_after_the_wal_is_completed(asked: RestoreRequest, tmp_path: Path) -> None:

@@ -5,7 +5,7 @@
 minor_changes:
   - etcd role - the plan lists changes to trusted CAs, TLS, fencing, peer URLs, firewall rules, packages and proxies. It
     names CAs instead of their hashed files, and says ``nothing to do`` only if nothing changes.
-  - etcd role - warn if a change removes protection, such as turning TLS or fencing off, or trusting a retired CA again.
+  - etcd role - warn if a change removes protection, such as turning TLS or fencing off.
   - etcd role - run the tasks for a proxy only if the proxy must change.
   - outcome callback - add the key ``changes``, which lists the planned changes with stable codes.
   - dnsmasq role - print the changes to records, services and resolver settings.

@@ -19,15 +19,21 @@ from ..modules.client_certificate import DOCUMENTATION
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._controller_state.ownership import directory_of_play
 from ..plugin_utils._controller_state.tls import certificates
-from ..plugin_utils._controller_state.tls.application import ClientCertificate, default_names, issue_files
-from ..plugin_utils._controller_state.tls.directory import open_ca_directory
+from ..plugin_utils._controller_state.tls.application import (
+    ClientCertificate,
+    default_names,
+    issue_files,
+    needs_new_key,
+    refuse_replaced_ca,
+)
+from ..plugin_utils._controller_state.tls.directory import CLIENTS, open_ca_directory
 
 _FILE_OPTIONS = ("path", "owner", "group")
 _INTERNAL_RESULT_KEYS = ("texts", "public_keys")  # keys of the module's result that the user does not see
 
 
 class ActionModule(Action):
-    """An action that runs ``certificate_files`` to read the files, and again if it has files to install."""
+    """An action that runs ``certificate_files`` to read the files, and again to stage a key or to install files."""
 
     def act(self, _options: Result, variables: Result) -> Result:
         """Validate the options, and install or remove the application's certificate, private key and CA file."""
@@ -61,16 +67,20 @@ class ActionModule(Action):
         trusted = directory.for_clients()
 
         result = self.call("certificate_files", {**options, "keys": [key], "read": [file, ca_file]}, variables)
-        if result.get("failed") or result.get("unreachable"):
+        if _has_failed(result):
             return result
         before = result["texts"]
+        refuse_replaced_ca(wanted, before, directory, trusted[0])
+        if f"create {key}.key" not in result["actions"] and needs_new_key(wanted, before, trusted[0]):
+            directory.authority(CLIENTS, now)  # no key is staged if its certificate cannot be signed
+            options = {**options, "keys": [key], "replace_keys": [key]}
+            result = _merge(result, self.call("certificate_files", options, variables))
+            if _has_failed(result):
+                return result
         after = issue_files(wanted, before, result["public_keys"].get(key), directory, trusted, now)
         different = {name: text for name, text in after.texts.items() if text != before.get(name)}
         if different:
-            installed = self.call("certificate_files", {**options, "files": different}, variables)
-            installed["changed"] = installed.get("changed", False) or result["changed"]
-            installed["actions"] = [*result["actions"], *installed.get("actions", [])]
-            result = installed
+            result = _merge(result, self.call("certificate_files", {**options, "files": different}, variables))
         result["reason"] = after.reason
         present = certificates.read_certificates(after.texts[file])[0]
         result["expires"] = f"{certificates.not_after(present):%Y-%m-%dT%H:%M:%SZ}"
@@ -80,3 +90,13 @@ class ActionModule(Action):
             for name, text in different.items()
         ]
         return {**result, **({"warnings": list(after.warnings)} if after.warnings else {})}
+
+
+def _has_failed(result: Result) -> bool:
+    return bool(result.get("failed") or result.get("unreachable"))
+
+
+def _merge(earlier: Result, later: Result) -> Result:
+    """Return the later result with the changes of both calls. In check mode, both calls predict the same repairs."""
+    actions = list(dict.fromkeys([*earlier["actions"], *later.get("actions", [])]))
+    return {**later, "changed": later.get("changed", False) or earlier["changed"], "actions": actions}

@@ -29,7 +29,8 @@ attributes:
   diff_mode:
     support: none
   idempotent:
-    support: full
+    support: partial
+    details: A call that stages a key for O(replace_keys) always reports a change.
 options:
   path:
     description: The directory of the files. It is created if it does not exist.
@@ -40,6 +41,17 @@ options:
     type: list
     elements: str
     default: []
+  replace_keys:
+    description:
+      - The names in O(keys) whose private keys are replaced, which takes two calls.
+      - If O(files) has no certificate for the name, the module stages a new key, and returns its public key. The
+        present key stays in use.
+      - If O(files) has the certificate for the staged key, the module replaces the key and the certificate together.
+        The two files also match if the module is interrupted.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   files:
     description:
       - The certificates to install, as a mapping of file names to their content. A name can contain directories.
@@ -110,7 +122,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 public_keys:
-  description: The public keys of O(keys) in PEM format, by name.
+  description: The public keys of O(keys) in PEM format, by name. A staged key takes the place of the present key.
   returned: success
   type: dict
   sample: {client: "-----BEGIN PUBLIC KEY-----…"}
@@ -153,6 +165,7 @@ def main() -> None:
     own = {
         "path": {"type": "path", "required": True},
         "keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
+        "replace_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
         "files": {"type": "dict", "default": {}},
         "read": {"type": "list", "elements": "str", "default": []},
         "absent": {"type": "list", "elements": "str", "default": []},

@@ -14,8 +14,10 @@ description:
   - Creates a private key on the host, signs a certificate for the key on the controller, and installs the certificate
     on the host, together with the CA certificates that the application must trust. The private key never leaves the
     host.
-  - Run the module regularly. The certificate is valid for three years. The module renews it after half of that time, or
-    if the CA has been replaced, and changes nothing else.
+  - Run the module regularly. The certificate is valid for three years. The module renews it after half of that time,
+    and keeps the private key.
+  - If the CA has been replaced, the module replaces the private key together with the certificate, so that a copy of
+    the previous key becomes useless.
   - The certificate is only valid for client authentication (mTLS). Members reject it on their peer port.
   - If the application only reads its certificate at startup, notify a handler that restarts the application.
 extends_documentation_fragment:

@@ -11,6 +11,7 @@ import re
 GATEWAY_OFF = "404 page not found"
 # Errors of a gateway that rejects client certificates with a common name, or cannot connect to its own server.
 GATEWAY_ERRORS = ("CommonName of client sending a request against gateway", "error reading server preface")
+_CONNECTION_ERRORS = ("error reading server preface", "authentication handshake failed")
 
 # In etcd 3.4, a gateway whose own server rejects its certificate only reports that the connection ended. A server that
 # shuts down causes the same errors, possibly after it has applied the request. Therefore only reads are repeated.
@@ -24,6 +25,11 @@ _DISCONNECTED = re.compile(
 def is_disconnected_read(rpc: str, message: str) -> bool:
     """Return whether a read, which is safe to repeat, failed because the gateway lost the connection to its server."""
     return rpc in _READS and _DISCONNECTED.search(message) is not None
+
+
+def is_reconnecting(problem: str) -> bool:
+    """Return whether the error message ``problem`` means that the gateway has no connection to its own server."""
+    return any(text in problem for text in _CONNECTION_ERRORS) or _DISCONNECTED.search(problem) is not None
 
 
 def needs_grpc(problem: str) -> bool:

@@ -85,6 +85,7 @@ from .instance import (
 )
 from .peers.probe import probe_as_server
 from .tls.certificates import Reader, observed_certificates
+from .tls.gateway_wait import check_after_reconnect
 
 _FENCE_TIMEOUT_SECONDS = 2.0
 _MAX_WAL_NEIGHBOURS = 3
@@ -696,7 +697,7 @@ def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client])
     except QuorumError as error:
         return ObservedEndpoint(endpoint=endpoint, healthy=False, problem=str(error), denied=True)
     with contextlib.closing(client):
-        return check_endpoint(client, peers=True)
+        return check_after_reconnect(functools.partial(check_endpoint, client, peers=True), process)
 
 
 def _observe_links(

@@ -350,7 +350,9 @@ def certificate_options(
     """Return the ``HostPlan`` fields ``certificate_files``, ``certificates`` and ``certificate_names`` for a host."""
     observed = cluster.observed[desired.host]
     return {
-        "certificate_files": certificate_files_options(spec, observed, desired.environment),
+        "certificate_files": certificate_files_options(
+            spec, observed, desired.environment, needs.new_keys.get(desired.host, ())
+        ),
         "certificates": needs.leaves.get(desired.host, ()),
         "certificate_names": tuple(sorted(needs.names[desired.host].signed)) if desired.host in needs.leaves else (),
     }

@@ -25,7 +25,7 @@ CODES = {
     "cluster-downgrade": "A downgrade is enabled or cancelled.",
     "alarm-disarm": "The `NOSPACE` alarm is disarmed.",
     # TLS and other protection
-    "certificates": "A host gets new certificates or CA files, without a restart.",
+    "certificates": "A host gets new certificates, private keys or CA files, without a restart.",
     "ca-trust": "Members trust a further CA.",
     "ca-distrust": "Members stop trusting a CA.",
     "tls-on": "TLS for clients or peers becomes available or required.",

@@ -1064,8 +1064,9 @@ TLS:
     directory:
       reason: "{location} a certificate authority that {state} {subject}"
       remedy: >-
-        Copy the directory from where the cluster was first set up, or set etcd_tls_dir to it. A job that starts without
-        these files can pass their contents in etcd_tls_authorities. If the directory is lost, {aside}run once with -e
+        Copy the directory from where the cluster was first set up, or set etcd_tls_dir to it. In a clone of a project,
+        pull the latest commits, because someone may have rotated the CA. A job that starts without these files can pass
+        their contents in etcd_tls_authorities. If the directory is lost, {aside}run once with -e
         etcd_tls_new_authority=true.
     join:
       reason: >-
@@ -1100,6 +1101,17 @@ TLS:
       The CA files on the controller changed after the playbook had made its plan.
     reason: the certificate authorities in {subject} have changed since the plan was made
     remedy: Run again.
+
+  authority-retired:
+    page: |
+      The members have finished a [CA rotation](tls.md#rotate-the-ca), but this copy of the CA directory still has
+      `previous-ca.crt`. Usually, the run started in an outdated clone of the project.
+    reason: >-
+      members no longer trust the CA {name}, and previous-ca.crt in {subject} would make them accept its certificates
+      again
+    remedy: >-
+      Update this copy of the project, or remove previous-ca.crt. To trust that CA again, move the file into
+      {subject}/accepted.
 
   clocks-differ:
     page: |

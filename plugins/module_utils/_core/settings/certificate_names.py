@@ -31,6 +31,12 @@ def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
     return posixpath.dirname(authority) == posixpath.join(config_dir, TLS) and is_ca_file(authority)
 
 
+def switch_directory(stem: str) -> str:
+    """Return the directory that exists while ``STEM.key`` and ``STEM.crt`` are being replaced together."""
+    directory, name = posixpath.split(stem)
+    return posixpath.join(directory, f".{name}.switch")
+
+
 def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
     """Filter the file names of an instance's TLS directory, and return the names that the collection uses.
 

@@ -15,7 +15,7 @@ import stat
 import typing as t
 
 from ..._core.model import ObservedCertificate
-from ..._core.settings.certificate_names import TLS, is_ca_file, is_managed
+from ..._core.settings.certificate_names import TLS, is_ca_file, is_managed, switch_directory
 from ..._machine.files import list_directory
 from ..._machine.pinned_paths import descriptor_path, open_pinned
 from ..._machine.service_user import Owner
@@ -187,6 +187,8 @@ def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, read
 
     ``statuses`` is keyed by path, and ``key`` is the key's path or an empty string.
     """
+    if key and os.path.lexists(switch_directory(os.path.splitext(key)[0])):
+        return f"the replacement of {key} was interrupted"
     is_root = os.geteuid() == 0
     key_mode = 0o640 if is_root and reader.uid != 0 else 0o600
     for path, status in statuses.items():

@@ -16,7 +16,7 @@ from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand
 from ..._machine.service_user import Owner
 from ..._machine.trust import find_untrusted
-from .key_directory import KeyDirectory
+from .key_directory import KeyDirectory, staged_name
 
 
 @dataclasses.dataclass(frozen=True)
@@ -25,6 +25,7 @@ class FilesRequest:
 
     path: str
     keys: tuple[str, ...] = ()
+    replace_keys: tuple[str, ...] = ()
     files: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
     read: tuple[str, ...] = ()
     absent: tuple[str, ...] = ()
@@ -68,23 +69,45 @@ def install_files(request: FilesRequest, run: RunCommand, *, check_mode: bool) -
     with directory.locked(create=bool(keys or request.files)):
         if request.files and request.authorities is not None:
             directory.refuse_concurrent_changes(request.authorities, first=request.first)
+        absent_keys = [name[: -len(".key")] for name in request.absent if name.endswith(".key")]
+        interrupted = directory.finish_switches([*request.keys, *absent_keys])
+        actions += [f"clean up after the interrupted replacement of {name}.key" for name in interrupted]
         actions += [
             f"correct the access to {name}" for name in directory.correct_owner_and_mode([*keys, *certificates])
         ]
         texts = directory.read_certificates(request.read)
         created = directory.create_keys(request.keys)
         actions += [f"create {name}.key" for name in created]
-        actions += [f"write {name}" for name in directory.write(request.files)]
-        actions += [f"remove {name}" for name in directory.remove(request.absent)]
+        replaced = [name for name in request.replace_keys if name not in created]
+        unsigned = [name for name in replaced if f"{name}.crt" not in request.files]
+        staged_keys = directory.stage_keys(unsigned)
+        actions += [f"stage a new {name}.key" for name in unsigned]
+        actions += _write_certificates(directory, request.files, replaced)
+        absent = [*request.absent, *(f"{staged_name(name)}.key" for name in absent_keys)]
+        actions += [f"remove {name}" for name in directory.remove(absent)]
+        unknown = [*unsigned, *(created if check_mode else ())]
+        public_keys = {**directory.public_keys(name for name in request.keys if name not in unknown), **staged_keys}
     if request.files and not check_mode:
         _write_metrics(os.path.dirname(request.path), owner)
-    existing = [name for name in request.keys if name not in created or not check_mode]
-    public_keys = directory.public_keys(existing)
     return {"changed": bool(actions), "actions": actions, "public_keys": public_keys, "texts": texts}
 
 
+def _write_certificates(directory: KeyDirectory, files: t.Mapping[str, str], replaced: t.Iterable[str]) -> list[str]:
+    """Write the files, each certificate of a ``replaced`` key together with that key, and return the actions.
+
+    The keys come first, because after an interruption, a new CA file would hide that a key still has to be replaced.
+    """
+    switched = directory.switch_keys({name: files[f"{name}.crt"] for name in replaced if f"{name}.crt" in files})
+    installed = {f"{name}.crt" for name in switched}
+    written = directory.write({name: text for name, text in files.items() if name not in installed})
+    return [*(f"replace {name}.key and {name}.crt" for name in switched), *(f"write {name}" for name in written)]
+
+
 def validate_files(request: FilesRequest) -> None:
-    """Check the file names in ``keys``, ``files``, ``read`` and ``absent``, and the content of ``files``."""
+    """Check the names of all files, and the content of ``files``."""
+    for name in request.replace_keys:
+        if name not in request.keys:
+            raise InvalidInput(f"replace_keys: {name!r} is not in keys.", remedy="Add the name to keys.")
     for name in (*request.keys, *request.files, *request.read, *request.absent):
         if os.path.normpath(name) != name or name.startswith(("/", ".")):
             raise InvalidInput(

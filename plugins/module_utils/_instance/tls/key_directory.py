@@ -14,29 +14,46 @@ The directory of a member contains::
 Keys are generated on the host and never leave it. Root owns the directory and the files, and the service reads the keys
 through its group. The directory of a client application may belong to that application's user, so root accesses it
 through descriptors.
+
+A key is replaced in two calls, because the controller signs in between: ``stage_keys`` creates ``.NAME.next.key``, and
+``switch_keys`` puts that key and its certificate into place together.
 """
 
 from __future__ import annotations
 
 import contextlib
 import errno
+import functools
 import os
 import shutil
 import signal
 import stat
 import tempfile
+import time
 import typing as t
 
 from ..._backup.snapshot.binaries import find_executable
 from ..._core.errors import Refused, ServiceError
 from ..._core.model import RunCommand
-from ..._core.settings.certificate_names import is_ca_file, managed_files
+from ..._core.settings.certificate_names import is_ca_file, managed_files, switch_directory
 from ..._deployment.files import BOOTSTRAP, ENVIRONMENT
-from ..._machine.files import list_directory, open_nofollow, reporting_os_errors, sync, write_atomically
+from ..._machine.files import (
+    list_directory,
+    modification_time,
+    open_nofollow,
+    reporting_os_errors,
+    sync,
+    write_atomically,
+)
 from ..._machine.pinned_paths import UnsafeLinkError, path_for_children, pinned_directory
 from ..._machine.service_user import Owner, make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted
+from ..start_check.pem import are_different_keys
+from .key_switch import finish_switch, list_linked_files, switch_pair
 from .lock_file import locked_directory
+
+# Concurrent tasks for the same directory share a staged key. An older key may predate the reason for its replacement.
+_STAGED_KEY_LIFETIME_SECONDS = 600.0
 
 
 class KeyDirectory:
@@ -56,6 +73,7 @@ class KeyDirectory:
         self._key_mode = 0o640 if group_reads else 0o600
         self._dry = dry
         self._is_reclaimed = False  # also set in check mode, which only assumes that the directory now belongs to root
+        self._link_targets: dict[str, str] = {}  # in check mode, the files that an interrupted switch has left as links
 
     def reclaim(self, service_user: str) -> list[str]:
         """Make this directory and its parent, the instance's directory, writable by root only.
@@ -157,6 +175,72 @@ class KeyDirectory:
             with self._pinned_file_path(f"{name}.key", "created", create=True) as path:
                 self._create_key(path)
         return missing
+
+    def finish_switches(self, names: t.Iterable[str]) -> list[str]:
+        """Clean up after interrupted calls of ``switch_keys``, and return the names of the keys that were affected.
+
+        :raises Refused: the files cannot be moved.
+        """
+        interrupted = [name for name in names if os.path.lexists(switch_directory(self._file(name)))]
+        for name in interrupted:
+            with self._pinned_file_path(f"{name}.key", "replaced") as key:
+                stem = os.path.splitext(key)[0]
+                if not self._dry:
+                    finish_switch(stem)
+                    continue
+                for suffix, target in list_linked_files(stem).items():
+                    self._link_targets[f"{name}.{suffix}"] = os.path.join(os.path.dirname(name), target)
+        return interrupted
+
+    def stage_keys(self, names: t.Iterable[str]) -> dict[str, str]:
+        """Create a successor for each ``NAME.key``, and return the successors' public keys, except in check mode.
+
+        :raises Refused: a key cannot be written.
+        :raises ServiceError: the generation of a key fails.
+        """
+        public_keys = {}
+        for name in () if self._dry else names:
+            staged = staged_name(name)
+            age_seconds = time.time() - modification_time(self._file(f"{staged}.key"), follow=False)
+            if not 0 <= age_seconds < _STAGED_KEY_LIFETIME_SECONDS:
+                self.remove([f"{staged}.key"])
+            self.correct_owner_and_mode([f"{staged}.key"])
+            self.create_keys([staged])
+            public_keys[name] = self.public_keys([staged])[staged]
+        return public_keys
+
+    def switch_keys(self, certificates: t.Mapping[str, str]) -> list[str]:
+        """Install each certificate together with its staged key, and return the names of the replaced keys.
+
+        A certificate for the present key is skipped, because a concurrent task has already installed the staged key.
+
+        :param certificates: the content of ``NAME.crt`` by name.
+        :raises Refused: a certificate fits neither key, or a file cannot be written.
+        """
+        if self._dry:
+            return list(certificates)
+        switched = [name for name, text in certificates.items() if not self._fits_key(name, text)]
+        for name in switched:
+            if not self._fits_key(staged_name(name), certificates[name]):
+                raise Refused(
+                    f"The new {name}.crt is not for the key that is staged in {self._path}. Another run may have "
+                    "replaced that key.",
+                    remedy="Run again, to get a certificate for the staged key.",
+                )
+        for name in switched:
+            self.correct_owner_and_mode([f"{staged_name(name)}.key"])
+            with self._pinned_file_path(f"{name}.key", "replaced") as key:
+                stem = os.path.splitext(key)[0]
+                write = functools.partial(self._install, content=certificates[name].encode())
+                switch_pair(stem, f"{staged_name(stem)}.key", write)
+        return switched
+
+    def _fits_key(self, name: str, certificate: str) -> bool:
+        """Return whether ``NAME.key`` exists, and the PEM certificate is for that key."""
+        if not _has_content(self._file(f"{name}.key")):
+            return False
+        with self._pinned_file_path(f"{name}.key", "read") as path, _open_regular(path) as stream:
+            return not are_different_keys(stream.read(), certificate.encode())
 
     def public_keys(self, names: t.Iterable[str]) -> dict[str, str]:
         """Return the public key of each ``NAME.key`` in PEM format, by name.
@@ -375,7 +459,13 @@ class KeyDirectory:
 
     def _file(self, name: str) -> str:
         """Return the path of the file ``name`` in the directory."""
-        return os.path.join(self._path, name)
+        return os.path.join(self._path, self._link_targets.get(name, name))
+
+
+def staged_name(name: str) -> str:
+    """Return the name, without ``.key``, under which the successor of ``NAME.key`` waits for its certificate."""
+    directory, file_name = os.path.split(name)
+    return os.path.join(directory, f".{file_name}.next")
 
 
 @contextlib.contextmanager

@@ -15,6 +15,7 @@ from ....module_utils._core.address import certificate_name, is_host
 from ....module_utils._core.errors import InvalidInput
 from . import certificates
 from .directory import CLIENTS, Directory
+from .retired import has_been_replaced, without_retired_cas
 
 if t.TYPE_CHECKING:
     from cryptography import x509
@@ -57,6 +58,32 @@ class ApplicationFiles:
     warnings: tuple[str, ...] = ()
 
 
+def needs_new_key(wanted: ClientCertificate, present: t.Mapping[str, str], authority: x509.Certificate) -> bool:
+    """Return whether the application's private key dates from the time of another CA.
+
+    Certificates are public, so whoever has a copy of that key could use its new certificate. A key without a
+    certificate and a CA file is kept, because the user has provided it for the first certificate.
+
+    :param present: the content of the application's current files by name.
+    """
+    if wanted.file in present:
+        return not certificates.has_issued(authority, present[wanted.file])
+    trusted = certificates.readable_certificates(present.get(wanted.ca_file))
+    return bool(trusted) and not certificates.has_same_subject_and_key(trusted[0], authority)
+
+
+def refuse_replaced_ca(
+    wanted: ClientCertificate, present: t.Mapping[str, str], directory: Directory, authority: x509.Certificate
+) -> None:
+    """Raise ``InvalidInput`` if the application already has a certificate from the successor of the directory's CA."""
+    if has_been_replaced(authority, present.get(wanted.file, "")):
+        raise InvalidInput(
+            f"{wanted.file} is from a CA that has replaced the CA in {directory.path}.",
+            remedy="Update this copy of the project. To go back to the previous CA, first run the task with "
+            "state: absent.",
+        )
+
+
 def issue_files(
     wanted: ClientCertificate,
     present: t.Mapping[str, str],
@@ -74,6 +101,7 @@ def issue_files(
     :raises InvalidInput: a required certificate cannot be signed.
     """
     file, user, names = wanted.file, wanted.user, wanted.names
+    trusted = without_retired_cas(trusted, present.get(file, ""), present.get(wanted.ca_file, ""))
     texts = {file: present.get(file, ""), wanted.ca_file: "".join(map(certificates.to_pem, trusted))}
     find_reason = functools.partial(replacement_reason, present.get(file), public_key, user, names, trusted[0], now)
     reason = find_reason(renews=True)

@@ -34,6 +34,7 @@ class NeededCertificates:
     :ivar unfinished: a CA rotation, or a change of the service's group, continues after this plan.
     :ivar changed: every member has a certificate from the new peer CA, so peers can stop trusting the previous CA.
     :ivar names: the names for each host's certificates.
+    :ivar new_keys: the leaves whose private keys are replaced, by host.
     """
 
     leaves: dict[str, tuple[str, ...]]
@@ -42,6 +43,7 @@ class NeededCertificates:
     unfinished: bool = False
     changed: bool = False
     names: t.Mapping[str, Names] = dataclasses.field(default_factory=dict)
+    new_keys: t.Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
 
     @property
     def signers(self) -> set[str]:
@@ -79,6 +81,7 @@ def needed_certificates(
     }
     leaves: dict[str, tuple[str, ...]] = {}
     reasons: dict[str, str] = {}
+    new_keys: dict[str, tuple[str, ...]] = {}
     expired = False
     names = certificate_names(specs, observed, trusts)
     first = not any(server_environment(observed[spec.host]) for spec in specs)
@@ -108,6 +111,10 @@ def needed_certificates(
             in_use and (bool(unreadable) or any(path in server_environment(host).values() for path in altered))
         )
         causes = list(own.values())[:1]
+        replaced = tuple(leaf for leaf in own if _needs_new_key(spec, host, leaf, trusts))
+        if replaced:
+            new_keys[spec.host] = replaced
+            causes.append(f"replaces {' and '.join(f'{leaf}.key' for leaf in replaced)}")
         if not own and any(path not in texts and path not in altered for path in expected):
             causes.append("the trusted CAs change")
         causes += [f"repairs {path}, whose content was changed" for path in altered]
@@ -120,7 +127,21 @@ def needed_certificates(
     changed = changing and renewed and trusted_everywhere(PEERS, specs, observed, trusts)
     changes_group = any(previous_user(spec, observed[spec.host]) for spec in specs)
     unfinished = waits[PEERS] or (changing and not changed) or changes_group
-    return NeededCertificates(leaves, reasons, expired, unfinished, changed, names)
+    return NeededCertificates(leaves, reasons, expired, unfinished, changed, names, new_keys)
+
+
+def _needs_new_key(spec: MemberSpec, observed: ObservedHost, leaf: str, trusts: Trusts) -> bool:
+    """Return whether a leaf has a private key that the current CA is not known to have certified.
+
+    Certificates are public, so whoever has a copy of that key could use its new certificate.
+    """
+    stem, environment = f"{certificate_directory(spec.config_dir)}/{leaf}", server_environment(observed)
+    if f"{stem}.key" in environment.values() and f"{stem}.crt" not in environment.values():
+        return False  # the server uses the key with another tool's certificate, which would no longer match
+    text = next((file.text for file in observed.certificates if file.path == f"{stem}.crt"), None)
+    if text is None:
+        return is_managed(spec, environment)
+    return not certificates.has_issued(trusts[LEAVES[leaf]].authority, text)
 
 
 def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:

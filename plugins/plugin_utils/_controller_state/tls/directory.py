@@ -201,6 +201,13 @@ class Directory:
             raise make_fatal_error("etcd_tls_dir/missing", file=self._display_name(f"{CLIENTS}.crt"))
         return (*own, *previous)
 
+    def accepted(self) -> tuple[x509.Certificate, ...]:
+        """Return the additional client CAs in ``accepted/``.
+
+        :raises InvalidInput: a file cannot be used.
+        """
+        return tuple(self._read_accepted_cas())
+
     def authority(self, kind: str, now: dt.datetime) -> certificates.SigningCA:
         """Load the client CA or the peer CA with its private key and chain, ready for signing.
 
@@ -350,7 +357,7 @@ class Directory:
         texts: dict[str, str | None] = {}
         for kind in KINDS:
             before = self.read(f"{kind}.crt")
-            changing = self.read(f"previous-{kind}.crt") is not None
+            changing = self.read(f"previous-{kind}.crt") is not None and not (kind == PEERS and update.forget)
             if kind == PEERS and before is None and self._has_issued(update.former_peer):
                 texts.update(self._authority_texts(PEERS, self._authority(CLIENTS, now)))
                 issuers = certificates.intermediates(self._read_current_and_previous(CLIENTS)[0])
@@ -364,7 +371,7 @@ class Directory:
                 )
             elif self._is_due_for_renewal(self._parse_certificates(f"{kind}.crt", before)[0], now):
                 texts.update(self._renewed_texts(kind, now))
-        if update.forget and self.read(f"previous-{PEERS}.crt") is not None:
+        if update.forget and not update.replace and self.read(f"previous-{PEERS}.crt") is not None:
             texts.update({f"previous-{PEERS}.crt": None, f"{PEERS}-cross.crt": None})
         previous = self.read(f"previous-{PEERS}.crt") or ""
         if update.replaced_peers not in previous:

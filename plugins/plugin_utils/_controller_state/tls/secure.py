@@ -33,6 +33,7 @@ from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
 from .evidence import TrustedFile, majority_cas, trusted_files
 from .names import Names, certificate_names
 from .own import EXPIRY_WARNING_PERIOD, matches_certificate_name
+from .retired import has_retired_previous_ca
 from .unmanaged import refuse_overwriting_certificate_without_key, refuse_rejected_certificates, unmanaged_certificates
 
 
@@ -81,8 +82,8 @@ def plan_cluster_tls(
         directory for this run and the members do not know its CAs, these CAs become the new CAs. Otherwise new CAs are
         generated.
     :param has_lost_members: whether members from before a failover may return. They only know the previous CA.
-    :raises PlanRefused: no directory is configured, the members trust CAs that are not in the directory, the new
-        certificates would be rejected, or a host's clock is too far off.
+    :raises PlanRefused: no directory is configured, the members trust CAs that are not in the directory or have
+        retired its previous CA, the new certificates would be rejected, or a host's clock is too far off.
     :raises InvalidInput: a file in the directory cannot be used.
     """
     if not change.files:
@@ -135,6 +136,10 @@ def _plan_tls(
         _refuse_missing_ca("the members accept", trusts, directory, refusals)
     if not new_authority and not trusted and is_begun_with_other_cas(specs, observed, trusts):
         _refuse_missing_ca("the hosts have the files of", trusts, directory, refusals)
+    _refuse_retired_client_ca(files.get(CLIENTS, ()), None if adopts else trusts, directory, refusals)
+    forgets = not adopts and not replaced_peers and _is_previous_peer_ca_retired(files.get(PEERS, ()), trusts)
+    if forgets:
+        trusts = directory.preview(Update(cluster, forget=True), now).trusts()
     is_trusted = trusts is not None and all(trusted_everywhere(kind, specs, observed, trusts) for kind in KINDS)
     is_changing = trusts is not None and any(trust.previous for trust in trusts.values())
     former = tuple(unmanaged_certificates(specs, observed))
@@ -142,6 +147,7 @@ def _plan_tls(
     update = Update(
         cluster,
         replace=new_authority and bool(trusted) and (trusts is None or (is_trusted and not is_changing)),
+        forget=forgets,
         adopt=adopts,
         trusted={kind: _previous_cas(files[kind]) for kind in files},
         former_peer=next((certificate.text for certificate in former if certificate.kind == PEERS), ""),
@@ -149,7 +155,7 @@ def _plan_tls(
     )
     directory_after, trusts_before = directory, trusts
     renewal = renews and trusts is not None and directory.needs_renewal(trusts, now)
-    if trusts is None or update.replace or adopts or replaced_peers or renewal:
+    if trusts is None or update.replace or forgets or adopts or replaced_peers or renewal:
         directory_after = directory.preview(update, now)
         trusts = directory_after.trusts() or {}
     taken_over = _copied_ca_names(update, trusts_before, trusts)
@@ -165,13 +171,7 @@ def _plan_tls(
         certificates_needed = needed_certificates(
             specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews
         )
-    signers = [directory_after.authority(kind, now).certificate for kind in certificates_needed.signers]
-    for signer in signers:
-        for spec in specs:
-            certificates.check_names(signer, sorted(certificates_needed.names[spec.host].signed))
-    if signers:
-        valid_from = max(now - certificates.CLOCK_SKEW_ALLOWANCE, *map(certificates.not_before, signers))
-        _refuse_clock_skew(observed, now, valid_from, refusals)
+    _check_signing(directory_after, certificates_needed, observed, now, refusals)
     note = (
         f"the CA is not rotated again yet, because the previous CA is still trusted: remove {directory.path}/"
         f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
@@ -182,13 +182,7 @@ def _plan_tls(
             "THE PREVIOUS CA FOR PEERS IS STILL TRUSTED, because fencing needs it for the members that did not rejoin. "
             "It is dropped once they have rejoined, or were named in etcd_remove_members"
         )
-    for kind, trust in trusts.items():
-        end = certificates.not_after(trust.authority)
-        if end - now < EXPIRY_WARNING_PERIOD:
-            notes.append(
-                f"the CA in {directory.path}/{kind}.crt expires on {end:%Y-%m-%d}, and so do all certificates that it "
-                "has signed: put a renewed certificate with the same key and name there, and run again"
-            )
+    notes += _note_expiring_cas(trusts, directory.path, now)
     after = with_connections(specs, change, trusts)
     needed_update = None if directory_after is directory else update
     update_notes = tuple(
@@ -198,6 +192,34 @@ def _plan_tls(
     return Secured(
         after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes, client_ca, trusts
     )
+
+
+def _check_signing(
+    directory: Directory, needed: NeededCertificates, observed: ObservedHosts, now: dt.datetime, refusals: Refusals
+) -> None:
+    """Verify that the CAs can sign the needed certificates, and that these would be valid on the hosts.
+
+    :raises InvalidInput: a CA cannot be used, or cannot sign the required names.
+    :raises PlanRefused: a host's clock is too far off.
+    """
+    signers = [directory.authority(kind, now).certificate for kind in needed.signers]
+    for signer in signers:
+        for names in needed.names.values():
+            certificates.check_names(signer, sorted(names.signed))
+    if signers:
+        valid_from = max(now - certificates.CLOCK_SKEW_ALLOWANCE, *map(certificates.not_before, signers))
+        _refuse_clock_skew(observed, now, valid_from, refusals)
+
+
+def _note_expiring_cas(trusts: Trusts, path: str, now: dt.datetime) -> t.Iterator[str]:
+    """Yield a note for each CA that expires soon."""
+    for kind, trust in trusts.items():
+        end = certificates.not_after(trust.authority)
+        if end - now < EXPIRY_WARNING_PERIOD:
+            yield (
+                f"the CA in {path}/{kind}.crt expires on {end:%Y-%m-%d}, and so do all certificates that it "
+                "has signed: put a renewed certificate with the same key and name there, and run again"
+            )
 
 
 def is_begun_with_other_cas(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
@@ -226,7 +248,7 @@ def _ca_files_on_host(spec: MemberSpec, observed: ObservedHost) -> dict[str, str
 
 
 def certificate_files_options(
-    spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]
+    spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str], new_keys: t.Iterable[str] = ()
 ) -> dict[str, t.Any]:
     """Return the options of the module ``certificate_files`` for one host, including the unused CA files to remove.
 
@@ -234,6 +256,7 @@ def certificate_files_options(
     restarts with the previous files until then.
 
     :param environment: the server's desired environment.
+    :param new_keys: the leaves whose private keys are replaced.
     """
     directory = certificate_directory(spec.config_dir)
     used = {*environment.values(), *observed.running.values(), *(observed.files.environment or {}).values()}
@@ -243,6 +266,7 @@ def certificate_files_options(
     options = {
         "path": directory,
         "keys": sorted(LEAVES),
+        "replace_keys": sorted(new_keys),
         "absent": [] if observed.files.previous or observed.files.proxy else stale,
         "owner": running_user or spec.user,
         "read_only": not running_user,
@@ -301,6 +325,28 @@ def _refuse_clock_skew(observed: ObservedHosts, now: dt.datetime, valid_from: dt
             side = "behind" if difference < 0 else "ahead of"
             refusals.add("clocks-differ", host, difference=duration_text(abs(difference)), side=side)
     refusals.raise_if_any()
+
+
+def _refuse_retired_client_ca(
+    files: t.Iterable[TrustedFile], trusts: Trusts | None, directory: Directory, refusals: Refusals
+) -> None:
+    """Refuse the run if it would make a member trust the previous client CA again.
+
+    :param files: the members' files of client CAs.
+    """
+    if trusts is None or not trusts[CLIENTS].previous:
+        return
+    trust = trusts[CLIENTS]
+    if any(has_retired_previous_ca(file, trust, directory.accepted()) for file in files):
+        refusals.refuse("authority-retired", directory.path, name=ascii(trust.previous[0].subject.rfc4514_string()))
+
+
+def _is_previous_peer_ca_retired(files: t.Sequence[TrustedFile], trusts: Trusts | None) -> bool:
+    """Return whether all members have stopped trusting the directory's previous peer CA.
+
+    Runs remove that CA by themselves, so the user is not asked.
+    """
+    return trusts is not None and bool(files) and all(has_retired_previous_ca(file, trusts[PEERS]) for file in files)
 
 
 def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, refusals: Refusals) -> None:

@@ -63,27 +63,10 @@ class DesiredCas:
             dropped = _subtract(before, after)
             verb = "also trusts" if len(dropped) < len(before) else "trusts"
             for authority in _subtract(after, before):
-                warning = self._warn_of_retired_ca(kind, authority, observed)
-                yield PlannedChange("ca-trust", subject, hosts, f"{verb} {self._describe(authority)}", warning=warning)
+                yield PlannedChange("ca-trust", subject, hosts, f"{verb} {self._describe(authority)}")
             # Without any CA, TLS or the check of certificates goes off, which is a change of its own.
             for authority in dropped if after else ():
                 yield PlannedChange("ca-distrust", subject, hosts, f"no longer trusts {self._describe(authority)}")
-
-    def _warn_of_retired_ca(
-        self, kind: str, authority: x509.Certificate, observed: t.Mapping[str, ObservedHost]
-    ) -> str:
-        """Return a warning if the members have finished a rotation, and the CA is the previous CA of that rotation."""
-        trust = self.trusts.get(kind)
-        if trust is None or authority not in trust.previous:
-            return ""
-        trusted = [other for host in observed.values() for other in _read_cas(host, server_environment(host), kind)]
-        if _subtract([trust.authority], trusted) or not _subtract([authority], trusted):
-            return ""
-        return (
-            f"The members trust the retired CA {self._name(authority)} again, and accept every certificate that it "
-            f"has signed. If previous-{kind}.crt comes from an outdated copy of the CA directory, remove that file "
-            "and run again."
-        )
 
     def _name(self, authority: x509.Certificate) -> str:
         if self._is_previewed(authority):

@@ -10,6 +10,7 @@ import datetime as dt
 import json
 import os
 import re
+import shutil
 import stat
 import types
 import typing as t
@@ -172,6 +173,61 @@ def test_a_new_ca_replaces_the_certificate_and_the_previous_stays_trusted(applic
     assert certificates.is_named_as_issuer(present, application.certificate())
     (application.authority / "previous-ca.crt").unlink()
     assert application.run()["actions"] == ["write ca.crt"]
+
+
+@pytest.mark.parametrize("is_certificate_lost", [False, True])
+def test_a_new_ca_replaces_the_private_key(application: Application, is_certificate_lost: bool) -> None:
+    application.run()
+    if is_certificate_lost:
+        (application.path / "client.crt").unlink()
+    before = application.files()
+    application.change(replace=True)
+    planned = application.run(check_mode=True)
+    assert application.files() == before
+
+    actions = ["stage a new client.key", "replace client.key and client.crt", "write ca.crt"]
+    assert application.run()["actions"] == planned["actions"] == actions
+    after = application.files()
+    assert set(after) == {"ca.crt", "client.crt", "client.key"}
+    assert certificates.is_pair(after["client.crt"], after["client.key"])
+    assert not certificates.is_pair(after["client.crt"], before["client.key"])
+    assert not application.run()["changed"]
+
+
+def test_the_first_certificate_is_for_the_key_that_the_user_has_provided(application: Application) -> None:
+    key = certificates.make_key()[0]
+    application.path.mkdir()
+    (application.path / "client.key").write_text(key)
+    application.run()
+    assert certificates.is_pair(application.files()["client.crt"], key)
+
+
+def test_an_outdated_directory_does_not_bring_a_retired_ca_back(application: Application, tmp_path: Path) -> None:
+    application.run()
+    before_rotation = str(shutil.copytree(application.authority, tmp_path / "before"))
+    application.change(replace=True)
+    application.run()
+    during_rotation = str(shutil.copytree(application.authority, tmp_path / "during"))
+    (application.authority / "previous-ca.crt").unlink()
+    application.run()
+    assert not application.run(authority=during_rotation)["changed"]
+    assert application.run(authority=before_rotation)["failed"]
+
+    def act(authority: str) -> Result:
+        options = {"authority": authority, "path": str(application.path)}
+        return Plugin(application, options, application.variables, check_mode=False).act({}, application.variables)
+
+    def go_back() -> Result:
+        application.run(state="absent")
+        return act(before_rotation)
+
+    tried(
+        "plugin_utils/_controller_state/tls/application.py",
+        lambda: act(before_rotation),
+        lambda: act(str(application.authority)),
+        go_back,
+        mentions=["state: absent"],
+    )
 
 
 @pytest.mark.long

@@ -131,7 +131,8 @@ def test_the_plan_gives_one_cause_for_a_file() -> None:
     unreadable_ca_file = with_file(MEMBER, "ca-", text="damaged", problem="PROBLEM")
     assert find_needed(unreadable_ca_file).reasons["etcd1"].count(";") == 0
     with_new_certificates = find_needed(TRUSTS_OLD_CAS, rotating_directory())
-    assert with_new_certificates.reasons["etcd1"].count(";") == 0
+    _cause, new_keys = with_new_certificates.reasons["etcd1"].split(";")
+    assert "server.key" in new_keys
 
 
 def test_a_key_that_the_service_cannot_read_is_corrected_before_the_plan() -> None:

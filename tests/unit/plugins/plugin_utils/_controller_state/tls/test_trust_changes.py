@@ -59,12 +59,6 @@ def test_the_end_of_a_rotation_names_the_dropped_ca() -> None:
     assert OLD_NAME in change.description
 
 
-def test_trusting_a_retired_ca_again_removes_protection() -> None:
-    (change,) = client_changes(ROTATING, running_member())
-    assert change.code == "ca-trust"
-    assert OLD_NAME in change.warning
-
-
 def test_the_cas_in_the_users_own_files_are_compared() -> None:
     observed = with_extra_file(running_member(), "/pki/company.crt", bundle(OLD_CLIENT_CA))
     changes = client_changes(DesiredCas(), observed, ETCD_TRUSTED_CA_FILE="/pki/company.crt")

@@ -25,6 +25,7 @@ ansible:
     ANSIBLE_SSH_ARGS: -o ControlMaster=auto -o ControlPersist=60s -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
     ANSIBLE_SSH_CONTROL_PATH_DIR: ~/.ansible/cp/quorum-etcd-${MOLECULE_SCENARIO_NAME}
     ANSIBLE_TIMEOUT: "60"  # a host that has just booted may take more than the default of 10 s on a busy machine
+    ANSIBLE_VARS_PLUGINS: ${MOLECULE_PROJECT_DIRECTORY}/tests/lab/vars_plugins
   playbooks:
     create: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/create.yml
     destroy: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/destroy.yml

@@ -19,6 +19,16 @@ jobs:
     with:
       target: test
 
+  etcd-releases:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Report new releases of etcd, and missing checksums
+        shell: bash
+        run: python3 -m tests.tools.upstream check | tee -a "$GITHUB_STEP_SUMMARY"
+
   list-parts:
     runs-on: ubuntu-24.04
     outputs:

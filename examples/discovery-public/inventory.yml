@@ -11,7 +11,7 @@ etcd:
   vars:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
-    etcd_version: 3.5.35
+    etcd_version: 3.5.37
 
     etcd_bootstrap: discovery
     etcd_discovery_protocol: public

@@ -13,7 +13,7 @@ etcd_discovery:
   vars:
     etcd_address: "{{ ansible_host }}"
     etcd_cluster_name: registry
-    etcd_version: 3.7.3
+    etcd_version: 3.7.5
 
 etcd:
   hosts:
@@ -25,7 +25,7 @@ etcd:
   vars:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
-    etcd_version: 3.7.3
+    etcd_version: 3.7.5
 
     etcd_bootstrap: discovery
     etcd_discovery_protocol: v3

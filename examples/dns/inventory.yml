@@ -10,7 +10,7 @@ etcd:
     etcd2: {ansible_host: 10.20.30.2}
     etcd3: {ansible_host: 10.20.30.3}
   vars:
-    etcd_version: 3.6.16
+    etcd_version: 3.6.18
     etcd_tls: true
     etcd_bootstrap: dns
     etcd_dns_domain: etcd.example.com

@@ -12,7 +12,7 @@ etcd:
   vars:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
-    etcd_version: 3.6.16
+    etcd_version: 3.6.18
     etcd_bootstrap_token: my-etcd-token
 
     etcd_deployment: docker

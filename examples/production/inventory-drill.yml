@@ -9,7 +9,7 @@ etcd:
     drill: {ansible_host: 192.0.2.13}
   vars:
     ansible_become: true
-    etcd_version: 3.6.16 # as in inventory.yml
+    etcd_version: 3.6.18 # as in inventory.yml
     etcd_auth_password: "{{ vault_root_password }}"
     etcd_backup_restic: "{{ vault_restic }}"
 

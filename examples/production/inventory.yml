@@ -13,7 +13,7 @@ etcd:
     etcd2: {ansible_host: 192.0.2.12}
     etcd3: {ansible_host: 192.0.2.13}
   vars:
-    etcd_version: 3.6.16
+    etcd_version: 3.6.18
     # The filter quorum.etcd.endpoints needs these two variables in runs that skip the members.
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true

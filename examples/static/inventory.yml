@@ -11,7 +11,7 @@ etcd:
   vars:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
-    etcd_version: 3.6.16
+    etcd_version: 3.6.18
 
     etcd_bootstrap: static
     etcd_bootstrap_token: etcd-cluster-1

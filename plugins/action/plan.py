@@ -18,6 +18,7 @@ from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
 from ..plugin_utils._pipeline.plan_run import evaluate_spec_again, fail_all_hosts, plan_run
+from ..plugin_utils._pipeline.releases.choose_releases import collect_release_answers
 
 
 class ActionModule(Action):
@@ -34,8 +35,8 @@ class ActionModule(Action):
 
         A ``QuorumError`` that concerns all clusters is not raised: it becomes the failed result of every host.
         """
-        continues = arguments["again"] or arguments["client_installed"] or arguments["users_read"]
-        result = {"changed": False, "number": variables[arguments["plans"]]["number"] + 1 if continues else 0}
+        last = _find_continued_result(arguments, variables)
+        result = {"changed": False, "number": last["number"] + 1 if last else 0}
         try:
             return {**result, **self._plan_all(arguments, variables)}
         except QuorumError as error:
@@ -45,7 +46,8 @@ class ActionModule(Action):
         """Plan each cluster, and print the plans."""
         require_linear_strategy(self._task)
         previous = variables[arguments["plans"]] if arguments["again"] else None
-        run = self._build_run(arguments, variables)
+        answers = collect_release_answers(_find_continued_result(arguments, variables), variables["hostvars"])
+        run = self._build_run(arguments, variables)._replace(release_answers=answers)
         if arguments["client_installed"]:
             installations = variables[arguments["plans"]]["changes"]
             run = run._replace(clusters_with_new_client=tuple(change["cluster"] for change in installations))
@@ -57,7 +59,7 @@ class ActionModule(Action):
         )
         if result.get("msg"):
             show(result["msg"])
-        return result
+        return {**result, "release_answers": answers} if answers else result
 
     def _build_run(self, arguments: Result, variables: Result) -> Run:
         """Build the ``Run`` that holds the hosts, variables and options for planning."""
@@ -82,3 +84,10 @@ class ActionModule(Action):
             self._task.throttle,
             lambda host, plan: render_proxy_unit(self._loader, variables_of(host), plan),
         )
+
+
+def _find_continued_result(arguments: Result, variables: Result) -> Result:
+    """Return the earlier result that this task continues, or an empty dictionary for the first plan of a run."""
+    continues = any(arguments[name] for name in ("again", "client_installed", "users_read", "releases_found"))
+    result: Result = variables[arguments["plans"]] if continues else {}
+    return result

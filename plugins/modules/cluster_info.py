@@ -161,7 +161,7 @@ members:
     version:
       description: The etcd version of the member's server.
       type: str
-      sample: 3.6.16
+      sample: 3.6.18
     storage_version:
       description: The storage version of the member's data. Empty before etcd 3.6.
       type: str

@@ -39,7 +39,7 @@ options:
     required: true
   name:
     description:
-      - The name of the image, such as V(gcr.io/etcd-development/etcd:v3.6.16).
+      - The name of the image, such as V(gcr.io/etcd-development/etcd:v3.6.18).
       - If the tag is followed by a digest (V(NAME:TAG@sha256:...)), only the image with that digest is accepted, from
         any source. Archives without a digest cannot be verified and are then not used.
     type: str
@@ -81,21 +81,21 @@ EXAMPLES = r"""
 - name: Pull an image, from a mirror if the public registries are not available
   quorum.etcd.image:
     engine: podman
-    name: gcr.io/etcd-development/etcd:v3.6.16
+    name: gcr.io/etcd-development/etcd:v3.6.18
     sources:
-      - gcr.io/etcd-development/etcd:v3.6.16
-      - quay.io/coreos/etcd:v3.6.16
+      - gcr.io/etcd-development/etcd:v3.6.18
+      - quay.io/coreos/etcd:v3.6.18
       - registry.example:5000/mirror/etcd
     registries:
       registry.example:5000:
         ca: /etc/ssl/certs/example.pem
-    version: 3.6.16
+    version: 3.6.18
 
 - name: Load an image from an archive that was copied to the host
   quorum.etcd.image:
     engine: docker
-    name: gcr.io/etcd-development/etcd:v3.6.16
-    sources: [file:///srv/etcd-v3.6.16.tar]
+    name: gcr.io/etcd-development/etcd:v3.6.18
+    sources: [file:///srv/etcd-v3.6.18.tar]
 """
 
 RETURN = r"""
@@ -108,12 +108,12 @@ name:
   description: The full name of the image.
   returned: success
   type: str
-  sample: gcr.io/etcd-development/etcd:v3.6.16
+  sample: gcr.io/etcd-development/etcd:v3.6.18
 source:
   description: The source of the image. Empty if the engine already had it.
   returned: success
   type: str
-  sample: quay.io/coreos/etcd:v3.6.16
+  sample: quay.io/coreos/etcd:v3.6.18
 attempts:
   description:
     - The sources that were tried, in order. If the engine already had an unsuitable image, that image is listed as
@@ -129,7 +129,9 @@ attempts:
       description: Whether the source provided the image.
       type: bool
     reason:
-      description: The reason why the source did not provide the image.
+      description:
+        - The reason why the source did not provide the image.
+        - In check mode, also the reason why a registry could not be checked. RV(attempts[].ok) is then true.
       type: str
 missing:
   description: The name of the container engine that is not installed.
@@ -154,7 +156,7 @@ progress:
   returned: after O(return_after) seconds
   type: str
   version_added: 1.1.0
-  sample: pulls the image gcr.io/etcd-development/etcd:v3.6.16
+  sample: pulls the image gcr.io/etcd-development/etcd:v3.6.18
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure

@@ -116,7 +116,7 @@ RETURN:
     description: The version of the host's member, empty if there is none.
     returned: success
     type: str
-    sample: 3.6.16
+    sample: 3.6.18
   follows:
     description:
       - Whether the desired version of this host is provisional, because it has to follow the version of the cluster.

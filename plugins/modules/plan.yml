@@ -65,6 +65,10 @@ DOCUMENTATION:
       description: Whether the hosts in RV(users_fallbacks) of an earlier result have been observed again.
       type: bool
       default: false
+    releases_found:
+      description: Whether the hosts in RV(release_questions) of an earlier result have looked for those releases.
+      type: bool
+      default: false
   author:
     - The quorum.etcd authors (@quorum-etcd)
   seealso:
@@ -78,6 +82,17 @@ EXAMPLES: |
     register: __etcd_plans
     run_once: true
 RETURN:
+  release_questions:
+    description:
+      - The releases that each host must look for with M(quorum.etcd.find_releases). Nothing else is planned yet.
+    returned: if the collection has to choose a release for a new cluster, or for a step of an upgrade
+    type: dict
+    sample: {"etcd1": [{"version": "3.7.5", "release": "/opt/etcd/3.7.5", "sources": ["file:///srv/etcd"]}]}
+  release_answers:
+    description: RV(quorum.etcd.find_releases#module:availability) of each host, for the later plans of the run.
+    returned: if hosts have looked for releases
+    type: dict
+    sample: {"etcd1": {"3.7.5": "missing", "3.7.3": "available"}}
   users_fallbacks:
     description:
       - The hosts that must be observed again to read their cluster's users. Nothing else is planned yet.

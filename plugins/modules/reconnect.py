@@ -62,7 +62,7 @@ author:
 EXAMPLES = r"""
 - name: Reconnect the members
   quorum.etcd.reconnect:
-    release: /opt/etcd/3.6.16
+    release: /opt/etcd/3.6.18
     environment: "{{ server.environment }}"
     unit: "{{ server.unit }}"
     endpoints: ["http://198.51.100.12:2379", "http://198.51.100.13:2379"]

@@ -32,12 +32,12 @@ attributes:
     support: full
 options:
   version:
-    description: The exact version, such as V(3.6.16).
+    description: The exact version, such as V(3.6.18).
     type: str
     required: true
   dest:
     description:
-      - The directory of the release, such as V(/opt/etcd/3.6.16). Missing parent directories are created.
+      - The directory of the release, such as V(/opt/etcd/3.6.18). Missing parent directories are created.
       - If the directory contains anything other than a release, the module fails without changing it.
     type: path
     required: true
@@ -53,7 +53,7 @@ options:
     description:
       - The sources to try, in this order.
       - An C(http), C(https) or C(file) URL is the base URL of a mirror with the layout of the upstream releases,
-        C(URL/v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz), or the URL of the archive itself.
+        C(URL/v3.6.18/etcd-v3.6.18-linux-amd64.tar.gz), or the URL of the archive itself.
       - A C(controller) URL, such as V(controller:///srv/etcd), is a directory with archives or a mirror on the
         controller. The archive is copied to the host if it is needed.
       - V(go) builds the release from the Go module proxy (environment variable E(GOPROXY)). This requires etcd 3.5.0 or
@@ -108,25 +108,25 @@ seealso:
 EXAMPLES = r"""
 - name: Install a release from upstream
   quorum.etcd.release:
-    version: 3.6.16
-    dest: /opt/etcd/3.6.16
+    version: 3.6.18
+    dest: /opt/etcd/3.6.18
 
 - name: Install a release from a mirror, or build it if the mirror is not available
   quorum.etcd.release:
-    version: 3.6.16
-    dest: /opt/etcd/3.6.16
+    version: 3.6.18
+    dest: /opt/etcd/3.6.18
     sources:
       - https://mirror.example.com/etcd
       - go
 
 - name: Install a release from a directory on the host, with a custom checksum
   quorum.etcd.release:
-    version: 3.6.16
-    dest: /opt/etcd/3.6.16
+    version: 3.6.18
+    dest: /opt/etcd/3.6.18
     sources:
       - file:///srv/etcd
     checksums:
-      3.6.16:
+      3.6.18:
         amd64: "{{ etcd_sha256 }}"
 """
 
@@ -135,12 +135,12 @@ version:
   description: The version.
   returned: success
   type: str
-  sample: 3.6.16
+  sample: 3.6.18
 dest:
   description: The directory of the release.
   returned: success
   type: str
-  sample: /opt/etcd/3.6.16
+  sample: /opt/etcd/3.6.18
 arch:
   description: The architecture.
   returned: success
@@ -151,9 +151,9 @@ binaries:
   returned: success
   type: dict
   sample:
-    etcd: /opt/etcd/3.6.16/etcd
-    etcdctl: /opt/etcd/3.6.16/etcdctl
-    etcdutl: /opt/etcd/3.6.16/etcdutl
+    etcd: /opt/etcd/3.6.18/etcd
+    etcdctl: /opt/etcd/3.6.18/etcdctl
+    etcdutl: /opt/etcd/3.6.18/etcdutl
 source:
   description:
     - The source of the installed release, V(go) if it was built.
@@ -201,7 +201,7 @@ progress:
   returned: after O(return_after) seconds
   type: str
   version_added: 1.1.0
-  sample: installs etcd 3.6.16, 12.0 MiB so far
+  sample: installs etcd 3.6.18, 12.0 MiB so far
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure

@@ -197,7 +197,7 @@ EXAMPLES = r"""
   quorum.etcd.restore:
     state: prepared
     snapshot: /var/backups/etcd/etcd-20261217T160000Z-infra1.db
-    release: /opt/etcd/3.6.16
+    release: /opt/etcd/3.6.18
     name: infra1
     peer_urls: ["http://192.0.2.11:2380"]
     initial_cluster: infra1=http://192.0.2.11:2380

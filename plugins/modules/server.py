@@ -76,8 +76,8 @@ options:
     default: false
   release:
     description:
-      - The directory of the release to run, such as V(/opt/etcd/3.6.16). It must contain C(etcd).
-      - For V(docker) and V(podman), the name of the image, such as V(gcr.io/etcd-development/etcd:v3.6.16). The image
+      - The directory of the release to run, such as V(/opt/etcd/3.6.18). It must contain C(etcd).
+      - For V(docker) and V(podman), the name of the image, such as V(gcr.io/etcd-development/etcd:v3.6.18). The image
         must have been pulled, see M(quorum.etcd.image). The unit refers to the ID of the image, so a new image with the
         same name is only used after an update by this module.
       - Required if O(state=started), as are O(version), O(environment) and O(unit).
@@ -320,8 +320,8 @@ EXAMPLES = r"""
     service: etcd
     config_dir: /etc/etcd
     data_dir: /var/lib/etcd
-    release: /opt/etcd/3.6.16
-    version: 3.6.16
+    release: /opt/etcd/3.6.18
+    version: 3.6.18
     environment:
       ETCD_NAME: infra1
       ETCD_DATA_DIR: /var/lib/etcd
@@ -341,8 +341,8 @@ EXAMPLES = r"""
     service: etcd
     config_dir: /etc/etcd
     data_dir: /var/lib/etcd
-    release: /opt/etcd/3.6.16
-    version: 3.6.16
+    release: /opt/etcd/3.6.18
+    version: 3.6.18
     environment: "{{ my_environment }}"
     bootstrap_environment:
       ETCD_INITIAL_CLUSTER: infra1=http://192.0.2.1:2380,infra2=http://192.0.2.2:2380,infra3=http://192.0.2.3:2380

@@ -445,7 +445,7 @@ server:
         release:
           description: The target of the release link. V(null) if it does not exist.
           type: str
-          sample: /opt/etcd/3.6.16
+          sample: /opt/etcd/3.6.18
         previous:
           description: Whether an interrupted update has left a copy of the previous files.
           type: bool
@@ -793,7 +793,7 @@ server:
         version:
           description: The etcd version of the member.
           type: str
-          sample: 3.6.16
+          sample: 3.6.18
         proven:
           description:
             - Whether the snapshot was verified, which means that its content matched the content of the members.
@@ -1306,7 +1306,7 @@ server:
         path:
           description: The directory.
           type: str
-          sample: /opt/etcd/3.6.16
+          sample: /opt/etcd/3.6.18
         trusted:
           description: Whether only root can change the binaries. If not, the next run installs the release again.
           type: bool
@@ -1315,7 +1315,7 @@ server:
         version:
           description: The version, from the name of the directory or else from the binary. Empty if unknown.
           type: str
-          sample: 3.6.16
+          sample: 3.6.18
     directories:
       description: The existing directories of the instance.
       type: list
@@ -1461,7 +1461,7 @@ server:
         executable:
           description: The path of the running binary. Empty if the module has no permission to read it.
           type: str
-          sample: /opt/etcd/3.6.16/etcd
+          sample: /opt/etcd/3.6.18/etcd
         environment:
           description: The environment variables that begin with C(ETCD_) or C(QUORUM_).
           type: dict
@@ -1567,7 +1567,7 @@ server:
             server:
               description: The server version.
               type: str
-              sample: 3.6.16
+              sample: 3.6.18
             cluster:
               description: The cluster version. Empty until it is known.
               type: str
@@ -1587,7 +1587,7 @@ server:
             version:
               description: The etcd version of the server.
               type: str
-              sample: 3.6.16
+              sample: 3.6.18
             leader_id:
               description: The member ID of the leader, empty if unknown.
               type: str

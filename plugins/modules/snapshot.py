@@ -159,7 +159,7 @@ snapshot:
     version:
       description: The etcd version of that member.
       type: str
-      sample: 3.6.16
+      sample: 3.6.18
     revision:
       description: The revision of the last write in the snapshot. V(0) if the snapshot was not verified.
       type: int

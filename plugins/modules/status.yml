@@ -193,7 +193,7 @@ RETURN:
           text:
             description: What was done, and why.
             type: str
-            sample: restart (is upgraded from 3.5.35 to 3.6.16)
+            sample: restart (is upgraded from 3.5.37 to 3.6.18)
       rows:
         description: One entry for each member, and for each host that has no member.
         type: list
@@ -228,7 +228,7 @@ RETURN:
           version:
             description: The version of the server.
             type: str
-            sample: 3.6.16
+            sample: 3.6.18
           db_size:
             description: The size of the database, in bytes.
             type: int

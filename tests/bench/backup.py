@@ -35,8 +35,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 MIB = 1 << 20
 
 

@@ -32,11 +32,12 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from tests.bench.rollout import BENCH, LAB, control, play
+from tests.tools.etcd_versions import ETCD_3_6
 
 NAME, SUBNET = "clusters", "10.77.33.0/24"
 MACHINES = {f"machine{number}": f"10.77.33.1{number}" for number in (1, 2, 3)}
 PAIRS = [f"{machine}={address}" for machine, address in MACHINES.items()]
-VERSION, MOST = "3.6.16", 2.0
+VERSION, MOST = ETCD_3_6, 2.0
 SITE, ROLE = "quorum.etcd.site", "a setting, role"
 
 

@@ -40,9 +40,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress impo
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_history import history
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal import frame
 
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 USERS = (b"ann", b"bob", b"eve")
 KEYS = 10_000
 PUT, HEADER = 4, 100  # protobuf field numbers in a raft request

@@ -23,8 +23,9 @@ sys.path.insert(0, str(ROOT / ".cache"))
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 KEYS, STEP = 1_000_000, 10_000
 
 _MODULE = """

@@ -35,9 +35,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import pack_snapshot
 from ansible_collections.quorum.etcd.tests.integration import support
 from ansible_collections.quorum.etcd.tests.system.harness import LAB, ROOT, SITE, VERSION, Cluster, Host, lab
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_7
 
 MIB = 1 << 20
-NEXT_VERSION = "3.7.3"
+NEXT_VERSION = ETCD_3_7
 QUOTA_BYTES = 10 << 30
 VALUE_BYTES = MIB
 DISK_SPACE_FACTOR = 9

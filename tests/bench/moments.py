@@ -29,8 +29,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 ROUNDS = 10
 VALUE = os.urandom(500)
 

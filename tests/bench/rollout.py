@@ -28,11 +28,15 @@ import time
 import typing as t
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
+
 ROOT = Path(__file__).resolve().parents[2]
 LAB, BENCH, CACHE = ROOT / "tests/lab", ROOT / "tests/bench", ROOT / ".cache"
 NAME, SUBNET, MIRROR = "bench", "10.77.30.0/24", "http://10.77.30.2"
 HOSTS = {f"etcd{number}": f"10.77.30.1{number}" for number in (1, 2, 3)}
-BEFORE, AFTER = "3.6.14", "3.6.16"
+BEFORE, AFTER = EARLIER_ETCD_3_6, ETCD_3_6
 SSH = (
     "-o ControlMaster=auto -o ControlPersist=60s -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null "
     "-o LogLevel=ERROR"
@@ -70,6 +74,7 @@ def play(directory: Path, *words: str | Path, **env: str) -> float:
         ANSIBLE_SSH_ARGS=SSH,
         ANSIBLE_SSH_CONTROL_PATH_DIR=str(directory / "cp"),
         ANSIBLE_HOST_KEY_CHECKING="false",
+        ANSIBLE_VARS_PLUGINS=str(LAB / "vars_plugins"),
         **env,
     )
     return time.monotonic() - begun

@@ -37,7 +37,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import Cluster, r
 
 @pytest.fixture
 def clusters(tmp_path: Path) -> t.Iterator[t.Callable[..., Cluster]]:
-    """Yield a cluster factory, as in ``clusters("3.6.16").bootstrap(3)``. All servers are killed after the test."""
+    """Yield a cluster factory, as in ``clusters(ETCD_3_6).bootstrap(3)``. All servers are killed after the test."""
     with contextlib.ExitStack() as stack:
 
         def make(version: str, *, connection: Connection | None = None) -> Cluster:

@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import UrlHttp
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
 from ansible_collections.quorum.etcd.tests.integration.test_discovery import serving
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5
 from ansible_collections.quorum.etcd.tests.unit import discovery_talk
 
 
@@ -51,7 +52,7 @@ class Recorder:
 
 
 def main() -> None:
-    for version in ("3.4.23", "3.5.35"):
+    for version in (ETCD_3_4, ETCD_3_5):
         with tempfile.TemporaryDirectory() as directory:
             cluster = Cluster(Path(directory), version)
             try:
@@ -59,7 +60,7 @@ def main() -> None:
                 recorder = Recorder(discovery_talk.REGISTRY, endpoint)
                 discovery_talk.talk_v2(recorder)
                 recorder.save(version)
-                if version == "3.5.35":
+                if version == ETCD_3_5:
                     with serving(endpoint, Path(directory)) as url:
                         recorder = Recorder(discovery_talk.SERVICE, url)
                         discovery_talk.talk_public(recorder)

@@ -12,8 +12,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, free_port
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 Clusters = t.Callable[..., Cluster]
 Answer = t.Dict[str, t.Any]
@@ -94,7 +95,7 @@ def test_cluster_info_reports_a_lost_quorum_and_an_endpoint_of_another_cluster(
 
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 def test_modules_do_not_change_a_cluster_with_another_id(clusters: Clusters, transport: str) -> None:
-    ours, other = clusters("3.6.16").bootstrap(1), clusters("3.6.16").bootstrap(1)
+    ours, other = clusters(ETCD_3_6).bootstrap(1), clusters(ETCD_3_6).bootstrap(1)
     meant = {"cluster_id": ours.client("n1").status().cluster_id, "transport": transport}
     calls: dict[str, Answer] = {
         "member": {"peer_urls": [f"http://127.0.0.1:{free_port()}"], "wait_timeout": 0},

@@ -30,17 +30,18 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile i
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.histories import run_command
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 ROOT = Path(__file__).resolve().parents[2]
 SOAK = "SOAK" in os.environ
-VERSIONS = ("3.5.35", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
 SITE = "quorum.etcd.site"
 EARLIER_KEYS, KEYS = 30, 100
 MAX_COMMANDS = 3
 PLAY_TIMEOUT_SECONDS = 600
 # The size of the cluster, and the number of members with damaged data.
 SCOPES = {"single": (1, 1), "minority": (3, 1), "all": (3, 3)}
-QUICK_CASE = ("3.6.16", "single", Damage("wal", "missing"))
+QUICK_CASE = (ETCD_3_6, "single", Damage("wal", "missing"))
 
 soak = pytest.mark.skipif(not SOAK, reason="for make soak")
 
@@ -272,7 +273,7 @@ def test_a_backup_is_restored_if_it_is_newer(stopped_cluster: StoppedCluster, ve
 
 @soak
 def test_a_dry_run_changes_nothing_and_a_second_run_is_refused(stopped_cluster: StoppedCluster) -> None:
-    cluster = stopped_cluster("3.6.16", 1)
+    cluster = stopped_cluster(ETCD_3_6, 1)
     cluster.damage(1, Damage("wal", "missing"))
     restore = Command("quorum.etcd.restore", ("-e", "etcd_restore=survivors"))
     assert not cluster.play(restore._replace(options=(*restore.options, "--check")))

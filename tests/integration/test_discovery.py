@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import (
     release,
 )
 from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 Clusters = t.Callable[..., Cluster]
 Answer = t.Dict[str, t.Any]
@@ -41,13 +42,13 @@ class Case(t.NamedTuple):
 
 
 CASES = [  # every third case is a sample that covers the different protocols
-    Case("v3", "3.6.16", "3.7.3"),
-    Case("v3", "3.5.35", "3.6.16"),
-    Case("v2", "3.5.35", "3.5.35"),
-    Case("v2", "3.4.23", "3.4.23"),
-    Case("v2", "3.5.35", "3.6.16"),
-    Case("public", "3.5.35", "3.5.35"),
-    Case("public", "3.4.23", "3.4.23"),
+    Case("v3", ETCD_3_6, ETCD_3_7),
+    Case("v3", ETCD_3_5, ETCD_3_6),
+    Case("v2", ETCD_3_5, ETCD_3_5),
+    Case("v2", ETCD_3_4, ETCD_3_4),
+    Case("v2", ETCD_3_5, ETCD_3_6),
+    Case("public", ETCD_3_5, ETCD_3_5),
+    Case("public", ETCD_3_4, ETCD_3_4),
 ]
 
 
@@ -141,7 +142,7 @@ def expected_ids(servers: t.Sequence[Server], token: str) -> dict[str, str]:
 @pytest.mark.parametrize("protocol", ["v2", "public"])
 def test_a_token_of_an_older_protocol_is_created_once(open_registry: Opens, protocol: str) -> None:
     """The target ``discovery_token`` has the same cases for the protocol v3."""
-    endpoint = open_registry(protocol, "3.5.35")
+    endpoint = open_registry(protocol, ETCD_3_5)
     checked = run("discovery_token", endpoint, size=3, protocol=protocol, _ansible_check_mode=True)
     assert (checked["changed"], checked["token"], checked["environment"]) == (True, "", {})
 
@@ -200,8 +201,8 @@ def test_a_token_forms_one_cluster_and_is_then_used_up(clusters: Clusters, open_
 
 @pytest.mark.parametrize(
     "case",
-    [Case("v3", "3.5.35", "3.6.16"), Case("v3", "3.6.16", "3.7.3"), Case("v2", "3.5.35", "3.5.35"),
-     Case("v2", "3.4.23", "3.6.16")],
+    [Case("v3", ETCD_3_5, ETCD_3_6), Case("v3", ETCD_3_6, ETCD_3_7), Case("v2", ETCD_3_5, ETCD_3_5),
+     Case("v2", ETCD_3_4, ETCD_3_6)],
     ids="-".join,
 )  # fmt: skip
 def test_an_interrupted_bootstrap_continues_statically(clusters: Clusters, open_registry: Opens, case: Case) -> None:
@@ -296,7 +297,7 @@ def test_an_unavailable_discovery_service_is_named(clusters: Clusters, protocol:
         assert "0.5 s" in slow["msg"]
     # A server of etcd 3.7 has only the v3 API, so it cannot serve the older protocols.
     if protocol != "v3":
-        other = clusters("3.7.3").bootstrap(1).endpoints[0]
+        other = clusters(ETCD_3_7).bootstrap(1).endpoints[0]
         refused = run("discovery_token", other, protocol=protocol, size=3)
         assert refused["failed"] is True
         assert other in refused["msg"]
@@ -305,7 +306,7 @@ def test_an_unavailable_discovery_service_is_named(clusters: Clusters, protocol:
 
 @pytest.mark.parametrize("protocol", ["v3", "v2"])
 def test_the_next_endpoint_is_used_if_the_first_is_down(open_registry: Opens, protocol: str) -> None:
-    endpoint = open_registry(protocol, "3.5.35")
+    endpoint = open_registry(protocol, ETCD_3_5)
     unused = f"http://127.0.0.1:{free_port()}"
     made = run("discovery_token", unused, endpoint, protocol=protocol, size=3)
     assert made["changed"] is True
@@ -315,7 +316,7 @@ def test_the_next_endpoint_is_used_if_the_first_is_down(open_registry: Opens, pr
         assert (observed["usable"], observed["url"]) == (True, made["url"])
 
 
-@pytest.mark.parametrize("versions", [("3.5.35", "3.6.16"), ("3.6.16", "3.7.3")], ids="-".join)
+@pytest.mark.parametrize("versions", [(ETCD_3_5, ETCD_3_6), (ETCD_3_6, ETCD_3_7)], ids="-".join)
 def test_a_user_with_access_to_the_prefix_bootstraps_over_tls(
     clusters: Clusters, tmp_path: Path, versions: tuple[str, str]
 ) -> None:
@@ -375,7 +376,7 @@ def test_members_bootstrap_with_the_client_certificate_of_the_token(
     certificate, key = authority.issue("server")
     client = authority.issue("client")
     connection = Connection(ca_path=authority.path, client_cert=client[0], client_key=client[1])
-    registry = clusters("3.6.16", connection=connection).bootstrap(
+    registry = clusters(ETCD_3_6, connection=connection).bootstrap(
         1,
         scheme="https",
         ETCD_CERT_FILE=certificate,
@@ -388,6 +389,6 @@ def test_members_bootstrap_with_the_client_certificate_of_the_token(
         options["ca_path"] = authority.path
     made = run("discovery_token", *registry.endpoints, size=1, **options)
     assert made["changed"] is True, made
-    cluster = clusters("3.7.3")
+    cluster = clusters(ETCD_3_7)
     start(cluster, made["environment"], "n1")
     forms(cluster, "n1")

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.chec
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, query_peers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit import peer_pki
 from ansible_collections.quorum.etcd.tests.unit.fencing_world import COARSE_STEP
 
@@ -54,7 +55,7 @@ def check_member(server: Server) -> ObservedFence:
     return observe_fencing("test", *places, server.environment, str, is_running=False, seconds=TIMEOUT_SECONDS)
 
 
-@pytest.mark.parametrize(("version", "kind"), list(zip(itertools.cycle(["3.6.16", "3.7.3"]), peer_pki.KINDS)))
+@pytest.mark.parametrize(("version", "kind"), list(zip(itertools.cycle([ETCD_3_6, ETCD_3_7]), peer_pki.KINDS)))
 def test_a_member_recognizes_its_successor(
     clusters: Clusters, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str, kind: str
 ) -> None:
@@ -77,7 +78,7 @@ def test_a_member_recognizes_its_successor(
 
 
 def test_a_stopped_member_sees_that_its_own_cluster_serves(clusters: Clusters) -> None:
-    cluster = clusters("3.6.16").bootstrap(3)
+    cluster = clusters(ETCD_3_6).bootstrap(3)
     stopped, *others = cluster.servers.values()
     stopped.stop()
     names = {server.name for server in others}
@@ -89,7 +90,7 @@ def test_a_successor_without_a_certificate_does_not_stop_a_member_with_tls(
     clusters: Clusters, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lineage, "STEP", COARSE_STEP)
-    cluster = clusters("3.6.16")
+    cluster = clusters(ETCD_3_6)
     secure = configure(cluster.add_server("secure"), peer_pki.PeerCa(tmp_path, "ca").issue("secure"))
     plain = configure(cluster.add_server("plain"), {})
     old_id = cluster_id([member_id([secure.peer_url], "token")])
@@ -104,7 +105,7 @@ def test_a_successor_without_a_certificate_does_not_stop_a_member_with_tls(
 
 
 def test_a_server_that_does_not_accept_the_member_is_not_silence(clusters: Clusters, tmp_path: Path) -> None:
-    ca, other, cluster = peer_pki.PeerCa(tmp_path, "ca"), peer_pki.PeerCa(tmp_path, "other"), clusters("3.6.16")
+    ca, other, cluster = peer_pki.PeerCa(tmp_path, "ca"), peer_pki.PeerCa(tmp_path, "other"), clusters(ETCD_3_6)
     # To a host whose clock is behind, a valid certificate looks like this.
     secure = configure(cluster.add_server("secure"), ca.issue("secure", validity=peer_pki.NOT_YET_VALID))
     plain = configure(cluster.add_server("plain"), {})
@@ -121,7 +122,7 @@ def test_a_server_that_does_not_accept_the_member_is_not_silence(clusters: Clust
 
 
 def test_a_restored_member_without_quorum_has_not_served(clusters: Clusters, tmp_path: Path) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     tools, snapshot = release(cluster.version), tmp_path / "snapshot.db"
     subprocess.run([tools / "etcdctl", f"--endpoints={cluster.endpoints[0]}", "snapshot", "save", snapshot], check=True)
     server = cluster.add_server("restored")

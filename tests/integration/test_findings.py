@@ -38,6 +38,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings impo
 from ansible_collections.quorum.etcd.tests.integration.link import Relay
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually
 from ansible_collections.quorum.etcd.tests.integration.support import Server as Process
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
+    EARLIER_ETCD_3_6,
+    ETCD_3_4,
+    ETCD_3_5,
+    ETCD_3_6,
+    ETCD_3_7,
+)
 
 SYSTEM = ObservedSystem("h", "127.0.0.1", ("127.0.0.1",), "amd64", "Debian", "debian", "12", "systemd")
 Change = t.Callable[[bytes], bytes]
@@ -150,10 +157,10 @@ def expect(cluster: Cluster, *expected: tuple[str, str]) -> None:
 
 @pytest.fixture
 def cluster(clusters: t.Callable[..., Cluster]) -> Cluster:
-    return clusters("3.6.16").bootstrap(3)
+    return clusters(ETCD_3_6).bootstrap(3)
 
 
-@pytest.mark.parametrize("version", ["3.4.23", "3.5.35", "3.7.3"])
+@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_5, ETCD_3_7])
 def test_healthy_members_under_load_have_no_findings(clusters: t.Callable[..., Cluster], version: str) -> None:
     cluster = clusters(version).bootstrap(3)
     with writes(cluster):
@@ -219,7 +226,7 @@ def test_a_long_history_is_found_until_it_is_compacted(cluster: Cluster, monkeyp
 def test_different_versions_and_settings_and_a_low_file_limit_are_found(cluster: Cluster) -> None:
     server = cluster.servers["n2"]
     server.stop()
-    server.version = "3.6.14"
+    server.version = EARLIER_ETCD_3_6
     server.start(ETCD_HEARTBEAT_INTERVAL="150")
     cluster.wait_healthy()
     assert server.process is not None

@@ -20,8 +20,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3") if "SOAK" in os.environ else ("3.6.16",)
+VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7) if "SOAK" in os.environ else (ETCD_3_6,)
 
 
 class Crashed(t.NamedTuple):
@@ -67,16 +68,16 @@ def test_etcd_starts_with_the_converted_data(clusters: t.Callable[..., Cluster],
 
 @pytest.mark.skipif("SOAK" not in os.environ, reason="only in make soak")
 def test_a_newer_etcd_loses_no_write_of_an_older_wal(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
-    """etcd 3.7 cannot read the v2 requests with which members of etcd 3.5 publish themselves."""
-    crashed = crash(clusters("3.5.35").bootstrap(1), tmp_path / "data")
+    """Before 3.7.4, etcd 3.7 cannot read the v2 requests with which members of etcd 3.5 publish themselves."""
+    crashed = crash(clusters(ETCD_3_5).bootstrap(1), tmp_path / "data")
     file = str(tmp_path / "snapshot.db")
-    programs = Binaries(str(release("3.7.3")))
+    programs = Binaries(str(release(ETCD_3_7)))
     convert(str(crashed.data), file, lambda: programs)
     assert hash_snapshot(programs, file, str(tmp_path)).revision == crashed.written
 
 
 def test_the_modules_read_other_formats(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     crashed = crash(cluster, tmp_path / "data")
     cluster.servers["n1"].start()
     cluster.wait_healthy()
@@ -85,7 +86,7 @@ def test_the_modules_read_other_formats(clusters: t.Callable[..., Cluster], tmp_
     packed.write_bytes(gzip.compress((crashed.data / "member/snap/db").read_bytes()))
     assert ModuleProcess("usage_info", {"snapshot": str(packed)}).result["total"]["count"] == 20
 
-    options = {"endpoints": cluster.endpoints, "prefixes": ["/app/"], "programs": str(release("3.6.16"))}
+    options = {"endpoints": cluster.endpoints, "prefixes": ["/app/"], "programs": str(release(ETCD_3_6))}
     checked = ModuleProcess("restore_keys", {**options, "snapshot": str(packed), "_ansible_check_mode": True}).result
     assert checked["created"]["count"] == 20
     assert not cluster.client().get_prefix(b"/app/").entries

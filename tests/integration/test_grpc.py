@@ -27,9 +27,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit.gateway_paths import PATHS
 
-VERSIONS = ("3.5.35", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 Clusters = t.Callable[..., Cluster]
 
@@ -127,7 +128,7 @@ def test_grpc_is_used_if_the_server_certificate_is_for_servers_only(
     clusters: Clusters, authority: Authority, to: Connect
 ) -> None:
     server = authority.issue("server", usages=(ExtendedKeyUsageOID.SERVER_AUTH,))
-    endpoint = secure(clusters, "3.6.16", server, ETCD_TRUSTED_CA_FILE=authority.path)
+    endpoint = secure(clusters, ETCD_3_6, server, ETCD_TRUSTED_CA_FILE=authority.path)
     client = to(endpoint, Connection(authority.path, *authority.issue("client")), "auto")
     assert eventually(lambda: check_endpoint(client).status)
     assert check_endpoint(client).members is not None
@@ -136,7 +137,7 @@ def test_grpc_is_used_if_the_server_certificate_is_for_servers_only(
 def test_a_server_is_only_trusted_with_its_ca_and_its_address(
     clusters: Clusters, authority: Authority, to: Connect, tmp_path: Path
 ) -> None:
-    endpoint = secure(clusters, "3.6.16", authority.issue("server"))
+    endpoint = secure(clusters, ETCD_3_6, authority.issue("server"))
     client = to(endpoint, Connection(authority.path))
     assert eventually(lambda: check_endpoint(client).healthy)
     with pytest.raises(InvalidInput, match="validate_certs"):
@@ -153,7 +154,7 @@ def test_a_server_is_only_trusted_with_its_ca_and_its_address(
 
 def test_endpoints_can_have_names_and_ipv6_addresses(clusters: Clusters, to: Connect) -> None:
     port = free_port()
-    cluster = clusters("3.6.16")
+    cluster = clusters(ETCD_3_6)
     server = cluster.add_server("n1")
     server.environment["ETCD_LISTEN_CLIENT_URLS"] += f",http://[::1]:{port}"
     server.start(ETCD_INITIAL_CLUSTER=cluster.initial_cluster())
@@ -166,7 +167,7 @@ def test_endpoints_can_have_names_and_ipv6_addresses(clusters: Clusters, to: Con
 
 def test_the_first_request_after_an_outage_succeeds(clusters: Clusters, to: Connect) -> None:
     """Failed requests to a dead server must not cause a reconnection backoff that delays the next request."""
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     server = cluster.servers["n1"]
     client = to(server.client_url)
     assert client.status().leader_id

@@ -46,8 +46,9 @@ from ansible_collections.quorum.etcd.plugins.modules import history_info
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import format_history
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver, archivers
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ["3.4.23", "3.5.35", "3.6.16", "3.7.3"] if "SOAK" in os.environ else ["3.5.35", "3.7.3"]
+VERSIONS = [ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7] if "SOAK" in os.environ else [ETCD_3_5, ETCD_3_7]
 ROOT = Connection(user="root", password="pw")
 USERS = ("root", "ann", "bob")
 
@@ -214,7 +215,7 @@ def test_a_long_log_is_read_in_portions(
 ) -> None:
     """Identical writes of alternating users are told apart across portions, and earlier portions are not decoded."""
     monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # one portion for each archive file
-    cluster = clusters("3.7.3").bootstrap(1)
+    cluster = clusters(ETCD_3_7).bootstrap(1)
     turn_on_authentication(cluster.client())
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", connection=ROOT)
     writers = [cluster.client(connection=Connection(user=user, password="pw")) for user in ("ann", "bob")]
@@ -231,11 +232,11 @@ def test_a_long_log_is_read_in_portions(
     since = time.time() + 2  # names of archive files have whole seconds
     archiver.wait(since + 1)
     write(10)
-    changes, _gaps = history(archiver, "3.7.3")
+    changes, _gaps = history(archiver, ETCD_3_7)
     assert [change.users for change in changes] == 60 * [("ann",), ("bob",)]
     seen = mock.Mock(side_effect=decode_request)
     monkeypatch.setattr(read, "decode_request", seen)
-    assert history(archiver, "3.7.3", logs=2, since=since)[0] == changes[-20:]
+    assert history(archiver, ETCD_3_7, logs=2, since=since)[0] == changes[-20:]
     assert seen.call_count < 100
 
 
@@ -274,7 +275,7 @@ def time_between_changes(archiver: Archiver) -> float:
     return boundary
 
 
-@pytest.mark.parametrize("version", ["3.5.35", "3.6.16", "3.7.3"])
+@pytest.mark.parametrize("version", [ETCD_3_5, ETCD_3_6, ETCD_3_7])
 def test_what_etcd_has_refused_did_not_happen(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path, version: str
 ) -> None:
@@ -316,14 +317,14 @@ def test_members_that_have_left_keep_their_names(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """After a member is removed, only the WAL still has its name."""
-    cluster = clusters("3.5.35").bootstrap(2, ETCD_STRICT_RECONFIG_CHECK="false")
+    cluster = clusters(ETCD_3_5).bootstrap(2, ETCD_STRICT_RECONFIG_CHECK="false")
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
     cluster.client("n2").put(b"/app/a", b"1")
     members = {member.name: member.id for member in cluster.client().members()}
     cluster.client().member_remove(members["n2"])
     archiver.wait()
-    changes, _gaps = history(archiver, "3.5.35", kinds=("keys", "members"))
+    changes, _gaps = history(archiver, ETCD_3_5, kinds=("keys", "members"))
     assert [change.members for change in changes if change.kind == "keys"] == [("n2",)]
     assert changes[-1].text == "member n2 removed"
 
@@ -332,7 +333,7 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """The first archive begins after raft snapshots. After the restore, raft indexes restart and revisions jump."""
-    cluster = clusters("3.7.3").bootstrap(1, ETCD_SNAPSHOT_COUNT="50")
+    cluster = clusters(ETCD_3_7).bootstrap(1, ETCD_SNAPSHOT_COUNT="50")
     server = cluster.servers["n1"]
     for number in range(150):
         cluster.client().put(b"/before", b"%d" % number)
@@ -341,7 +342,7 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
     archiver.wait()
     cluster.client().put(b"/app/a", b"1")
     archiver.wait()
-    own = Binaries(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
+    own = Binaries(str(release(ETCD_3_7)), {"ETCDCTL_ENDPOINTS": server.client_url})
     taken = take_verified_snapshot(own, str(tmp_path / "backups"), "etcd")
     archiver.stop()
     server.stop()
@@ -354,7 +355,7 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
     archiver.wait()
     revision = cluster.client().delete(b"/app/a")
     archiver.wait()
-    changes, gaps = history(archiver, "3.7.3", prefixes=(b"/app/",))
+    changes, gaps = history(archiver, ETCD_3_7, prefixes=(b"/app/",))
     assert [change.key_changes[0].action for change in changes] == ["created", "deleted"]
     assert [change.revision for change in changes] == [152, 10**9 + 153]
     assert changes[0].entry.partition("-")[0] != changes[1].entry.partition("-")[0]
@@ -366,7 +367,7 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
 def test_the_module_filters_orders_and_limits_changes(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     client, began = cluster.client(), time_between_changes(archiver)
     client.put(b"/app/limits", b"1234")

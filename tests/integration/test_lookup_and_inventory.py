@@ -16,13 +16,14 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
 ROOT = Path(__file__).resolve().parents[2]
 
 
 @pytest.fixture
 def cluster(clusters: t.Callable[..., Cluster]) -> Cluster:
-    return clusters("3.6.16").bootstrap(1)
+    return clusters(ETCD_3_6).bootstrap(1)
 
 
 def run(cluster: Cluster, *words: str) -> str:

@@ -18,8 +18,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt i
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 BINARY = b"/app/\xff\x00\x1b[31m"
 
 Clusters = t.Callable[..., Cluster]
@@ -98,22 +99,22 @@ def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str
 
 def test_keys_are_restored_within_the_request_limits_of_the_cluster(clusters: Clusters, tmp_path: Path) -> None:
     """Keys that exceed the new cluster's limits are split into smaller transactions, or reported as oversized."""
-    former = clusters("3.6.16").bootstrap(1)
+    former = clusters(ETCD_3_6).bootstrap(1)
     for number in range(50):
         former.client().put(b"/app/%d" % number, bytes(5000))
     former.client().put(b"/app/large", bytes(1_500_000))
     former.client().put(b"/app/medium", bytes(150_000))
-    snapshot = snapshot_of(former, tmp_path / "snapshot", "3.6.16")
-    cluster = clusters("3.6.16").bootstrap(1, ETCD_MAX_TXN_OPS="7", ETCD_MAX_REQUEST_BYTES="100000")
+    snapshot = snapshot_of(former, tmp_path / "snapshot", ETCD_3_6)
+    cluster = clusters(ETCD_3_6).bootstrap(1, ETCD_MAX_TXN_OPS="7", ETCD_MAX_REQUEST_BYTES="100000")
     restored = run("restore_keys", *cluster.endpoints, snapshot=snapshot, prefixes=["/app/"])
     assert restored["created"]["count"] == 50, restored
     assert restored["oversized"]["names"] == ["/app/large", "/app/medium"]
 
 
 def test_a_damaged_snapshot_is_refused(clusters: Clusters, tmp_path: Path) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     cluster.client().put(b"/app/a", b"v")
-    path = Path(snapshot_of(cluster, tmp_path / "snapshot", "3.6.16"))
+    path = Path(snapshot_of(cluster, tmp_path / "snapshot", ETCD_3_6))
     path.write_bytes(path.read_bytes().replace(b"/app/a", b"/app/b"))
     refused = run("restore_keys", *cluster.endpoints, snapshot=str(path), prefixes=["/app/"])
     assert (refused["failed"], "is damaged" in refused["msg"]) == (True, True)
@@ -121,7 +122,7 @@ def test_a_damaged_snapshot_is_refused(clusters: Clusters, tmp_path: Path) -> No
 
 def test_usage_info_finds_the_largest_prefixes_in_a_cluster_and_a_snapshot(clusters: Clusters, tmp_path: Path) -> None:
     """A running member and a snapshot show the same keys. The snapshot also shows their old revisions."""
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     client = cluster.client()
     for number in range(300):
         client.put(b"/registry/events/%d" % number, bytes(500))
@@ -129,7 +130,7 @@ def test_usage_info_finds_the_largest_prefixes_in_a_cluster_and_a_snapshot(clust
     client.put(BINARY, b"")
     client.write_if([Write(b"/lock", b"me", 0, client.lease_grant(600))])
     # Take the snapshot first, because it makes etcd flush all changes, so that the size of the database is final.
-    stored = run("usage_info", snapshot=snapshot_of(cluster, tmp_path / "snapshot", "3.6.16"))
+    stored = run("usage_info", snapshot=snapshot_of(cluster, tmp_path / "snapshot", ETCD_3_6))
     present = run("usage_info", *cluster.endpoints)
     assert [entry["prefix"] for entry in present["prefixes"]] == ["/registry/events/"]
     assert [entry["prefix"] for entry in stored["prefixes"]] == [

@@ -16,8 +16,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import Lock
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
 from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ("3.5.35", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 Clusters = t.Callable[..., Cluster]
 
@@ -75,7 +76,7 @@ def test_a_learner_is_promoted_and_the_leader_is_removed(clusters: Clusters, ver
 
 def test_a_member_that_never_connected_is_silent(clusters: Clusters) -> None:
     """The leader's metrics omit such a member, as they omit a dead member after the leader has restarted."""
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     added = run("member", *cluster.endpoints, peer_urls=[cluster.add_server("n2").peer_url], state="learner")
     assert cluster.client().silent_peers() == (added["member"]["id"],)
 
@@ -102,7 +103,7 @@ def test_a_dead_leader_is_replaced(clusters: Clusters, version: str) -> None:
 
 
 def test_changes_that_cost_quorum_are_refused(clusters: Clusters) -> None:
-    cluster = clusters("3.6.16").bootstrap(3)
+    cluster = clusters(ETCD_3_6).bootstrap(3)
     ids = {name: member_id(cluster, server) for name, server in cluster.servers.items()}
     cluster.servers["n3"].kill()
     cluster.leader()  # if n3 was the leader, wait for the election
@@ -118,7 +119,7 @@ def test_changes_that_cost_quorum_are_refused(clusters: Clusters) -> None:
 
 
 def test_a_dead_learner_gets_no_vote(clusters: Clusters) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     joining = cluster.add_server("n2")
     entry = {"peer_urls": [joining.peer_url]}
     run("member", cluster.servers["n1"].client_url, **entry)
@@ -132,7 +133,7 @@ def test_a_dead_learner_gets_no_vote(clusters: Clusters) -> None:
 
 
 def test_peer_urls_are_changed(clusters: Clusters) -> None:
-    cluster = clusters("3.6.16").bootstrap(3)
+    cluster = clusters(ETCD_3_6).bootstrap(3)
     moving = cluster.servers["n2"]
     identity = member_id(cluster, moving)
     moving.peer_url = f"http://127.0.0.1:{free_port()}"
@@ -146,7 +147,7 @@ def test_peer_urls_are_changed(clusters: Clusters) -> None:
 
 def test_only_root_adds_and_promotes_members_with_authentication(clusters: Clusters) -> None:
     """A learner cannot check passwords, so its ID is read from its metrics."""
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     first = cluster.servers["n1"]
     ask = cluster.client("n1")._transport.call
     for user in ("root", "reader"):
@@ -169,7 +170,7 @@ def test_only_root_adds_and_promotes_members_with_authentication(clusters: Clust
 
 
 def test_debians_old_etcd_adds_voters_directly(clusters: Clusters) -> None:
-    cluster = clusters("3.4.23").bootstrap(1)
+    cluster = clusters(ETCD_3_4).bootstrap(1)
     joining = cluster.add_server("n2")
     first = cluster.servers["n1"].client_url
     added = run("member", first, peer_urls=[joining.peer_url], state="voter")

@@ -64,9 +64,10 @@ from ansible_collections.quorum.etcd.tests.integration.support import (
     eventually,
     release,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 
-VERSIONS = ["3.5.35", "3.6.16", "3.7.3"] if "SOAK" in os.environ else ["3.7.3"]
+VERSIONS = [ETCD_3_5, ETCD_3_6, ETCD_3_7] if "SOAK" in os.environ else [ETCD_3_7]
 SOAK = pytest.mark.skipif("SOAK" not in os.environ, reason="takes a minute")
 EVERY = 1  # seconds between archive files
 
@@ -305,13 +306,13 @@ def test_times_before_between_and_after_two_upgrades_are_restored(
 ) -> None:
     """etcd 3.7 exits on entries that etcd 3.5 has written. The last snapshot is from before both upgrades."""
     monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # one portion for each archive file
-    cluster = clusters("3.5.35").bootstrap(1)
+    cluster = clusters(ETCD_3_5).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 9)
     moments.write(20)
     archiver = archivers(server, tmp_path / "n1")
     archiver.wait()
     eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
-    for version in ("3.6.16", "3.7.3"):
+    for version in (ETCD_3_6, ETCD_3_7):
         moments.write(20)
         moments.note()
         server.stop()
@@ -321,20 +322,20 @@ def test_times_before_between_and_after_two_upgrades_are_restored(
         moments.write(20)
         moments.note()
     archiver.wait()
-    assert {snapshot.version for snapshot in list_local_snapshots(str(archiver.backups))} == {"3.5.35"}
-    assert restored(archiver, "3.7.3", tmp_path) == moments.values
+    assert {snapshot.version for snapshot in list_local_snapshots(str(archiver.backups))} == {ETCD_3_5}
+    assert restored(archiver, ETCD_3_7, tmp_path) == moments.values
     for moment, values in moments.noted:
-        assert restored(archiver, "3.7.3", tmp_path, moment) == values
+        assert restored(archiver, ETCD_3_7, tmp_path, moment) == values
 
 
 def test_the_host_tool_backs_up_an_unmanaged_server(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
     """The host tool runs as it is installed on hosts, without Ansible."""
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     cluster.client().put(b"a", b"b")
     server, config_dir, backups = cluster.servers["n1"], tmp_path / "config", tmp_path / "backups"
     defaults = {name: option.get("default") for name, option in backup_schedule.argument_spec().items()}
     options = {**defaults, "every": "1h", "path": str(backups), "metrics_dir": "", "data_dir": str(server.data)}
-    options.update(programs=str(release("3.6.16")), endpoint=server.client_url)
+    options.update(programs=str(release(ETCD_3_6)), endpoint=server.client_url)
     own = {"service": "etcd", "config_dir": str(config_dir)}
     for directory in (config_dir, tmp_path / "etc/systemd/system"):
         directory.mkdir(parents=True)
@@ -370,7 +371,7 @@ def test_moments_outlive_what_happens_to_the_members(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """The leader changes, etcd is upgraded, and a member is replaced. Each archive alone restores its own period."""
-    cluster = clusters("3.5.35").bootstrap(3, ETCD_SNAPSHOT_COUNT="300")
+    cluster = clusters(ETCD_3_5).bootstrap(3, ETCD_SNAPSHOT_COUNT="300")
     moments = Moments(cluster, 3)
     # The members take turns with their first snapshots.
     own = {name: archivers(server, tmp_path / name, every=7) for name, server in cluster.servers.items()}
@@ -391,7 +392,7 @@ def test_moments_outlive_what_happens_to_the_members(
     cluster.wait_healthy()
     for name, server in cluster.servers.items():
         server.stop()
-        server.version = "3.6.16"
+        server.version = ETCD_3_6
         server.start()
         cluster.wait_healthy()
         own[name].install()
@@ -402,7 +403,7 @@ def test_moments_outlive_what_happens_to_the_members(
     eventually(lambda: succeeds(lambda: client.member_remove(member_id)), why="the removal")
     lost.kill()
     joining = cluster.add_server("n4")
-    joining.version = "3.6.16"
+    joining.version = ETCD_3_6
     eventually(lambda: succeeds(lambda: client.member_add([joining.peer_url], learner=False)))
     joining.start(ETCD_INITIAL_CLUSTER=cluster.initial_cluster(), ETCD_INITIAL_CLUSTER_STATE="existing")
     cluster.wait_healthy()
@@ -413,8 +414,8 @@ def test_moments_outlive_what_happens_to_the_members(
         own[name].wait()
     for moment, values in moments.noted:
         best = max(("n2", "n3", "n4"), key=lambda name: own[name].reached(moment))
-        assert restored(own[best], "3.6.16", tmp_path, moment) == values, f"{best} at {moment}"
-    assert restored(own["n4"], "3.6.16", tmp_path, moments.noted[-1][0]) == moments.values
+        assert restored(own[best], ETCD_3_6, tmp_path, moment) == values, f"{best} at {moment}"
+    assert restored(own["n4"], ETCD_3_6, tmp_path, moments.noted[-1][0]) == moments.values
 
 
 @SOAK
@@ -422,7 +423,7 @@ def test_the_repository_restores_any_time_without_a_disk(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """All disks are lost. At most the writes of the last archive file are lost with them."""
-    version = "3.6.16"
+    version = ETCD_3_6
     cluster = clusters(version).bootstrap(1)
     programs = os.pathsep.join([os.path.dirname(debian_program("restic")), os.environ["PATH"]])
     restic = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "secret", "PATH": programs}

@@ -47,6 +47,7 @@ from ansible_collections.quorum.etcd.tests.integration.test_moments import (
     content,
     restored,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 __all__ = ("archivers",)
 
@@ -59,7 +60,7 @@ def test_a_new_cluster_has_moments_before_its_first_snapshot(
 ) -> None:
     """The cluster was empty when its WAL began, so the archive needs no base snapshot."""
     monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # prevents snapshots
-    cluster = clusters("3.7.3").bootstrap(3)
+    cluster = clusters(ETCD_3_7).bootstrap(3)
     moments = Moments(cluster, 11)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
@@ -70,51 +71,51 @@ def test_a_new_cluster_has_moments_before_its_first_snapshot(
     archiver.wait()
     assert not list_local_snapshots(str(archiver.backups))
     for moment, values in moments.noted:
-        assert restored(archiver, "3.7.3", tmp_path, moment) == values
+        assert restored(archiver, ETCD_3_7, tmp_path, moment) == values
 
 
 def test_times_before_and_after_a_downgrade_are_restored(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """The last snapshot is from before the downgrade, and etcd 3.6 cannot read that snapshot."""
-    cluster = clusters("3.7.3").bootstrap(1)
+    cluster = clusters(ETCD_3_7).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 9)
     moments.write(20)
     archiver = archivers(server, tmp_path / "n1")
     eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
     moments.write(20)
     moments.note()
-    programs = Binaries(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
+    programs = Binaries(str(release(ETCD_3_7)), {"ETCDCTL_ENDPOINTS": server.client_url})
     programs.run_etcdctl("downgrade", "enable", "3.6")
     eventually(lambda: "3.6.0" in str(programs.run_etcdctl("endpoint", "status")[0]["Status"]["storageVersion"]))
     server.stop()
-    server.version = "3.6.16"
+    server.version = ETCD_3_6
     server.start()
     cluster.wait_healthy()
     moments.write(20)
     moments.note()
     archiver.wait()
     for moment, values in moments.noted:
-        assert restored(archiver, "3.6.16", tmp_path, moment) == values
+        assert restored(archiver, ETCD_3_6, tmp_path, moment) == values
 
 
 def test_data_with_v2_keys_and_many_learners_is_salvaged(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
     """The data has v2 keys from before an upgrade, and more learners than etcd allows by default."""
-    cluster = clusters("3.5.35").bootstrap(1, ETCD_ENABLE_V2="true", ETCD_SNAPSHOT_COUNT="5")
+    cluster = clusters(ETCD_3_5).bootstrap(1, ETCD_ENABLE_V2="true", ETCD_SNAPSHOT_COUNT="5")
     server, client = cluster.servers["n1"], cluster.client()
     request = urllib.request.Request(f"{server.client_url}/v2/keys/former", b"value=1", method="PUT")
     with urllib.request.urlopen(request, timeout=10):
         revision = max(client.put(b"/key", b"%d" % number) for number in range(9))
     server.stop()
-    server.version = "3.6.16"
+    server.version = ETCD_3_6
     server.start(ETCD_V2_DEPRECATION="write-only-skip-check", ETCD_MAX_LEARNERS="2")
     cluster.wait_healthy()
     for port in (1, 2):
         cluster.client().member_add([f"http://127.0.0.1:{port}"], learner=True)
     server.kill()
     file = str(tmp_path / "snapshot.db")
-    salvage_snapshot(Binaries(str(release("3.6.16"))), DataDirectories.of(str(server.data)), file)
-    assert hash_snapshot(Binaries(str(release("3.6.16"))), file, str(tmp_path)).revision == revision
+    salvage_snapshot(Binaries(str(release(ETCD_3_6))), DataDirectories.of(str(server.data)), file)
+    assert hash_snapshot(Binaries(str(release(ETCD_3_6))), file, str(tmp_path)).revision == revision
 
 
 def restore(cluster: Cluster, archiver: Archiver, directory: Path) -> float:
@@ -144,7 +145,7 @@ def test_the_repository_has_a_restored_cluster_and_its_later_writes(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """The repository also needs a snapshot of the restored cluster, because that cluster has new IDs."""
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     programs = os.pathsep.join([os.path.dirname(debian_program("restic")), os.environ["PATH"]])
     restic = {**create_repository(tmp_path / "repository", "secret"), "PATH": programs}
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", restic=restic)
@@ -168,7 +169,7 @@ def test_the_repository_has_a_restored_cluster_and_its_later_writes(
     repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
     (tmp_path / "fetched").mkdir()
     file = str(tmp_path / "fetched" / "restored.db")
-    write_snapshot_from_repository(Binaries(str(release("3.6.16"))), repository, "etcd", file)
+    write_snapshot_from_repository(Binaries(str(release(ETCD_3_6))), repository, "etcd", file)
     found = content(file)
     found.pop(b"", None)  # etcdutl adds this empty key
     assert found == moments.values
@@ -182,7 +183,7 @@ def test_a_restored_cluster_has_moments_at_once(
 ) -> None:
     """The restored data serves as the base snapshot of the new WAL archive."""
     monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # prevents snapshots
-    version = "3.7.3"
+    version = ETCD_3_7
     cluster = clusters(version).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 13)
     moments.write(30)

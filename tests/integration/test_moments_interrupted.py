@@ -36,8 +36,9 @@ from ansible_collections.quorum.etcd.tests.integration.test_moments import (
     content,
     restored,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 PERIOD_SECONDS = 3600
 
 __all__ = ("archivers",)

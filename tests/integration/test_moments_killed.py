@@ -36,9 +36,10 @@ from ansible_collections.quorum.etcd.tests.integration.test_moments import (
     content,
     restored,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 SOAK = "SOAK" in os.environ
-VERSIONS = ("3.5.35", "3.6.16", "3.7.3") if SOAK else ("3.6.16",)
+VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7) if SOAK else (ETCD_3_6,)
 MEMBERS = 3 if SOAK else 1
 EVERY = 7 if SOAK else 1  # seconds between archive files
 KILLS = 30 if SOAK else 1
@@ -160,7 +161,7 @@ def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
     clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
 ) -> None:
     """A point in time at which the archiver was not running is refused."""
-    cluster = clusters("3.6.16").bootstrap(1, ETCD_SNAPSHOT_COUNT="300")
+    cluster = clusters(ETCD_3_6).bootstrap(1, ETCD_SNAPSHOT_COUNT="300")
     moments, chance = Moments(cluster, 11), random.Random(11)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
@@ -179,9 +180,9 @@ def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
     moments.write(20)
     moments.note()
     archiver.wait()
-    assert restored(archiver, "3.6.16", tmp_path) == moments.values
+    assert restored(archiver, ETCD_3_6, tmp_path) == moments.values
     for moment, values in moments.noted:
-        assert restored(archiver, "3.6.16", tmp_path, moment) == values
+        assert restored(archiver, ETCD_3_6, tmp_path, moment) == values
     for moment in unarchived:
         with pytest.raises(SnapshotError):
             archiver.reached(moment)
@@ -204,7 +205,7 @@ def killed(module: str, after: float, **options: t.Any) -> None:
 def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
 ) -> None:
-    cluster = clusters("3.7.3").bootstrap(1)
+    cluster = clusters(ETCD_3_7).bootstrap(1)
     moments, chance = Moments(cluster, 13), random.Random(13)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
@@ -218,7 +219,7 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     (moment, values) = moments.noted[0]
     options = {
         "endpoints": cluster.endpoints,
-        "programs": str(release("3.7.3")),
+        "programs": str(release(ETCD_3_7)),
         "path": str(archiver.backups),
         "moment": str(moment),
     }
@@ -234,14 +235,14 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     assert len(list_local_snapshots(str(archiver.backups))) == len(before)
     assert not list(archiver.backups.glob(".partial-*"))
     # The new snapshot must not be the base for later times, because the WAL does not continue from that snapshot.
-    assert restored(archiver, "3.7.3", tmp_path) == moments.values
+    assert restored(archiver, ETCD_3_7, tmp_path) == moments.values
 
 
 def test_a_replay_is_no_member_of_the_cluster(
     clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
 ) -> None:
     """The replaying server has a member's ID, so other members would send it raft messages and count its replies."""
-    cluster = clusters("3.6.16").bootstrap(2)
+    cluster = clusters(ETCD_3_6).bootstrap(2)
     moments = Moments(cluster, 19)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
@@ -255,7 +256,7 @@ def test_a_replay_is_no_member_of_the_cluster(
         other.bind(("127.0.0.1", int(cluster.servers["n2"].peer_url.rpartition(":")[2])))
         other.listen()
         other.settimeout(0)
-        assert restored(archiver, "3.6.16", tmp_path) == moments.values
+        assert restored(archiver, ETCD_3_6, tmp_path) == moments.values
         with pytest.raises(BlockingIOError):
             other.accept()[0].close()
 
@@ -263,13 +264,13 @@ def test_a_replay_is_no_member_of_the_cluster(
 def test_writing_keys_that_is_killed_at_any_point_is_completed_by_the_next_run(
     clusters: t.Callable[..., Cluster], tmp_path: Path
 ) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     client = cluster.client()
     values = {b"/app/%04d" % number: b"%d" % number for number in range(4000)}
     writes = [Write(key, value, 0, 0) for key, value in values.items()]
     for first in range(0, len(writes), 100):
         client.write_if(writes[first : first + 100])
-    options = {"endpoints": cluster.endpoints, "programs": str(release("3.6.16")), "path": str(tmp_path)}
+    options = {"endpoints": cluster.endpoints, "programs": str(release(ETCD_3_6)), "path": str(tmp_path)}
     snapshot = modules.run("snapshot", **options)["snapshot"]["path"]
     options = {"endpoints": cluster.endpoints, "snapshot": snapshot, "prefixes": ["/app/"]}
     client.delete(b"/app/", prefix=True)

@@ -23,6 +23,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape_targets
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, free_port
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
 FILES = Path(__file__).resolve().parents[2] / "playbooks" / "files"
 MIB = 1 << 20
@@ -130,7 +131,7 @@ def backup(age: float) -> str:
 
 @pytest.fixture
 def cluster(clusters: t.Callable[..., Cluster]) -> Cluster:
-    return clusters("3.6.16").bootstrap(3, ETCD_QUOTA_BACKEND_BYTES=str(8 * MIB))
+    return clusters(ETCD_3_6).bootstrap(3, ETCD_QUOTA_BACKEND_BYTES=str(8 * MIB))
 
 
 @pytest.fixture
@@ -248,8 +249,8 @@ def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
                     series("process_open_fds", "900x1600"),
                     series("process_max_fds", "1000x1600"),
                     {"series": 'etcd_backup_last_success_timestamp_seconds{cluster="b"}', "values": "1x1600"},
-                    {"series": version % ("n1", "3.6.16"), "values": "1x1600"},
-                    {"series": version % ("n2", "3.6.14"), "values": "1x1600"},
+                    {"series": version % ("n1", ETCD_3_6), "values": "1x1600"},
+                    {"series": version % ("n2", EARLIER_ETCD_3_6), "values": "1x1600"},
                 ],
                 "promql_expr_test": [
                     {

@@ -33,9 +33,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance imp
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import observe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 _HONCHO = str(Path(sys.executable).parent / "honcho")
-_VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
+_VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 
 def run(
@@ -138,7 +139,7 @@ _NOBODY = _Nobody()
 def home(tmp_path: Path) -> t.Iterator[t.Callable[..., Home]]:
     with contextlib.ExitStack() as stack:
 
-        def make(version: str = "3.6.16", size: int = 1) -> Home:
+        def make(version: str = ETCD_3_6, size: int = 1) -> Home:
             made = Home(tmp_path / "home", version, size)
             stack.callback(made.close)
             return made

@@ -17,11 +17,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Mem
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import check_peer_tls, probe_peers
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
 
 Clusters = t.Callable[..., Cluster]
 
 
-@pytest.mark.parametrize("version", ["3.5.35", "3.7.3"])
+@pytest.mark.parametrize("version", [ETCD_3_5, ETCD_3_7])
 def test_peers_that_would_reject_each_other_after_a_restart_are_found(
     clusters: Clusters, version: str, tmp_path: Path
 ) -> None:

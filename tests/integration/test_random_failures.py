@@ -18,8 +18,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import lock as _lock
 from ansible_collections.quorum.etcd.tests.integration.histories import History, KillPoint, Site, Writer
 from ansible_collections.quorum.etcd.tests.integration.support import eventually
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ("3.5.35", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
 SIZES = (3, 3, 3, 1, 3, 5)
 SOAK = "SOAK" in os.environ
 SEEDS = range(300 if SOAK else 6)

@@ -27,10 +27,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.release import installed_release
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 CACHE = Path(__file__).resolve().parents[2] / ".cache"
 ARCH = upstream_arch(os.uname().machine)
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 # Without an installed Go and its caches, a build takes many minutes on a busy machine.
 BUILD_TIMEOUT_SECONDS = 1800.0
 
@@ -75,7 +76,7 @@ def silent() -> t.Iterator[str]:
         yield f"http://127.0.0.1:{listener.getsockname()[1]}"
 
 
-@pytest.mark.parametrize("version", ["3.4.23", "3.5.35", VERSION, "3.7.3"])
+@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_5, VERSION, ETCD_3_7])
 def test_a_release_comes_from_the_next_source_if_the_first_is_silent(
     tmp_path: Path, served: str, silent: str, version: str
 ) -> None:
@@ -141,7 +142,7 @@ def test_a_killed_installation_is_completed_by_the_next_run(tmp_path: Path, serv
 def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) -> None:
     """Another version is installed into the same directory, while a process keeps running the old binary."""
     dest = tmp_path / "opt"
-    install(version="3.5.35", dest=str(dest), sources=[served])
+    install(version=ETCD_3_5, dest=str(dest), sources=[served])
     command = [str(dest / "etcd"), "gateway", "start", "--endpoints=127.0.0.1:1", "--listen-addr=127.0.0.1:0"]
     running = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:

@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
 DAY = 86400.0
 
@@ -53,7 +54,7 @@ def snapshot_of(directory: Path, cluster: str, moment: float) -> Snapshot:
     directory.mkdir(exist_ok=True)
     path = directory / f"{cluster}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(moment))}-n1.db"
     path.write_bytes(os.urandom(1000))
-    snapshot = Snapshot(str(path), cluster, "c1", "n1", "3.6.16", 7, float(int(moment)), 1000)
+    snapshot = Snapshot(str(path), cluster, "c1", "n1", ETCD_3_6, 7, float(int(moment)), 1000)
     Path(f"{path}.json").write_text(json.dumps(dataclasses.asdict(snapshot)))
     return snapshot
 

@@ -25,9 +25,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.assess
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 SOAK = "SOAK" in os.environ
-VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3") if SOAK else ("3.6.16",)
+VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7) if SOAK else (ETCD_3_6,)
 EARLIER_KEYS, KEYS = 30, 100
 SECTOR_BYTES = 512
 VALUE = b"v" * 2 * SECTOR_BYTES

@@ -31,9 +31,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine import proces
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.server_steps import steps
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 HONCHO = Path(sys.executable).with_name("honcho")
-OLD, NEW = "3.6.14", "3.6.16"
+OLD, NEW = EARLIER_ETCD_3_6, ETCD_3_6
 KILLED = -signal.SIGKILL
 
 Result = t.Dict[str, t.Any]
@@ -421,7 +422,7 @@ def test_runner_and_umask_do_not_matter(site: Site) -> None:
 
 
 @pytest.mark.skipif("SOAK" not in os.environ, reason="etcd takes 7 s to report that it cannot join")
-@pytest.mark.parametrize("version", ["3.5.35", NEW, "3.7.3"])
+@pytest.mark.parametrize("version", [ETCD_3_5, NEW, ETCD_3_7])
 def test_a_member_with_writes_that_the_cluster_has_lost_is_left_stopped(site: Site, version: str) -> None:
     """Only n1 and n2 store some writes. Then n1 goes back to an older disk, and forms a quorum with n3."""
 

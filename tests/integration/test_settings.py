@@ -28,9 +28,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.sett
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, role_settings
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
-NEWEST = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
+NEWEST = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 # For each type of flag, a value that all flags of that type accept.
 SAMPLES = {

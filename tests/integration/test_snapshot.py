@@ -53,8 +53,9 @@ from ansible_collections.quorum.etcd.tests.integration.support import (
     eventually,
     release,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-VERSIONS = ["3.4.23", "3.5.35", "3.6.16", "3.7.3"]
+VERSIONS = [ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7]
 SOAK = "SOAK" in os.environ
 
 
@@ -112,16 +113,16 @@ def test_the_alarm_of_a_full_cluster_does_not_survive_a_restore(
     clusters: t.Callable[..., Cluster], tmp_path: Path
 ) -> None:
     """The snapshot has the alarm of a member that no longer exists, and etcd would reject all writes."""
-    cluster = clusters("3.6.16").bootstrap(1, ETCD_QUOTA_BACKEND_BYTES=str(8 << 20))
+    cluster = clusters(ETCD_3_6).bootstrap(1, ETCD_QUOTA_BACKEND_BYTES=str(8 << 20))
     with contextlib.suppress(NoSpace):
         for number in range(20):
             cluster.client().put(b"%d" % number, b"x" * (1 << 20))
-    found = take_verified_snapshot(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
+    found = take_verified_snapshot(programs(cluster, ETCD_3_6), str(tmp_path / "backups"), "etcd")
     server = cluster.servers["n1"]
     server.stop()
     member = NewMember("n1", (server.peer_url,), cluster.initial_cluster(), "restored", 10**9)
     stage_restored_data(
-        programs(cluster, "3.6.16"),
+        programs(cluster, ETCD_3_6),
         found.path,
         member,
         DataDirectories.of(str(server.data)),
@@ -138,29 +139,29 @@ def test_the_alarm_of_a_full_cluster_does_not_survive_a_restore(
 
 
 def test_a_member_without_quorum_gives_no_snapshot(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
-    cluster = clusters("3.6.16").bootstrap(3)
+    cluster = clusters(ETCD_3_6).bootstrap(3)
     cluster.servers["n2"].kill()
     cluster.servers["n3"].kill()
     with pytest.raises(SnapshotError):
-        take_verified_snapshot(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
+        take_verified_snapshot(programs(cluster, ETCD_3_6), str(tmp_path / "backups"), "etcd")
     assert not list_local_snapshots(str(tmp_path / "backups"))
 
 
 def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     cluster.client("n1").put(b"a", b"b")
-    found = take_verified_snapshot(programs(cluster, "3.6.16"), str(tmp_path / "backups"), "etcd")
+    found = take_verified_snapshot(programs(cluster, ETCD_3_6), str(tmp_path / "backups"), "etcd")
     program = debian_program("restic")
     where = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "secret"}
     with pytest.raises(SnapshotError, match="restic snapshots failed"):
         OwnBackups(WantedCluster(found.ids), "etcd", where, program).fetch(str(tmp_path / "x"))
     own, new = (note_path(str(tmp_path), "etcd", member) for member in ("own", "new"))
     for _time in range(2):
-        with verify_and_record_store(Restic("etcd", where, program), programs(cluster, "3.6.16"), own):
+        with verify_and_record_store(Restic("etcd", where, program), programs(cluster, ETCD_3_6), own):
             Restic("etcd", where, program).store(found, 86400)
         make_password_cheap(program, where)
     os.rename(where["RESTIC_REPOSITORY"], tmp_path / "share")
-    new_member = programs(cluster, "3.6.16"), new
+    new_member = programs(cluster, ETCD_3_6), new
     with pytest.raises(SnapshotError, match=where["RESTIC_REPOSITORY"]), verify_and_record_store(
         Restic("etcd", where, program), *new_member
     ):
@@ -230,7 +231,7 @@ def test_one_disk_gives_every_write_that_it_has(
     cluster.wait_healthy()
     clients = [cluster.client(name) for name in cluster.servers]
     same = "3 members" in verify_cluster(clients, time, 30.0)[-1]
-    assert same or version == "3.4.23", "the gateway of 3.4 does not support HashKV"
+    assert same or version == ETCD_3_4, "the gateway of 3.4 does not support HashKV"
     assert acknowledged | written <= {one.key for one in clients[2].get_prefix(b"").entries}
 
 
@@ -256,7 +257,7 @@ def test_no_lease_ends_while_a_log_is_applied(
     clusters: t.Callable[..., Cluster], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Clients have kept the lease alive, so its keys must be in the snapshot."""
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     client = cluster.client()
     client.write_if([Write(b"/leader", b"n1", 0, client.lease_grant(2))])
     server, revision = cluster.servers["n1"], client.status().revision
@@ -269,7 +270,7 @@ def test_no_lease_ends_while_a_log_is_applied(
             yield
 
     monkeypatch.setattr(salvage, "apply_wal", apply_slowly)
-    tools = Binaries(str(release("3.6.16")))
+    tools = Binaries(str(release(ETCD_3_6)))
     assert (
         salvage_snapshot(tools, DataDirectories.of(str(server.data)), str(tmp_path / "snapshot.db")).revision
         == revision

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Mem
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import map_in_parallel
 from ansible_collections.quorum.etcd.tests.integration.link import Side
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
 Clusters = t.Callable[..., Cluster]
 
@@ -146,7 +147,7 @@ class Writer:
                 self.acknowledged.append(key)
 
 
-@pytest.mark.parametrize("version", ["3.6.16", "3.7.3"])
+@pytest.mark.parametrize("version", [ETCD_3_6, ETCD_3_7])
 def test_a_cluster_changes_sides_while_it_serves(clusters: Clusters, version: str) -> None:
     cluster, leaving, coming = two_sides(clusters, version, 3)
     before = cluster.client().status().cluster_id
@@ -171,7 +172,7 @@ def test_each_step_survives_a_kill_and_a_cut_link(clusters: Clusters, monkeypatc
     link.set()
     with contextlib.closing(Side(link)) as fra, contextlib.closing(Side(link)) as ams:
         cluster, leaving, coming = two_sides(
-            clusters, "3.6.16", 3, lambda server: (fra if server.name.startswith("n") else ams).add(server)
+            clusters, ETCD_3_6, 3, lambda server: (fra if server.name.startswith("n") else ams).add(server)
         )
         with Writer(cluster) as writer:
             for _way in ("there", "back"):
@@ -210,7 +211,7 @@ def who_serves_alone(cluster: Cluster, link: threading.Event, *sides: dict[str, 
 
 
 def test_a_switchover_is_refused_while_a_standby_member_is_down(clusters: Clusters) -> None:
-    cluster, leaving, coming = two_sides(clusters, "3.6.16", 1)
+    cluster, leaving, coming = two_sides(clusters, ETCD_3_6, 1)
     cluster.servers["b1"].stop()
     with pytest.raises(Refused, match="b1"):
         change_sides(cluster, coming.values(), leaving.values(), timeout=0)

@@ -30,9 +30,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import W
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import SOAK, content
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
 
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 Values = t.Dict[bytes, bytes]
 
 

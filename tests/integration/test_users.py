@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually
 from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import Answer
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 
 Clusters = t.Callable[..., Cluster]
@@ -57,7 +58,7 @@ class Killed(BaseException):
 
 
 def test_enabling_is_killed_after_each_call_and_run_again(clusters: Clusters, monkeypatch: pytest.MonkeyPatch) -> None:
-    cluster = clusters("3.6.16").bootstrap(1)
+    cluster = clusters(ETCD_3_6).bootstrap(1)
     params: dict[str, t.Any] = {
         "state": "enabled",
         "user": "root",
@@ -109,7 +110,7 @@ def test_enabling_is_killed_after_each_call_and_run_again(clusters: Clusters, mo
     assert last > 8
 
 
-@pytest.mark.parametrize(("version", "transport"), [("3.4.23", "gateway"), ("3.5.35", "grpc"), ("3.7.3", "auto")])
+@pytest.mark.parametrize(("version", "transport"), [(ETCD_3_4, "gateway"), (ETCD_3_5, "grpc"), (ETCD_3_7, "auto")])
 def test_each_change_is_idempotent_with_each_version_and_transport(
     clusters: Clusters, call: Call, version: str, transport: str
 ) -> None:
@@ -167,7 +168,7 @@ def test_a_certificate_with_a_common_name_neither_locks_out_root_nor_loses_its_r
         "ETCD_KEY_FILE": server[1],
         "ETCD_TRUSTED_CA_FILE": authority.path,
     }
-    cluster = clusters("3.6.16", connection=Connection(authority.path, *server))
+    cluster = clusters(ETCD_3_6, connection=Connection(authority.path, *server))
     (endpoint,) = cluster.bootstrap(1, scheme="https", ETCD_CLIENT_CERT_AUTH="true", **files).endpoints
     named = {"ca_path": authority.path, "client_cert": root[0], "client_key": root[1]}
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import re
-import shutil
 import subprocess
 import typing as t
 import urllib.request
@@ -22,8 +21,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_server import Site
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-OLD, MIDDLE, NEW = "3.5.35", "3.6.16", "3.7.3"
+OLD, MIDDLE, NEW = ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 Clusters = t.Callable[..., Cluster]
 
@@ -122,7 +122,8 @@ def client(site: Site) -> t.Iterator[Client]:
         yield made
 
 
-def test_a_wal_of_3_5_needs_a_raft_snapshot_of_3_6_before_3_7(site: Site, client: Client, tmp_path: Path) -> None:
+def test_a_wal_of_3_5_gets_a_raft_snapshot_of_3_6_before_3_7(site: Site, client: Client) -> None:
+    """Before 3.7.4, etcd 3.7 panics on the v2 requests with which members of 3.5 publish themselves."""
     site.version = OLD
     site.bootstrap()
     site.version = MIDDLE
@@ -131,12 +132,6 @@ def test_a_wal_of_3_5_needs_a_raft_snapshot_of_3_6_before_3_7(site: Site, client
     observed = _datadir.observe(str(site.file("n1", "data")), v2_requests=True)
     assert observed.snapshot_index is None
     assert observed.v2_index
-
-    copy = Server("n1", tmp_path / "copy", NEW)  # no client writes, so the live data can be copied
-    shutil.copytree(site.file("n1", "data"), copy.data)
-    copy.start()
-    assert copy.wait_for_exit() == 2
-    assert "unmarshal should never fail" in copy.tail(200)
 
     site.version = NEW
     done = site.server("n1", snapshot_index=observed.v2_index).ok
@@ -148,7 +143,7 @@ def test_a_wal_of_3_5_needs_a_raft_snapshot_of_3_6_before_3_7(site: Site, client
 
 def test_an_upgrade_from_3_4_needs_a_raft_snapshot_before_3_6(site: Site, client: Client) -> None:
     """Each health check leaves a request in the WAL on which 3.6 panics, until a raft snapshot of 3.5 covers it."""
-    site.version, site.settings = "3.4.23", {"ETCD_LOGGER": "zap"}
+    site.version, site.settings = ETCD_3_4, {"ETCD_LOGGER": "zap"}
     site.bootstrap()
     site.version = OLD
     assert site.server("n1").ok["changed"]

@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.tests.lab.machines import (
 )
 from ansible_collections.quorum.etcd.tests.machines.witness import Witness
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SITE, VERSION, Run, eventually, soak
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6
 
 pytestmark = soak
 
@@ -39,7 +40,7 @@ STATUS = "quorum.etcd.status"
 DATA = "/var/lib/etcd"
 TLS = "/etc/etcd/tls"
 CA_OF_CERTIFICATE = {"server": "ca", "peer": "peer-ca"}
-PREVIOUS_VERSION = "3.6.14"
+PREVIOUS_VERSION = EARLIER_ETCD_3_6
 DAY_SECONDS = 86400
 
 

@@ -10,8 +10,9 @@ import subprocess
 import uuid
 
 from ansible_collections.quorum.etcd.tests.system.harness import APT, LAB, ROOT, Cluster, Host, eventually
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
-IMAGE_VERSION = "3.5.35"
+IMAGE_VERSION = ETCD_3_5
 IMAGE = f"registry.example/etcd:v{IMAGE_VERSION}"
 
 UNITS = {

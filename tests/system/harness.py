@@ -12,7 +12,7 @@ How to add a test:
 
       @pytest.fixture(scope="module")
       def cluster(make_cluster: MakeCluster) -> Cluster:
-          return make_cluster(members=3, spares=1, etcd_version="3.6.14")
+          return make_cluster(members=3, spares=1, etcd_version=EARLIER_ETCD_3_6)
 
 * Run a playbook: ``run = cluster.site(etcd_settings={"snapshot-count": 20000})``. Keyword arguments are extra variables
   for this run, and positional arguments are command-line options (``"--limit=etcd1"``). Put lasting settings into the
@@ -54,13 +54,14 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.lab.load import measure_slowdown
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
 ROOT = Path(__file__).resolve().parents[2]
 LAB = ROOT / "tests" / "lab"
 KEY = ROOT / ".cache" / "lab" / "id"
 LOCKS = Path("/run/lock")
 SITE = "quorum.etcd.site"
-VERSION = "3.6.16"
+VERSION = ETCD_3_6
 
 APT = "export DEBIAN_FRONTEND=noninteractive; apt-get -qq update; apt-get -qq install --yes --no-install-recommends"
 """A shell command that installs Debian packages."""
@@ -577,6 +578,7 @@ class Cluster:
             "ANSIBLE_SSH_ARGS": ssh,
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(ssh_directory(any_host.lab)),
             "ANSIBLE_TIMEOUT": "60",  # to connect; busy machines take more than the default of 10 s
+            "ANSIBLE_VARS_PLUGINS": str(LAB / "vars_plugins"),
             "COLUMNS": "10000",  # messages are not broken into lines
             "PYTHONUNBUFFERED": "1",  # tests read the output while the playbook runs
             **self.ansible_settings,

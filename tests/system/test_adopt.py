@@ -32,6 +32,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Writer,
     soak,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 pytestmark = soak
 
@@ -159,7 +160,7 @@ TOOLS = {
 def hosts(make_cluster: MakeCluster) -> Cluster:
     """Return three hosts and a spare host, all with etcd binaries in ``/usr/local/bin``."""
     made = make_cluster(rolled_out=False, spares=1)
-    archive = made.variables["etcd_release_sources"][0] + "/v3.5.35/etcd-v3.5.35-linux-amd64.tar.gz"
+    archive = made.variables["etcd_release_sources"][0] + f"/v{ETCD_3_5}/etcd-v{ETCD_3_5}-linux-amd64.tar.gz"
     for host in made.hosts.values():
         host.run(
             f"set -e; useradd --system etcd; curl --silent --fail {archive}"
@@ -295,7 +296,7 @@ def test_a_cluster_of_another_tool_is_adopted_and_unadopted(hosts: Cluster, name
         hosts.site()
         servers = [host.server(tool.service) for host in former_members(hosts)]
         assert {server.environment["ETCD_MAX_TXN_OPS"] for server in servers} == {"256"}
-        assert {server.executable for server in servers} == {"/opt/etcd/3.5.35/etcd"}
+        assert {server.executable for server in servers} == {f"/opt/etcd/{ETCD_3_5}/etcd"}
         hosts.play("quorum.etcd.unadopt")
     finally:
         writer.stop()

@@ -31,8 +31,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 )
 from ansible_collections.quorum.etcd.tests.system.test_containers import CONTAINERS, STORAGE
 from ansible_collections.quorum.etcd.tests.system.test_tls import REQUEST
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
-VERSION = "3.5.35"
+VERSION = ETCD_3_5
 IMAGE = "registry.example/etcd:v" + VERSION
 PKI = "/etc/kubernetes/pki/etcd"
 MANIFEST = "/etc/kubernetes/manifests/etcd.yaml"

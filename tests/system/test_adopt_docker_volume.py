@@ -23,8 +23,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     kill_at,
 )
 from ansible_collections.quorum.etcd.tests.system.test_containers import STORAGE
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
-VERSION = "3.5.35"
+VERSION = ETCD_3_5
 IMAGE = "registry.example/etcd:v" + VERSION
 RUN = f"""docker run --detach --restart=always --name=kv --publish=127.0.0.1:2379:2379 --volume=kv-data:/data \\
   --memory=512m --entrypoint=/usr/local/bin/etcd {IMAGE} --name=etcd1 --data-dir=/data \\

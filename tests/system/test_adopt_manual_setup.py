@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Writer,
     restarted,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
 PLACE = "/opt/by-hand"
 UNIT = "[Unit]\nDescription=etcd\n[Service]\nType=notify\nUser=etcd\n{}\n[Install]\nWantedBy=multi-user.target\n"
@@ -46,7 +47,9 @@ def set_up(host: Host, flags: t.Mapping[str, t.Any], way: int) -> None:
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
     made = make_cluster(rolled_out=False)
-    archive = made.variables["etcd_release_sources"][0] + "/v3.6.14/etcd-v3.6.14-linux-amd64.tar.gz"
+    archive = (
+        made.variables["etcd_release_sources"][0] + f"/v{EARLIER_ETCD_3_6}/etcd-v{EARLIER_ETCD_3_6}-linux-amd64.tar.gz"
+    )
     peers = ",".join(f"{host.name}=http://{host.address}:2380" for host in made.hosts.values())
     for way, host in enumerate(made.hosts.values()):
         flags = {
@@ -103,7 +106,7 @@ def test_the_members_are_adopted_with_their_settings_after_a_refusal_and_a_rollb
     assert "is adopted" in run.output
     assert "ETCD_QUOTA_BACKEND_BYTES" not in run.output, "what it had is no change"
     for host, server in cluster.servers().items():
-        assert server.executable == "/opt/etcd/3.6.16/etcd"
+        assert server.executable == f"/opt/etcd/{ETCD_3_6}/etcd"
         assert server.environment["ETCD_QUOTA_BACKEND_BYTES"] == str(QUOTA)
         assert cluster.state()[host].healthy
     assert not cluster.site().changes

@@ -14,13 +14,14 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 
 @pytest.fixture(scope="module")
 def hosts(make_cluster: MakeCluster) -> Cluster:
     """Return three hosts that have etcd binaries, but no running server."""
     made = make_cluster(rolled_out=False)
-    archive = made.variables["etcd_release_sources"][0] + "/v3.5.35/etcd-v3.5.35-linux-amd64.tar.gz"
+    archive = made.variables["etcd_release_sources"][0] + f"/v{ETCD_3_5}/etcd-v{ETCD_3_5}-linux-amd64.tar.gz"
     unpack = "tar -xz --strip-components=1 -C /usr/local/bin --wildcards '*/etcd' '*/etcdctl'"
     downloads = [host.start(f"curl --silent --fail {archive} | {unpack}") for host in made.hosts.values()]
     assert [download.wait() for download in downloads] == [0, 0, 0]

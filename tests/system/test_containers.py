@@ -26,8 +26,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     soak,
 )
 from ansible_collections.quorum.etcd.tests.system.test_adopt import play
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
-OLD, NEW = "3.6.14", "3.6.16"
+OLD, NEW = EARLIER_ETCD_3_6, ETCD_3_6
 REPOSITORY = "gcr.io/etcd-development/etcd"
 REGISTRY = "version: 0.1\nstorage: {filesystem: {rootdirectory: /var/lib/docker-registry}}\nhttp: {addr: ':5000'}\n"
 # Podman needs this configuration when it runs inside a container.

@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Cluster, Host, MakeCluster
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 PASSWORD = "rather-secret-7319"
 AUTHORITY = "/etc/ssl/registry.pem"
@@ -97,7 +98,7 @@ def test_members_before_3_6_use_v2_discovery(cluster: Cluster) -> None:
     registry = cluster.hosts["etcd4"]
     registry.run("systemctl stop registry")
     cluster.reset()
-    cluster.variables["etcd_version"] = "3.5.35"
+    cluster.variables["etcd_version"] = ETCD_3_5
     cluster.inventory["etcd_discovery"] = {
         "hosts": {"registry": {"ansible_host": registry.address}},
         "vars": {**cluster.variables, "etcd_cluster_name": "registry", "etcd_settings": {"enable-v2": True}},

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.keys import op
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
 pytestmark = soak
 
@@ -36,7 +37,7 @@ METRICS = "/srv/metrics"
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
     """Return a cluster with users, and a restic repository on a host that is not a member."""
-    cluster = make_cluster(spares=1, rolled_out=False, etcd_version="3.6.16", etcd_settings={"bcrypt-cost": 4})
+    cluster = make_cluster(spares=1, rolled_out=False, etcd_version=ETCD_3_6, etcd_settings={"bcrypt-cost": 4})
     for host in cluster.hosts.values():
         host.run(f"umask 77; mkdir -p {METRICS} ~/.ssh; cat >~/.ssh/id_ed25519", given=KEY.read_text())
         host.run("echo StrictHostKeyChecking no >~/.ssh/config")
@@ -128,7 +129,7 @@ def test_each_change_has_its_user_and_time(cluster: Cluster) -> None:
         try:
             cluster.hosts["etcd2"].run("systemctl stop 'etcd*'; rm -rf /var/lib/etcd /var/backups/etcd")
             cluster.site(etcd_replace_members="etcd2")
-            cluster.variables["etcd_version"] = "3.7.3"
+            cluster.variables["etcd_version"] = ETCD_3_7
             cluster.site()
         finally:
             stopping.set()

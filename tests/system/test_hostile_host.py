@@ -53,8 +53,8 @@ def test_the_password_of_a_mirror_is_not_printed_or_logged(cluster: Cluster) -> 
     host = cluster.hosts["etcd1"]
     host.write("/root/added.json", "{}")
     sources = [url.replace("//", "//ann:mirror-password@") for url in cluster.variables["etcd_release_sources"]]
-    cluster.variables["etcd_release_sources"] = sources
+    cluster.variables["etcd_release_sources"] = [f"{sources[0]}/missing", *sources]
     run = cluster.play(SITE, "-vvv", "--tags=install")
     assert run.changes
-    assert re.search(r"\[WARNING\].*etcd_release_checksums", run.output)
+    assert re.search(r"\[WARNING\].*/missing", run.output)
     assert "mirror-password" not in run.output + host.run("journalctl --no-pager")

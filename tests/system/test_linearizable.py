@@ -9,20 +9,21 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, linearizable
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    return make_cluster(members=3, spares=1, etcd_version="3.5.35", etcd_tls=True)
+    return make_cluster(members=3, spares=1, etcd_version=ETCD_3_5, etcd_tls=True)
 
 
 def test_reads_and_writes_stay_linearizable(cluster: Cluster) -> None:
     with linearizable(cluster):
-        cluster.site(etcd_version="3.6.16")
+        cluster.site(etcd_version=ETCD_3_6)
         victim = cluster.hosts[cluster.followers[0]]
         victim.run("systemctl stop etcd; rm -r /var/lib/etcd/member")
-        cluster.site(etcd_version="3.6.16", etcd_replace_members=[victim.name])
-        cluster.variables["etcd_version"] = "3.7.3"
+        cluster.site(etcd_version=ETCD_3_6, etcd_replace_members=[victim.name])
+        cluster.variables["etcd_version"] = ETCD_3_7
         cluster.site()
         cluster.add("etcd4")
         cluster.site()

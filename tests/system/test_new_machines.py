@@ -14,6 +14,7 @@ import subprocess
 import time
 
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, LAB, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
 
 BACKUPS = "/var/backups/etcd"
 
@@ -27,7 +28,7 @@ def wait_until_stored(cluster: Cluster) -> None:
 
 @soak
 def test_new_machines_restore_the_lost_cluster_by_its_id(make_cluster: MakeCluster) -> None:
-    cluster = make_cluster(spares=4, rolled_out=False, etcd_version="3.5.35")
+    cluster = make_cluster(spares=4, rolled_out=False, etcd_version=ETCD_3_5)
     for host in cluster.hosts.values():
         host.run("umask 77; mkdir -p ~/.ssh; cat >~/.ssh/id_ed25519", given=KEY.read_text())
         host.run("echo StrictHostKeyChecking no >~/.ssh/config")
@@ -35,7 +36,7 @@ def test_new_machines_restore_the_lost_cluster_by_its_id(make_cluster: MakeClust
     cluster.variables.update(etcd_backup_every="1h", etcd_backup_restic=repository)
     cluster.site()
     cluster.etcdctl("put before 1")
-    cluster.variables["etcd_version"] = "3.7.3"
+    cluster.variables["etcd_version"] = ETCD_3_7
     cluster.site()
     cluster.etcdctl("put after 1")
     wait_until_stored(cluster)

@@ -15,8 +15,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     MakeCluster,
     Writer,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_4, ETCD_3_5
 
-DEBIAN = "3.4.23"
+DEBIAN = ETCD_3_4
 
 PACKAGE_OF_RPM = """\
 Name: etcd
@@ -48,7 +49,9 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
         members=3, spares=2, rolled_out=False, etcd_install="package", etcd_python_client="package", etcd_version=DEBIAN
     )
     unpacked, packaged = made.hosts["etcd4"], made.hosts["etcd5"]
-    archive = made.variables["etcd_release_sources"][0] + "/v3.6.14/etcd-v3.6.14-linux-amd64.tar.gz"
+    archive = (
+        made.variables["etcd_release_sources"][0] + f"/v{EARLIER_ETCD_3_6}/etcd-v{EARLIER_ETCD_3_6}-linux-amd64.tar.gz"
+    )
     unpacked.run(f"curl --silent --fail {archive} | tar -xz -C /srv; {APT} rpm; mkdir /etc/rpm")
     packaged.run(f"{APT} etcd-server etcd-client; systemctl start etcd; ETCDCTL_API=3 etcdctl put before adoption")
     made.inventory["etcd"]["children"] = {
@@ -58,8 +61,8 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
                 "etcd_cluster_name": "unpacked",
                 "etcd_install": "existing",
                 "etcd_python_client": "",
-                "etcd_version": "3.6.14",
-                "etcd_release_path": "/srv/etcd-v3.6.14-linux-amd64",
+                "etcd_version": EARLIER_ETCD_3_6,
+                "etcd_release_path": f"/srv/etcd-v{EARLIER_ETCD_3_6}-linux-amd64",
             },
         },
         "packaged": {
@@ -79,7 +82,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 def test_each_cluster_runs_the_binaries_of_its_installation_method(cluster: Cluster) -> None:
     for name, host in cluster.hosts.items():
-        programs = "/srv/etcd-v3.6.14-linux-amd64" if name == "etcd4" else "/usr/bin"
+        programs = f"/srv/etcd-v{EARLIER_ETCD_3_6}-linux-amd64" if name == "etcd4" else "/usr/bin"
         assert host.server().executable == f"{programs}/etcd"
         assert host.run("systemctl show etcd --value --property=FragmentPath,UnitFileState").split() == [
             *("/etc/systemd/system/etcd.service", "enabled")
@@ -131,9 +134,9 @@ def test_members_start_again_without_the_package(cluster: Cluster, writer: Write
 
 def test_members_change_from_the_package_to_a_release(cluster: Cluster, writer: Writer) -> None:
     ids = {name: member.id for name, member in cluster.state().items()}
-    cluster.variables.update(etcd_install="release", etcd_version="3.5.35")
+    cluster.variables.update(etcd_install="release", etcd_version=ETCD_3_5)
     cluster.site("--limit=etcd1,etcd2,etcd3")
     assert {name: (member.id, member.version) for name, member in cluster.state().items()} == {
-        name: (member, "3.5.35") for name, member in ids.items()
+        name: (member, ETCD_3_5) for name, member in ids.items()
     }
-    assert {server.executable for server in cluster.servers().values()} == {"/opt/etcd/3.5.35/etcd"}
+    assert {server.executable for server in cluster.servers().values()} == {f"/opt/etcd/{ETCD_3_5}/etcd"}

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.tests.system.applications import (
     wait_for_units,
 )
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Run, eventually, lab, ssh_options
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples" / "patroni"
 JWT = "jwt,pub-key=/etc/ssl/etcd/key.pub,priv-key=/etc/ssl/etcd/key.pem,sign-method=RS256,ttl=1h"
@@ -125,7 +126,7 @@ class Applications:
 def applications(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> t.Iterator[Applications]:
     example = yaml.safe_load((EXAMPLE / "inventory.yml").read_text())
     passwords = {name: f"secret-{number}" for number, name in enumerate(example["all"]["vars"])}
-    variables = {**passwords, **example["etcd"]["vars"], "etcd_version": "3.5.35", "etcd_tls": True}
+    variables = {**passwords, **example["etcd"]["vars"], "etcd_version": ETCD_3_5, "etcd_tls": True}
     variables["etcd_users"]["app"] = APPLICATION_USER
     key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
     with lab(["etcd1", "etcd2", "etcd3"], request.param) as hosts:
@@ -149,7 +150,7 @@ def test_the_status_names_the_applications(applications: Applications) -> None:
 
 
 def test_applications_survive_an_upgrade(applications: Applications) -> None:
-    assert "simple tokens" in applications.change(etcd_version="3.6.16").output
+    assert "simple tokens" in applications.change(etcd_version=ETCD_3_6).output
 
 
 def test_applications_with_simple_tokens_survive_a_new_user(applications: Applications) -> None:

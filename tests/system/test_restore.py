@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     kill_at,
     soak,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_7
 
 BACKUP, RESTORE = "quorum.etcd.backup", "quorum.etcd.restore"
 _IS_STOPPED = "! systemctl --quiet is-active etcd"
@@ -183,7 +184,7 @@ def test_a_snapshot_is_restored_on_other_hosts_with_other_names(cluster: Cluster
         cluster.host(host).run("systemctl disable --now etcd")
     cluster.members.clear()
     cluster.add("etcd4", etcd_name="first")
-    cluster.variables["etcd_version"] = "3.7.3"
+    cluster.variables["etcd_version"] = ETCD_3_7
     cluster.play(RESTORE, etcd_restore=str(copies[-1]))
     assert set(keys_on(cluster)) == {expected}
     cluster.add("etcd5", etcd_name="second")

@@ -22,8 +22,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     restarted,
     soak,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
-OLD, NEW = "3.6.14", "3.6.16"
+OLD, NEW = EARLIER_ETCD_3_6, ETCD_3_6
 PROXY = "http://192.0.2.1:3128"  # nothing answers there
 
 

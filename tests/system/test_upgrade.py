@@ -23,8 +23,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     restarted,
     soak,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-OLDEST, OLD, MIDDLE, NEW = "3.4.23", "3.5.35", "3.6.16", "3.7.3"
+OLDEST, OLD, MIDDLE, NEW = ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 
 @pytest.fixture(scope="module")
@@ -77,7 +78,6 @@ def test_an_upgrade_over_three_minor_versions_survives_a_rollback_and_kills(clus
     run = cluster.site()
     # Nothing is installed once the first member has restarted.
     assert not any(one.action == "release" for one in run.changes)
-    # 3.7 panics on what 3.5 has written to the log, unless a raft snapshot covers it.
     assert versions(cluster) == {NEW}
     assert {server.environment["ETCD_COMPACTION_BATCH_LIMIT"] for server in cluster.servers().values()} == {"500"}
     assert {name: member.id for name, member in cluster.state().items()} == ids

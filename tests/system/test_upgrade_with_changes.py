@@ -9,11 +9,12 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_7
 
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    return make_cluster(spares=1, etcd_version="3.4.23", etcd_tls=True, etcd_backup_every="1h")
+    return make_cluster(spares=1, etcd_version=ETCD_3_4, etcd_tls=True, etcd_backup_every="1h")
 
 
 @soak
@@ -21,9 +22,9 @@ def test_one_host_joins_and_another_is_replaced(cluster: Cluster, writer: Writer
     before = {name: member.id for name, member in cluster.state().items()}
     cluster.hosts["etcd2"].run("systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -r /var/lib/etcd/member")
     cluster.add("etcd4")
-    cluster.variables.update(etcd_version="3.7.3", etcd_replace_members=["etcd2"])
+    cluster.variables.update(etcd_version=ETCD_3_7, etcd_replace_members=["etcd2"])
     cluster.site()
     after = cluster.state()
-    assert {member.version for member in after.values()} == {"3.7.3"}
+    assert {member.version for member in after.values()} == {ETCD_3_7}
     assert {name for name, member in after.items() if before.get(name) != member.id} == {"etcd2", "etcd4"}
     assert not cluster.site().changes

@@ -7,13 +7,14 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 RESTORE = "quorum.etcd.restore"
 
 
 @soak
 def test_v2_keys_are_not_dropped_silently(make_cluster: MakeCluster) -> None:
-    cluster = make_cluster(1, etcd_version="3.5.35", etcd_tls=False, etcd_settings={"enable-v2": True})
+    cluster = make_cluster(1, etcd_version=ETCD_3_5, etcd_tls=False, etcd_settings={"enable-v2": True})
     host = cluster.hosts["etcd1"]
     host.run(f"env -i ETCDCTL_API=2 /etc/etcd/release/etcdctl --endpoints={cluster.client_url('etcd1')} set /old key")
     for playbook in ("quorum.etcd.backup", "quorum.etcd.status"):

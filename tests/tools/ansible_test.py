@@ -23,6 +23,7 @@ from pathlib import Path
 
 from . import environment
 from .environment import CACHE, COLLECTION, CORES, OLDEST, ROOT
+from .etcd_versions import ETCD_3_5, ETCD_3_6
 
 # The version of pip that ansible-test installs in its virtual environments. ansible-test would download a script from
 # a site that machines behind a package mirror cannot reach, so this module provides that pip from the package index.
@@ -38,9 +39,9 @@ BOOTSTRAP_PIP = {
 ALL_PYTHONS = "--python=all"
 HOST_PYTHONS = tuple(f"3.{minor}" for minor in range(8, 15))
 # The target setup_etcd starts the etcd binary that it finds in PATH.
-ETCD_FOR_TARGETS = CACHE / "releases" / "unpacked" / "3.6.16"
+ETCD_FOR_TARGETS = CACHE / "releases" / "unpacked" / ETCD_3_6
 # The v2 discovery service needs an older etcd.
-ETCD_WITH_V2_API = CACHE / "releases" / "unpacked" / "3.5.35" / "etcd"
+ETCD_WITH_V2_API = CACHE / "releases" / "unpacked" / ETCD_3_5 / "etcd"
 
 _GET_PIP = """\
 import runpy

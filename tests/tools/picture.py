@@ -18,10 +18,11 @@ import subprocess
 
 from . import demo, environment
 from .environment import PLAIN, ROOT
+from .etcd_versions import ETCD_3_6, ETCD_3_7
 
 PICTURE = ROOT / "docs" / "run.svg"
 DIRECTORY = demo.DIRECTORY.with_name("picture")  # shares the downloaded releases with the demo
-OLD_VERSION, NEW_VERSION = "3.6.16", "3.7.3"
+OLD_VERSION, NEW_VERSION = ETCD_3_6, ETCD_3_7
 
 # Sizes in pixels.
 _CHARACTER_WIDTH = 7.8

@@ -173,6 +173,7 @@ PARTS = (
             "destroy",
             "membership",
             "partial_runs",
+            "release_fallback",
             "rollout",
             "upgrade",
             "upgrade_with_changes",

@@ -18,11 +18,11 @@ import typing as t
 
 from . import ansible_test, environment, runner
 from .environment import CACHE, COLLECTION, CORES, MAIN, NEWEST, OLDEST, PUBLISH, ROOT
+from .etcd_versions import EARLIER_ETCD_3_6, ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 from .runner import Command, Stage
 
-RELEASES = ("3.6.16", "3.5.35", "3.7.3", "3.4.23")
-# Tests that change the patch release only need another version number, so one build serves as both releases.
-RENUMBERED_RELEASE = "3.6.14=3.6.16"
+RELEASES = (ETCD_3_6, ETCD_3_5, ETCD_3_7, ETCD_3_4)
+RENUMBERED_RELEASE = f"{EARLIER_ETCD_3_6}={ETCD_3_6}"
 
 PYTEST = (MAIN.program("python"), "-m", "pytest", "-q", "--durations=15")
 PREPARE_MACHINES = (MAIN.program("python"), "-m", "tests.lab.machine_image")
@@ -63,6 +63,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "plain_molecule",
     "point_in_time",
     "proxy",
+    "release_fallback",
     "tutorial",
 )
 

@@ -501,7 +501,7 @@ def test_files_are_included_by_paths_that_need_no_results() -> None:
 
 
 def test_each_file_that_a_plan_names_exists() -> None:
-    before_planning = {"install_client", "read_users", "plan"}
+    before_planning = {"install_client", "find_releases", "read_users", "plan"}
     planned = {*_TASKS, *before_planning, "turn_together", "bootstrap", "read_host_plan", "prove_peer_urls"}
     assert {path.stem for path in (ROLE / "tasks" / "apply").iterdir()} == planned
 

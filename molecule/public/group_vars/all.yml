@@ -4,6 +4,6 @@
 ---
 # Added to the example: the addresses of the test hosts and a mirror that they can reach.
 lab_subnet: 10.77.74.0/24
-etcd_version: 3.5.35
+etcd_version: 3.5.37
 etcd_release_sources:
   - http://10.77.74.2

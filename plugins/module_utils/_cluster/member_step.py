@@ -308,12 +308,15 @@ _STALE_VIEW_ERRORS = (
 )
 
 
-def _has_update_promotion_bug(row: MemberHealth) -> bool:
-    """Return whether the member's etcd version has the bug that promotes a learner whose peer URLs change."""
-    version = Version.parse_or_none(row.version)
-    if version is None:
-        return False
+def promotes_updated_learners(version: Version) -> bool:
+    """Return whether an etcd release has the bug that promotes a learner whose peer URLs change."""
     return version < Version(3, 5, 31) or Version(3, 6, 0) <= version < Version(3, 6, 12)
+
+
+def _has_update_promotion_bug(row: MemberHealth) -> bool:
+    """Return whether the member is known to run a release that promotes a learner whose peer URLs change."""
+    version = Version.parse_or_none(row.version)
+    return version is not None and promotes_updated_learners(version)
 
 
 def versions_text(rows: t.Sequence[MemberHealth]) -> str:

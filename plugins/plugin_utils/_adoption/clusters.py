@@ -17,7 +17,7 @@ from ...module_utils._core.backup_schedule import LOGIN_PASSWORD
 from ...module_utils._core.model import ObservedEndpoint, ObservedHost
 from ...module_utils._core.settings.flags import is_proxy
 from ...module_utils._core.settings.unit import conflicting_drop_ins
-from .._desired.settings.settings_table import LINES
+from .._desired.releases.etcd_releases import MINOR_VERSIONS
 from .._planner.hosts.adoption import SHARED_NAME_REMEDY, listens_on_loopback_only, start_hint
 from .._planner.hosts.split import group_by_cluster
 from .._planner.refusals import Refusals
@@ -161,9 +161,9 @@ def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refu
         _add_adoption_refusal(host, reason, remedy, refusals)
     elif local is None or not local.healthy or not (local.members or is_standby):
         _refuse_without_answer(host, observed, refusals)
-    elif observed.version is None or observed.version.line not in LINES:
+    elif observed.version is None or observed.version.line not in MINOR_VERSIONS:
         version = local.versions.server if local.versions is not None else "(unknown)"
-        refusals.add("version-unsupported", host, version=version, lines=", ".join(LINES))
+        refusals.add("version-unsupported", host, version=version, lines=", ".join(MINOR_VERSIONS))
     elif not observed.data.initialised:
         why = "only its unit has that directory (PrivateTmp)" if observed.data.held else "it was deleted"
         reason = f"its data is lost when the server stops, because {observed.data.path} is not there: {why}"

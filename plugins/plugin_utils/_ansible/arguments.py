@@ -17,7 +17,7 @@ from ansible.module_utils.common.validation import check_type_int
 
 from .._desired.parse import TYPES
 from .._desired.proxy import proxy_errors
-from .._desired.settings.settings_table import NEWEST
+from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .._desired.validation.misspellings import find_misspellings
 from .action import Action, Result
 from .argument_specs import list_role_variables, read_main_options
@@ -53,7 +53,7 @@ class ValidatingAction(Action):
         own = TaskVariables(self._templar, variables)
         with contextlib.suppress(AnsibleError):  # the error is reported later, with those of the other variables
             if VERSION in variables and not own.get(VERSION):
-                return own.with_overrides({VERSION: NEWEST})
+                return own.with_overrides({VERSION: DEFAULT_VERSION})
         return own
 
     def validate(self, variables: Result, only: t.Iterable[str] | None = None) -> tuple[Result, TaskVariables]:

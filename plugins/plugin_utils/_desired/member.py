@@ -16,9 +16,9 @@ from ...module_utils._core.model import Desired, ObservedHost, dataclass_from_ma
 from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.unit import DIGEST, digest, path_on_host
 from ...module_utils._core.version import Version
+from .releases.etcd_releases import DEFAULT_VERSION, MINOR_VERSIONS
 from .settings import settings
 from .settings.settings import environment_variable
-from .settings.settings_table import NEWEST
 from .tls import server_environment
 from .unit import render_unit
 from .variables import READS_NEWER_DATA, MemberSpec, connect_options, member_settings, peer_url, str_list
@@ -70,7 +70,12 @@ def current_member_version(observed: ObservedHost) -> str:
     return str(observed.version or "") if observed.data.initialised and not observed.unused else ""
 
 
-def default_member_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
+def default_member_version(
+    desired: MemberSpec,
+    observed: ObservedHost,
+    cluster: t.Iterable[ObservedHost],
+    new_cluster_version: str = DEFAULT_VERSION,
+) -> str:
     """Return the version to use for a host if ``etcd_version`` is not set, or an empty string if it is unknown.
 
     A joining member usually gets the oldest version in the cluster, which also works during an upgrade or a downgrade.
@@ -91,12 +96,12 @@ def default_member_version(desired: MemberSpec, observed: ObservedHost, cluster:
     versions = [host.version for host in serving or members if host.version is not None]
     if versions:
         return str(min(versions))
-    return "" if members else NEWEST
+    return "" if members else new_cluster_version
 
 
 # --- Downgrade from 3.5 to 3.4, which is enabled by a setting of 3.4 and not by an API request ---
 
-MIN_DOWNGRADE_TARGET = Version(3, 4, 32)
+MIN_DOWNGRADE_TARGET = t.cast("Version", MINOR_VERSIONS["3.4"].downgrade_floor)
 DOWNGRADE_SOURCE_VERSION = (3, 5)
 
 

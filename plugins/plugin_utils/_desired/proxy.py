@@ -10,6 +10,7 @@ import re
 import typing as t
 
 from .parse import to_dict, to_list
+from .releases.etcd_releases import MINOR_VERSIONS
 
 _CERTIFICATE_VARIABLES = (
     "proxy_client_cert",
@@ -69,8 +70,9 @@ def _certificate_errors(variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 def _setting_errors(variables: t.Mapping[str, t.Any], settings: t.Mapping[t.Any, t.Any]) -> t.Iterator[str]:
     """Yield messages for an invalid version, service name or flag name, and for values with control characters."""
     version, service = str(variables["proxy_version"] or ""), str(variables["proxy_service"])
-    if version and not re.fullmatch(r"3\.[4-7]\.[0-9]+", version):
-        yield f"proxy_version is {version}, and must be an exact version of 3.4 to 3.7."
+    if version and not any(re.fullmatch(rf"{re.escape(line)}\.[0-9]+", version) for line in MINOR_VERSIONS):
+        oldest, *_others, newest = MINOR_VERSIONS
+        yield f"proxy_version is {version}, and must be an exact version of {oldest} to {newest}."
     if not re.fullmatch(r"[A-Za-z0-9_.@-]+", service):
         yield f"proxy_service is {service!r}, which is not a valid name for a unit."
     for name in settings:

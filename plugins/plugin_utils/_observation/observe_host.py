@@ -16,7 +16,7 @@ from .._ansible.compat import mark_unsafe
 from .._ansible.hosts import OBSERVED
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.member import current_member_version
-from .._desired.settings.settings_table import NEWEST
+from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .module_options import OBSERVATION_FIELDS, server_info_options, with_secrets
 from .observer import Observer
 from .request import ObservationRequest
@@ -46,7 +46,7 @@ def observe_host(
     unknown = sorted({request.spec_variable, *request.computed.values()} - set(variables))
     if unknown:
         raise InvalidInput(f"spec: there is no variable {', '.join(unknown)}.", remedy="Define it.")
-    known = evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, OBSERVATION_FIELDS)
+    known = evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, OBSERVATION_FIELDS)
     has_version = variables.raw.get(VERSION) is written_version
     users = plan_users_reading(request, variables, variables_of)
     options = {**_build_options(request, known, has_version=has_version), **users.options}
@@ -69,7 +69,7 @@ def observe_host(
     spec, follows = _evaluate_spec(variables.with_overrides(changes), request.computed, late, version)
     return {
         **observed,
-        "spec": {**evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, early), **spec},
+        "spec": {**evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, early), **spec},
         "follows": follows,
         "for_status": request.for_status,
     }
@@ -117,7 +117,7 @@ def _evaluate_spec(
         """Return the running version, or else the newest, and record in ``follows`` whether it is provisional."""
         nonlocal follows
         follows = not running_version or bool(evaluated.get("replace"))
-        return running_version or NEWEST
+        return running_version or DEFAULT_VERSION
 
     spec = evaluate_spec_fields(variables, computed, unset_version, fields)
     return spec, follows

@@ -14,7 +14,7 @@ from ...module_utils._core.model import ObservedHost, decode, encode
 from .._ansible.hosts import OBSERVED, member_name
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.parse import to_list, variables_of_fields
-from .._desired.settings.settings_table import NEWEST
+from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .._desired.users import list_users_to_read
 from .._desired.variables import manages_users, observed_cluster_id
 from .request import ObservationRequest
@@ -55,7 +55,7 @@ def plan_users_reading(
     """
     if not request.reads_users:
         return UsersReading({})
-    known = evaluate_spec_fields(variables, request.computed, lambda _fields: NEWEST, _FIELDS)
+    known = evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, _FIELDS)
     fallback = request.users_fallback
     if not manages_users(known) or not (fallback or _is_first_member(known, variables, variables_of)):
         return UsersReading({})

@@ -13,11 +13,13 @@ import dataclasses
 import datetime as dt
 import functools
 import os
+import types
 import typing as t
 
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
+from ...module_utils._core.version import Version
 from .._ansible.compat import command_line_option
 from .._ansible.hosts import PlayHost, find_ignored_variable_files, read_member_name
 from .._ansible.output import playbook_command
@@ -27,6 +29,7 @@ from .._controller_state.tls.secure import with_connections
 from .._controller_state.tls.trust_changes import DesiredCas
 from .._desired.datacenters import check_failover, check_switchover
 from .._desired.member import desired_member
+from .._desired.releases.fallback import Answers
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
 from .._desired.serving_hosts import PlannedHost
 from .._desired.tls import next_change
@@ -90,6 +93,7 @@ class Run(t.NamedTuple):
     :ivar open_directory: takes a host and a path, and opens a cluster's CA directory with that host's variables.
     :ivar throttle: the task's ``throttle`` keyword.
     :ivar clusters_with_new_client: the clusters on whose hosts this run has installed the gRPC client library.
+    :ivar release_answers: what the hosts have found out about their sources of etcd in this run.
     """
 
     operation: str
@@ -105,6 +109,7 @@ class Run(t.NamedTuple):
     throttle: int = 0
     render_proxy_unit: RenderUnit = lambda _host, _plan: None
     clusters_with_new_client: tuple[str, ...] = ()
+    release_answers: Answers = types.MappingProxyType({})
 
 
 class ClusterPlan(t.NamedTuple):
@@ -126,12 +131,13 @@ class ClusterPlan(t.NamedTuple):
     warnings: t.Sequence[str] = ()
 
 
-def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
+def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Version] = ()) -> ClusterPlan:
     """Gather and validate the named cluster, plan the run's operation, and return the text and each host's part.
 
     Outside check mode, planning may write the cluster's CAs and other files on the controller.
 
     :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster.
+    :param fallbacks: releases to use instead of the recommended release of their minor version.
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
     if rounds and run.operation == FAILOVER:
@@ -140,7 +146,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     fails_over = operation == FAILOVER
     operation = RESTORE if fails_over else operation
     cluster = gather_cluster(
-        name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds
+        name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds, fallbacks=fallbacks
     )
     if not cluster.specs:
         raise_if_invalid(cluster, cluster.errors)

@@ -17,13 +17,14 @@ from .._ansible.hosts import OBSERVED, PlayHost
 from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, move_out_of_inventory
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
-from .._desired.settings.settings_table import NEWEST
+from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .._planner.plan import CONVERGE, Plan
 from .._planner.planned_changes import encode_changes, list_warnings, merge_hosts
 from .._planner.refusals import refusal_headline
 from .._planner.text import plan_text
 from .changes.installations import list_client_installations
 from .plan_cluster import Run, plan_cluster
+from .releases.choose_releases import choose_releases
 from .split_by_host import list_task_files
 from .users_fallback import choose_users_fallback
 
@@ -55,6 +56,10 @@ def plan_run(
     if not client_installed and any(host.client_missing for host in run.hosts):
         return {**postponed, "tasks": [{"tasks": "install_client"}], **_announce_clients(clusters)}
     rounds = _count_rounds(clusters, previous)
+    releases = {name: choose_releases(clusters[name], run, number) for name, number in rounds.items()}
+    questions = {host: wanted for choice in releases.values() for host, wanted in choice.questions.items()}
+    if questions:
+        return {**postponed, "tasks": [{"tasks": "find_releases"}], "release_questions": questions}
     fallbacks = {
         host: fallback
         for name, number in rounds.items()
@@ -68,7 +73,7 @@ def plan_run(
     changes: list[dict[str, t.Any]] = []
     for name, number in rounds.items():
         try:
-            planned = plan_cluster(name, run, number)
+            planned = plan_cluster(name, run, number, releases[name].fallbacks)
         except Exception as error:  # noqa: BLE001 - a mistake in one cluster must not end the run for others
             parts.update(refusal_results(name, clusters[name], error, again=number > 0))
         else:
@@ -77,7 +82,7 @@ def plan_run(
             endpoints.update(planned.endpoints)
             texts += filter(None, [planned.text])
             changes += encode_changes(name, planned.changes)
-            warnings += [*planned.warnings, *list_warnings(name, planned.changes)]
+            warnings += [*releases[name].warnings, *planned.warnings, *list_warnings(name, planned.changes)]
     return {
         "msg": "\n".join(texts),
         "hosts": parts,
@@ -115,7 +120,7 @@ def evaluate_spec_again(
     own = variables_of(host)
     observed = {**own.raw[OBSERVED], "address": mark_unsafe(address)}
     changed = own.with_overrides({"etcd_version": version, OBSERVED: observed})
-    fields = evaluate_spec_fields(changed, own.raw[spec_variable], lambda _fields: NEWEST)
+    fields = evaluate_spec_fields(changed, own.raw[spec_variable], lambda _fields: DEFAULT_VERSION)
     return {**fields, "version": version}
 
 

@@ -10,6 +10,7 @@
     again: "{{ __etcd_again | default(false) }}"
     client_installed: "{{ __etcd_client_installed | default(false) }}"
     users_read: "{{ __etcd_users_read | default(false) }}"
+    releases_found: "{{ __etcd_releases_found | default(false) }}"
   register: __etcd_plans
   run_once: true
 

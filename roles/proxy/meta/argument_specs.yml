@@ -107,9 +107,10 @@ argument_specs:
         default: ""
       proxy_version:
         description:
-          - The exact etcd version, such as V(3.6.16). 3.4 to 3.7 are supported.
+          - The exact etcd version, such as V(3.6.18). 3.4 to 3.7 are supported.
           - If it is empty, an existing proxy keeps its version, and a new proxy uses the newest release that this
-            collection knows.
+            collection knows. If the sources lack that release, the run warns, and uses the default of an earlier
+            version of the collection.
         type: str
         default: ""
       proxy_install:

@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-__proxy_newest: 3.7.3
-__proxy_version: "{{ proxy_version | default(__proxy_kept, true) | default(__proxy_newest, true) }}"
+__proxy_version: "{{ proxy_version or __proxy_kept or __proxy_found.version | default('') }}"
 __proxy_kept: >-
   {{ __proxy_unit.content | default('') | b64decode
   | regex_findall('(?m)^ExecStart=(?:"[^"]*|\S*)/(3[.][0-9]+[.][0-9]+)/etcd') | first | default('') }}

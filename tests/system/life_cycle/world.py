@@ -14,6 +14,8 @@ import time
 import typing as t
 from pathlib import Path
 
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_5, ETCD_3_7
+
 from ..harness import VERSION, Cluster, Host, LabNetwork, Run, eventually
 from .client import Client, until_available
 from .machines import ANSIBLE_SETTINGS, Machines
@@ -192,7 +194,7 @@ def new_project(
 
 def _versions(sequence: Sequence) -> t.Iterator[str]:
     """Return the first etcd version of a sequence, followed by the versions of its upgrades."""
-    oldest = "3.6.14" if sequence.topology is Topology.TWO_DATACENTERS else "3.5.35"  # a standby needs 3.6
+    oldest = EARLIER_ETCD_3_6 if sequence.topology is Topology.TWO_DATACENTERS else ETCD_3_5  # a standby needs 3.6
     upgrades = sequence.steps.count(Step.UPGRADE)
     starts_with_oldest = upgrades > 1 or (upgrades == 1 and sequence.seed % 2 == 0)
-    return iter([oldest, VERSION, "3.7.3"] if starts_with_oldest else [VERSION, "3.7.3"])
+    return iter([oldest, VERSION, ETCD_3_7] if starts_with_oldest else [VERSION, ETCD_3_7])

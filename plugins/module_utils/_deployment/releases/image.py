@@ -36,12 +36,11 @@ _HOSTS = {"docker.io": "registry-1.docker.io"}
 _MAX_TOKEN_BYTES = 1 << 20
 
 
-def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> bool:
-    """Return whether the image registry reports that it does not have the image.
+def registry_has_image(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> bool | None:
+    """Return whether the image registry has the image, or ``None`` if it needs a login or cannot be reached.
 
-    Return false if the answer is unknown, because the registry needs a login or cannot be reached. The registry is
-    asked directly, because not every engine has a command for this. Pulling is left to the engine, which has the
-    logins, mirrors and certificates.
+    The registry is asked directly, because not every engine has a command for this. Pulling is left to the engine,
+    which has the logins, mirrors and certificates.
 
     :param insecure: connect without TLS.
     """
@@ -54,18 +53,18 @@ def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: boo
     except ReleaseError as error:
         challenge = error.details.get("challenge", "")
         if not challenge:
-            return bool(error.details.get("missing"))
+            return False if error.details.get("missing") else None
     else:
-        return False
+        return True
     try:
         token = _anonymous_token(challenge, fetcher)
     except (ReleaseError, ValueError, KeyError):
-        return False
+        return None
     try:
         fetcher.check_exists(url, headers={**headers, "Authorization": f"Bearer {token}"})
     except (ReleaseError, ValueError) as error:
-        return isinstance(error, ReleaseError) and bool(error.details.get("missing"))
-    return False
+        return False if isinstance(error, ReleaseError) and error.details.get("missing") else None
+    return True
 
 
 def _anonymous_token(challenge: str, fetcher: UrlFetcher) -> str:
@@ -212,11 +211,12 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
             raise OnController(source)
         shown = f"file://{source}" if isinstance(source, str) else str(source)
         try:
-            image = _check_source(source, desired, fetcher) if check_mode else _install(source, desired, engine)
+            doubt = _check_source(source, desired, fetcher) if check_mode else ""
+            image = "" if check_mode else _install(source, desired, engine)
         except _SourceFailed as failure:
             attempts.append(Attempt(shown, ok=False, reason=str(failure)))
             continue
-        attempts.append(Attempt(shown, ok=True, reason=""))
+        attempts.append(Attempt(shown, ok=True, reason=doubt))
         return InstallResult(changed=True, before=before, after=image, source=shown, attempts=tuple(attempts))
     reasons = "; ".join(f"{attempt.source} {attempt.reason}" for attempt in attempts)
     message = f"No source provided the image {desired.name}: {reasons}."
@@ -254,16 +254,17 @@ def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> 
 def _check_source(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -> str:
     """Raise ``_SourceFailed`` if the archive ``source`` does not exist, or the registry reports the image as missing.
 
-    The result is an empty string, because the image ID is unknown without fetching the image.
+    :returns: the reason why the source could not be checked, or an empty string if the source exists.
     """
     if isinstance(source, str):
         if not os.path.isfile(source):
             raise _SourceFailed("does not exist")
-    elif registry_lacks_image(
-        _with_desired_digest(source, desired),
-        fetcher,
-        insecure=desired.registries.get(source.registry, RegistrySettings()).insecure,
-    ):
+        return ""
+    insecure = desired.registries.get(source.registry, RegistrySettings()).insecure
+    has_image = registry_has_image(_with_desired_digest(source, desired), fetcher, insecure=insecure)
+    if has_image is None:
+        return "was not checked, because its registry needs a login or cannot be reached"
+    if not has_image:
         raise _SourceFailed("does not exist in its registry")
     return ""
 

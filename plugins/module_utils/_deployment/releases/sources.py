@@ -201,7 +201,7 @@ class SourceSearch:
             raise
         if not workdir:
             self._call_with_error_prefix(name, lambda: self._fetcher.check_exists(f"{folder}/{name}"))
-            self._warn_if_not_pinned(source)
+            self._warn_if_not_pinned(source, checksum)
             return _Fetched()
         self._call_with_error_prefix(
             name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_MAX_ARCHIVE_BYTES)
@@ -209,7 +209,7 @@ class SourceSearch:
         verify(archive, checksum)
         unpacked = unpack(archive, os.path.join(workdir, "unpacked"), self._top, self._names)
         self._cache_archive(archive, checksum, self._desired.cache)
-        self._warn_if_not_pinned(source)
+        self._warn_if_not_pinned(source, checksum)
         return _Fetched(unpacked, checksum)
 
     @staticmethod
@@ -242,7 +242,7 @@ class SourceSearch:
         """Return the archive's SHA-256 from the options, or an empty string."""
         return self._desired.checksums.get(str(self._desired.version), {}).get(self._desired.arch, "")
 
-    def _warn_if_not_pinned(self, source: str) -> None:
+    def _warn_if_not_pinned(self, source: str, checksum: str) -> None:
         """Add a warning unless the archive's checksum is pinned.
 
         A checksum that comes from the same source as the archive only detects corruption.
@@ -254,7 +254,8 @@ class SourceSearch:
             risk = "Both files came over unencrypted http, so anyone on the network path could have replaced them."
         self._warnings.append(
             f"{self._top}.tar.gz has no pinned checksum, and was only compared with the {SUMS} of its own source. "
-            f"{risk} Set its sha256 in etcd_release_checksums."
+            f"{risk} Compare the checksum with the {SUMS} on etcd's release page, and add it to the inventory: "
+            f'etcd_release_checksums: {{"{self._desired.version}": {{{self._desired.arch}: "{checksum}"}}}}'
         )
 
     def _published_checksum(self, sums: str) -> str:

@@ -77,6 +77,7 @@ AVOIDED_BUGS = {name: _parse_bug(entry) for name, entry in _DATA["avoided_bugs"]
 
 RECOMMENDED_RELEASES = tuple(minor.recommended for minor in MINOR_VERSIONS.values())
 DEFAULT_RELEASE = RECOMMENDED_RELEASES[-1]
+DEFAULT_VERSION = str(DEFAULT_RELEASE)  # the value that an empty etcd_version stands for
 
 
 def list_serious_bugs(version: Version) -> list[Bug]:
@@ -97,5 +98,7 @@ def describe_serious_bugs(version: Version) -> str:
         return ""
     count = "a known serious bug:" if len(bugs) == 1 else f"{len(bugs)} known serious bugs, for example:"
     better = release_to_use(version)
-    advice = f"use {better}" if better.line == version.line else f"{version.line} gets no more fixes, so use {better}"
+    advice = f"use {better}"
+    if better.line != version.line:
+        advice = f"support for {version.line} ended on {MINOR_VERSIONS[version.line].end_of_support}, so {advice}"
     return f"etcd {version} has {count} {bugs[0].summary}; {advice}"

@@ -131,3 +131,8 @@ avoided_bugs:
     fixed_in: [3.6.4]
     sources:
       - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.6.md
+  panic-on-v2-metadata:
+    summary: a member panics if its WAL has the v2 requests with which members of 3.5 publish themselves
+    fixed_in: [3.7.4]
+    sources:  # the function Apply in apply.go, compared with the preceding release
+      - https://proxy.golang.org/go.etcd.io/etcd/server/v3/@v/v3.7.4.zip

@@ -12,10 +12,8 @@ import typing as t
 
 _TABLE = json.loads(t.cast("bytes", pkgutil.get_data(__package__ or "", "settings_table.json")))
 
-# The newest release of each minor version when the table was generated.
-RELEASES: tuple[str, ...] = tuple(_TABLE["releases"])
-LINES = tuple(release.rpartition(".")[0] for release in RELEASES)
-NEWEST = RELEASES[-1]
+# The minor versions whose binaries the table was generated from.
+LINES = tuple(release.rpartition(".")[0] for release in _TABLE["releases"])
 # name: (kind, since, until, default). ``settings.Setting`` describes these fields.
 SETTINGS: dict[str, tuple[str, str, str, str]] = {name: tuple(row) for name, row in _TABLE["settings"].items()}
 # name: {minor version: default}, for defaults that a later minor version has changed.

@@ -27,8 +27,8 @@ from ....module_utils._core.model import ValidationError
 from ....module_utils._core.version import Version
 from ..backup import check_backup
 from ..errors import make_validation_error
+from ..releases.etcd_releases import MINOR_VERSIONS, RECOMMENDED_RELEASES
 from ..settings import setting_rules
-from ..settings.settings_table import LINES, RELEASES
 from ..tls import check_tls
 from ..unit import hidden_directory
 from ..variables import MemberSpec, peer_url, role_settings, str_list
@@ -340,18 +340,23 @@ def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]
     try:
         version = Version.parse(spec.version)
     except ValueError as error:
-        yield ValidationError("etcd_version", f"{error}.", f"Supported are releases of {', '.join(LINES)}.")
+        yield ValidationError("etcd_version", f"{error}.", f"Supported are releases of {', '.join(MINOR_VERSIONS)}.")
         return
     if str(version) != spec.version:
         yield make_validation_error("etcd_version/form", given=spec.version, version=version)
-    if version.line not in LINES:
-        yield make_validation_error("etcd_version/unsupported", version=version, releases=", ".join(RELEASES))
+    if version.line not in MINOR_VERSIONS:
+        yield make_validation_error(
+            "etcd_version/unsupported", version=version, releases=", ".join(map(str, RECOMMENDED_RELEASES))
+        )
         return
     for through in spec.upgrade_through:
         release = Version.parse_or_none(through)
-        if release is None or release.line not in LINES:
+        if release is None or release.line not in MINOR_VERSIONS:
             yield make_validation_error(
-                "etcd_upgrade_through", through=through, lines=", ".join(LINES), example=RELEASES[1]
+                "etcd_upgrade_through",
+                through=through,
+                lines=", ".join(MINOR_VERSIONS),
+                example=RECOMMENDED_RELEASES[1],
             )
     for fault in setting_rules.validate(spec.settings, version, role_settings(spec)):
         yield ValidationError(f"etcd_settings: {fault.subject}", fault.problem, fault.remedy)

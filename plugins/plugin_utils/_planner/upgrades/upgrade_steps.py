@@ -25,7 +25,7 @@ from ....module_utils._core.model import (
 )
 from ....module_utils._core.text import format_extra_vars_option
 from ....module_utils._core.version import Version
-from ..._desired.settings.settings_table import RELEASES
+from ..._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ..plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
 from ..planner import plan
 from ..refusals import PlanRefused, Refusal, refusal_headline
@@ -40,9 +40,9 @@ def list_intermediate_versions(
 ) -> tuple[Version, ...]:
     """Return the intermediate releases of an upgrade from ``oldest`` to ``desired``, without these two versions.
 
-    :param through: releases to use instead of the newest known release of their minor version.
+    :param through: releases to use instead of the recommended release of their minor version.
     """
-    newest = {release[:2]: release for release in (*map(Version.parse, RELEASES), *sorted(through))}
+    newest = {release[:2]: release for release in (*RECOMMENDED_RELEASES, *sorted(through))}
     versions = [oldest]
     while versions[-1][:2] < desired[:2]:
         present = versions[-1]

@@ -15,12 +15,13 @@ import typing as t
 from ....module_utils._core.model import Desired, ObservedData, ObservedHost
 from ....module_utils._core.version import Version
 from ..._desired.member import MIN_DOWNGRADE_TARGET
+from ..._desired.releases.etcd_releases import AVOIDED_BUGS, MINOR_VERSIONS
 
 # The oldest release that may be upgraded to each minor version.
-VERSION_FLOORS = {"3.6": Version(3, 5, 26), "3.7": Version(3, 6, 11)}
+VERSION_FLOORS = {line: minor.upgrade_floor for line, minor in MINOR_VERSIONS.items() if minor.upgrade_floor}
 
-# Earlier releases of 3.6 may not start once a member that was promoted has been removed (etcd-io/etcd issue 20340).
-MIN_VERSION_FOR_REMOVAL = Version(3, 6, 4)
+_REMOVAL_BUG = AVOIDED_BUGS["no-start-after-removal"]
+MIN_VERSION_FOR_REMOVAL = max(_REMOVAL_BUG.fixed_in)
 
 # The first minor version whose downgrade is enabled by a request.
 MIN_MINOR_FOR_DOWNGRADE_API = (3, 6)
@@ -110,11 +111,6 @@ def _find_upgrade_path(after: Version, data: ObservedData) -> VersionPath:
 
 
 def hosts_that_fail_after_removal(observed: t.Mapping[str, ObservedHost]) -> list[str]:
-    """Return the hosts with an etcd release from 3.6.0 up to, but not including, ``MIN_VERSION_FOR_REMOVAL``.
-
-    These releases may not start again after the removal of a promoted member.
-    """
+    """Return the hosts whose etcd release may not start again after the removal of a promoted member."""
     versions = {host: observation.version for host, observation in observed.items()}
-    return [
-        host for host, version in versions.items() if version and Version(3, 6, 0) <= version < MIN_VERSION_FOR_REMOVAL
-    ]
+    return [host for host, version in versions.items() if version and _REMOVAL_BUG.affects(version)]

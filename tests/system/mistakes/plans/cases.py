@@ -17,6 +17,7 @@ import typing as t
 from ansible_collections.quorum.etcd.tests.system.harness import VERSION
 from ansible_collections.quorum.etcd.tests.system.mistakes.plans import preparations
 from ansible_collections.quorum.etcd.tests.system.mistakes.plans.production import REMOVED, SPARE_HOST, read_example
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
 
 
 class Expected(enum.Enum):
@@ -145,7 +146,7 @@ _PATHS = (
 )
 
 _VERSIONS = (
-    Case("etcd_version", {"etcd_version": "3.7.3", "etcd_release_sources": ["{{ mirror }}/"]}),
+    Case("etcd_version", {"etcd_version": ETCD_3_7, "etcd_release_sources": ["{{ mirror }}/"]}),
     Case("downgrade-without-consent", restores_example=True, expected=Expected.REFUSAL),
     Case("etcd_allow_downgrade", extra_variables={"etcd_allow_downgrade": True}),
 )
@@ -313,9 +314,9 @@ _WITHOUT_EFFECT = (
         etcd_gate_timeout=30,
         etcd_image_registries={"registry.example.test": {"insecure": True}},
         etcd_image_timeout=30,
-        etcd_release_checksums={"3.7.3": {"amd64": "0" * 64}},
+        etcd_release_checksums={ETCD_3_7: {"amd64": "0" * 64}},
         etcd_start_timeout=60,
-        etcd_upgrade_through=["3.5.35"],
+        etcd_upgrade_through=[ETCD_3_5],
     ),
     _without_effect(
         "unused-features",

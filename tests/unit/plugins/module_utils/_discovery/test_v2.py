@@ -36,6 +36,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
 )
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import (
     IDS,
+    RECORDED,
     REGISTRY,
     SERVICE,
     TOKEN,
@@ -53,7 +54,7 @@ def member(number: int, name: str) -> Registration:
     return Registration(IDS[number], name, (f"http://192.0.2.{number}:2380", f"http://198.51.100.{number}:2380"))
 
 
-@pytest.mark.parametrize("version", ["3.4.23", "3.5.35"])
+@pytest.mark.parametrize("version", sorted(path.stem for path in RECORDED.glob("3.*.json")))
 def test_a_recorded_session_with_the_v2_api_is_understood(version: str) -> None:
     http = Replay(version)
     talk = talk_v2(http)

@@ -16,13 +16,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedRelease,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import (
     default_member_address,
     default_member_version,
     joining_address,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import LINES, NEWEST
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import DEFAULT_VERSION
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
@@ -37,8 +36,8 @@ def spec(number: int, **changes: t.Any) -> MemberSpec:
         "cluster": "etcd",
         "name": f"etcd{number}",
         "address": f"10.0.0.{number}",
-        "version": NEWEST,
-        "release": f"/opt/etcd/{NEWEST}",
+        "version": DEFAULT_VERSION,
+        "release": f"/opt/etcd/{DEFAULT_VERSION}",
         "data_dir": "/var/lib/etcd",
         "config_dir": "/etc/etcd",
         "service": "etcd",
@@ -78,7 +77,7 @@ def cluster(*versions: str, down: t.Container[int] = ()) -> list[ObservedHost]:
     [
         pytest.param(("3.6.16", "3.6.16", "3.6.16"), ("3.6.16", "3.6.16", "3.6.16"), id="a cluster"),
         pytest.param(("3.7.3", "3.6.16", "3.6.16"), ("3.7.3", "3.6.16", "3.6.16"), id="an interrupted upgrade"),
-        pytest.param((BLANK, BLANK, BLANK), (NEWEST, NEWEST, NEWEST), id="a new cluster"),
+        pytest.param((BLANK, BLANK, BLANK), (DEFAULT_VERSION, DEFAULT_VERSION, DEFAULT_VERSION), id="a new cluster"),
         pytest.param((BLANK, "3.6.16", "3.6.16"), ("3.6.16", "3.6.16", "3.6.16"), id="a host that joins"),
         pytest.param((BLANK, "3.7.3", "3.6.16"), ("3.6.16", "3.7.3", "3.6.16"), id="it joins during an upgrade"),
         pytest.param((BLANK, "3.10.1", "3.9.2"), ("3.9.2", "3.10.1", "3.9.2"), id="versions are numbers"),
@@ -127,11 +126,7 @@ def test_an_unmanaged_release_decides_the_version(changes: dict[str, t.Any], exp
 def test_an_unavailable_package_does_not_decide_the_version() -> None:
     """So that it is refused, not the version."""
     (host,) = cluster(BLANK)
-    assert default_member_version(spec(1, install="package", release="/usr/bin"), host, [host]) == NEWEST
-
-
-def test_the_newest_release_is_of_the_newest_line() -> None:
-    assert Version.parse(NEWEST).line == LINES[-1]
+    assert default_member_version(spec(1, install="package", release="/usr/bin"), host, [host]) == DEFAULT_VERSION
 
 
 @pytest.mark.parametrize(
@@ -218,7 +213,7 @@ def test_the_unused_etcd_of_a_package_keeps_no_version() -> None:
     packaged = dataclasses.replace(
         observed, files=ObservedFiles(), data=dataclasses.replace(observed.data, unused=True), releases=()
     )
-    assert default_member_version(spec(1), packaged, [packaged]) == NEWEST
+    assert default_member_version(spec(1), packaged, [packaged]) == DEFAULT_VERSION
     assert default_member_version(spec(1, address="localhost"), packaged, [packaged]) == "3.4.23", "it is adopted"
     used = dataclasses.replace(packaged, data=observed.data)
     assert default_member_version(spec(1), used, [used]) == "3.4.23"

@@ -20,7 +20,10 @@ from ansible_collections.quorum.etcd.plugins.action import observe, plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import NEWEST
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import (
+    DEFAULT_VERSION,
+    MINOR_VERSIONS,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import (
     gather_cluster,
@@ -38,6 +41,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_de
 
 ROLE = Path(__file__).parents[5] / "roles" / "etcd"
 HOSTS = ["etcd1", "etcd2", "etcd3"]
+ETCD_3_5, ETCD_3_6, ETCD_3_7 = (str(MINOR_VERSIONS[line].recommended) for line in ("3.5", "3.6", "3.7"))
 OBSERVE = {"spec": "__etcd_spec"}
 
 
@@ -119,7 +123,9 @@ def test_a_machine_may_gain_an_address_while_its_hosts_are_observed(boot_ids: st
 
 def test_a_new_cluster_gets_the_newest_release() -> None:
     found = specs(observations(0))
-    assert {(spec.version, spec.release) for spec in found.values()} == {(NEWEST, f"/opt/etcd/{NEWEST}")}
+    assert {(spec.version, spec.release) for spec in found.values()} == {
+        (DEFAULT_VERSION, f"/opt/etcd/{DEFAULT_VERSION}")
+    }
 
 
 @pytest.mark.parametrize("unset", ["", None])
@@ -144,12 +150,12 @@ def test_each_version_on_the_way_has_its_release_and_settings() -> None:
     """Also on a host that only joins. Settings that depend on the version are not written for the last one alone."""
     gates = "{{ {'InitialCorruptCheck': true} if etcd_version is version('3.7', '>=') else omit }}"
     given = {"corrupt-check-time": "1h", "max-learners": 2, "feature-gates": trust_as_template(gates)}
-    cluster = known_to_the_plan(observations(2, "3.4.45"), etcd_version="3.7.3", etcd_settings=given)
+    cluster = known_to_the_plan(observations(2, "3.4.45"), etcd_version=ETCD_3_7, etcd_settings=given)
     gate = {"feature-gates": {"InitialCorruptCheck": True}}
     expected = [
-        ("3.5.35", {"experimental-corrupt-check-time": "1h"}),
-        ("3.6.16", {"corrupt-check-time": "1h", "max-learners": 2}),
-        ("3.7.3", {"corrupt-check-time": "1h", "max-learners": 2, **gate}),
+        (ETCD_3_5, {"experimental-corrupt-check-time": "1h"}),
+        (ETCD_3_6, {"corrupt-check-time": "1h", "max-learners": 2}),
+        (ETCD_3_7, {"corrupt-check-time": "1h", "max-learners": 2, **gate}),
     ]
     for specs_of_step, (version, settings) in zip([cluster.specs, *cluster.later], expected):
         assert [spec.host for spec in specs_of_step] == HOSTS
@@ -163,30 +169,30 @@ def test_each_version_on_the_way_has_its_release_and_settings() -> None:
 )
 def test_each_release_is_installed_from_its_own_sources(variable: str, deployment: str) -> None:
     given = {variable: [trust_as_template("mirror.example/{{ etcd_version }}")], "etcd_deployment": deployment}
-    shown = {host: dataclasses.replace(one, releases=()) for host, one in observations(3, "3.5.35").items()}
-    cluster = known_to_the_plan(shown, etcd_version="3.7.3", **given)
+    shown = {host: dataclasses.replace(one, releases=()) for host, one in observations(3, ETCD_3_5).items()}
+    cluster = known_to_the_plan(shown, etcd_version=ETCD_3_7, **given)
     turns = (Turn((Step("etcd1", "restart", "is upgraded"),), "the quorum holds without it"),)
     releases = list_releases_to_install(
         desired_member(cluster.specs[0]), Plan("etcd", "converge", turns), cluster, replaces=False
     )
     found = [(release["version"], release["sources"]) for release in releases]
-    assert found == [(version, [f"mirror.example/{version}"]) for version in ("3.6.16", "3.7.3")]
+    assert found == [(version, [f"mirror.example/{version}"]) for version in (ETCD_3_6, ETCD_3_7)]
 
 
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("version", "given", "steps"),
     [
-        ("3.5.35", {}, ["3.6.16"]),
+        (ETCD_3_5, {}, [ETCD_3_6]),
         ("3.4.45", {"etcd_upgrade_through": ["3.5.33", "3.6.14"]}, ["3.5.33", "3.6.14"]),
-        ("3.5.18", {"etcd_version": "3.6.16"}, ["3.5.35"]),
-        ("3.6.16", {}, []),
-        ("3.5.35", {"etcd_install": "existing"}, []),
-        ("3.5.35", {"etcd_version": ""}, []),
+        ("3.5.18", {"etcd_version": ETCD_3_6}, [ETCD_3_5]),
+        (ETCD_3_6, {}, []),
+        (ETCD_3_5, {"etcd_install": "existing"}, []),
+        (ETCD_3_5, {"etcd_version": ""}, []),
     ],
 )
 def test_an_upgrade_passes_through_each_minor_version(version: str, given: dict[str, t.Any], steps: list[str]) -> None:
-    cluster = known_to_the_plan(observations(3, version), **{"etcd_version": "3.7.3", **given})
+    cluster = known_to_the_plan(observations(3, version), **{"etcd_version": ETCD_3_7, **given})
     *on_the_way, _desired = [{spec.version for spec in specs} for specs in (cluster.specs, *cluster.later)]
     assert on_the_way == [{step} for step in steps]
 
@@ -194,13 +200,13 @@ def test_an_upgrade_passes_through_each_minor_version(version: str, given: dict[
 @pytest.mark.long
 @pytest.mark.parametrize("change", ["no quorum", "not managed"])
 def test_the_present_version_comes_first_without_a_quorum_or_files(change: str) -> None:
-    shown = observations(3, "3.5.35")
+    shown = observations(3, ETCD_3_5)
     for host, observed in shown.items():
         files = dataclasses.replace(observed.files, environment=None)
         changes: dict[str, t.Any] = {"local": None} if change == "no quorum" else {"files": files}
         shown[host] = dataclasses.replace(observed, **changes)
-    cluster = known_to_the_plan(shown, etcd_version="3.7.3")
-    assert [specs[0].version for specs in (cluster.specs, *cluster.later)] == ["3.5.35", "3.6.16", "3.7.3"]
+    cluster = known_to_the_plan(shown, etcd_version=ETCD_3_7)
+    assert [specs[0].version for specs in (cluster.specs, *cluster.later)] == [ETCD_3_5, ETCD_3_6, ETCD_3_7]
 
 
 def test_no_step_takes_a_member_back() -> None:

@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.image_name import ImageName
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.download import UrlFetcher
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.image import registry_lacks_image
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.image import registry_has_image
 
 DIGEST = "sha256:" + "a8" * 32
 
@@ -73,10 +73,10 @@ def test_an_image_is_only_missing_if_the_registry_says_so(registry: tuple[str, s
         (f"{host}/etcd:v3.6.99@{DIGEST}", True),
         (f"{host}/etcd:v3.6.16@sha256:{'0' * 64}", False),
     ):
-        assert registry_lacks_image(ImageName.parse(image), UrlFetcher(60), insecure=True) is (
-            not there and kind in ("open", "public")
+        assert registry_has_image(ImageName.parse(image), UrlFetcher(60), insecure=True) is (
+            there if kind in ("open", "public") else None
         ), image
 
 
 def test_unreachable_registry_may_have_the_image() -> None:
-    assert not registry_lacks_image(ImageName.parse("127.0.0.1:1/etcd:v3.6.16"), UrlFetcher(60))
+    assert registry_has_image(ImageName.parse("127.0.0.1:1/etcd:v3.6.16"), UrlFetcher(60)) is None

@@ -466,6 +466,12 @@ def test_a_release_without_a_pinned_checksum_is_a_warning(
     (warning,) = place.ensure(fetcher, sources=[source], check_mode=check_mode).warnings
     assert "has no pinned checksum" in warning
     assert risk in warning
+    # The warning ends with a line of YAML that removes it.
+    line = warning[warning.index("etcd_release_checksums: ") :]
+    assert line == f'etcd_release_checksums: {{"3.6.16": {{amd64: "{sha256(archive())}"}}}}'
+    place.dest = place.root / "pinned"
+    checksums = {"3.6.16": {"amd64": sha256(archive())}}
+    assert not place.ensure(fetcher, sources=[source], check_mode=check_mode, checksums=checksums).warnings
 
 
 def test_build_is_cached(place: Place) -> None:

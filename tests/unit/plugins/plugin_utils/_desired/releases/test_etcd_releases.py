@@ -6,9 +6,13 @@
 
 from __future__ import annotations
 
+import re
+from pathlib import Path
+
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member_step import promotes_updated_learners
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version, keeps_promotions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import (
     AVOIDED_BUGS,
     DEFAULT_RELEASE,
@@ -18,7 +22,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd
     list_serious_bugs,
     release_to_use,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import settings_table
 
+ROOT = Path(__file__).resolve().parents[6]
 BUGS = {**SERIOUS_BUGS, **AVOIDED_BUGS}
 
 
@@ -86,3 +92,52 @@ def test_each_minor_version_has_a_source_and_lists_its_releases_newest_first(lin
     assert minor.sources
     assert {release.line for release in releases} == {line}
     assert releases == sorted(set(releases), reverse=True)
+
+
+def test_the_minor_versions_are_consecutive_and_have_settings_and_upgrade_floors() -> None:
+    """Without a floor, any patch release could be upgraded. etcd has floors since 3.6."""
+    lines = list(MINOR_VERSIONS)
+    floors = [MINOR_VERSIONS[line].upgrade_floor for line in lines[2:]]
+
+    assert lines == [f"3.{minor}" for minor in range(4, 4 + len(lines))]
+    assert lines == list(settings_table.LINES)
+    assert [floor and floor.line for floor in floors] == lines[1:-1]
+
+
+def test_every_release_that_an_upgrade_may_pass_through_reaches_the_next_floor() -> None:
+    for floor in filter(None, (minor.upgrade_floor for minor in MINOR_VERSIONS.values())):
+        previous = MINOR_VERSIONS[floor.line]
+        assert min([previous.recommended, *previous.fallbacks]) >= floor
+
+
+@pytest.mark.parametrize("line", MINOR_VERSIONS)
+def test_the_modules_agree_with_the_data_file(line: str) -> None:
+    for version in releases_up_to_recommended(line):
+        assert keeps_promotions(version) is not AVOIDED_BUGS["promotion-not-stored"].affects(version)
+        assert promotes_updated_learners(version) is AVOIDED_BUGS["update-promotes-learner"].affects(version)
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        "README.md",
+        "docs/tested.md",
+        "plugins/plugin_utils/_planner/refusals.yml",
+        "roles/etcd/meta/argument_specs.yml",
+        "roles/proxy/meta/argument_specs.yml",
+    ],
+)
+def test_the_documentation_names_the_supported_range(path: str) -> None:
+    oldest, *_others, newest = MINOR_VERSIONS
+
+    assert f"{oldest} to {newest}" in (ROOT / path).read_text()
+
+
+def test_the_examples_use_recommended_releases() -> None:
+    """The tests run these files, and only build the recommended releases."""
+    files = [ROOT / "README.md", ROOT / "docs/tutorial.md", *ROOT.glob("examples/*/*.yml")]
+    files += ROOT.glob("molecule/*/group_vars/*.yml")
+    used = {version for path in files for version in re.findall(r"etcd_version: (3\.\d+\.\d+)", path.read_text())}
+
+    assert used
+    assert used <= {str(minor.recommended) for minor in MINOR_VERSIONS.values()}

@@ -10,13 +10,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.former_settings import translate_settings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import (
-    GATES,
-    RELEASES,
-    SETTINGS,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import GATES, SETTINGS
 
 
 @pytest.mark.parametrize(
@@ -54,9 +51,9 @@ def test_a_setting_has_the_name_that_the_version_knows(
     assert translate_settings(Version.parse(version), settings) == named
 
 
-@pytest.mark.parametrize("version", RELEASES[1:-1])
+@pytest.mark.parametrize("version", list(map(str, RECOMMENDED_RELEASES[1:-1])))
 def test_settings_of_the_newest_version_are_valid_in_each_upgrade_step(version: str) -> None:
-    newest = Version.parse(RELEASES[-1])
+    newest = RECOMMENDED_RELEASES[-1]
     samples: dict[str, t.Any] = {
         **dict.fromkeys(["int", "uint"], 10),
         **dict.fromkeys(["string", "path"], "/a"),

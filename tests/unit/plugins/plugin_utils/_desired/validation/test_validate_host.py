@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import RELEASES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, errors_of, spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -156,7 +156,7 @@ def test_remedies_for_invalid_host_variables() -> None:
     tried(
         "plugin_utils/_desired/validation/validate_host.py",
         lambda: errors(version="3.6"),
-        *(lambda release=release: errors(version=release) for release in RELEASES),
+        *(lambda release=release: errors(version=str(release)) for release in RECOMMENDED_RELEASES),
         mentions=["3.4", "3.5", "3.6", "3.7"],
     )
     tried(

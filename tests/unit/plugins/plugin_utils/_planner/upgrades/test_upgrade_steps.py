@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedBackup
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import MINOR_VERSIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
@@ -33,29 +34,30 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, refusals_by_code, run
 
+ETCD_3_5, ETCD_3_6, ETCD_3_7 = (str(MINOR_VERSIONS[line].recommended) for line in ("3.5", "3.6", "3.7"))
 STEPS = ("3.5.35", "3.6.16", "3.7.3")
 
 
 @pytest.mark.parametrize(
     ("oldest", "desired", "through", "versions"),
     [
-        ("3.4.45", "3.7.3", (), ["3.5.35", "3.6.16"]),
-        ("3.4.45", "3.6.11", (), ["3.5.35"]),
-        ("3.4.45", "3.5.35", (), []),
-        ("3.5.35", "3.6.16", (), []),
-        ("3.5.18", "3.5.35", (), []),
-        ("3.7.3", "3.5.35", (), []),
+        ("3.4.45", ETCD_3_7, (), [ETCD_3_5, ETCD_3_6]),
+        ("3.4.45", "3.6.11", (), [ETCD_3_5]),
+        ("3.4.45", ETCD_3_5, (), []),
+        (ETCD_3_5, ETCD_3_6, (), []),
+        ("3.5.18", ETCD_3_5, (), []),
+        (ETCD_3_7, ETCD_3_5, (), []),
         # too old for the next minor version
-        ("3.5.18", "3.6.16", (), ["3.5.35"]),
-        ("3.5.18", "3.7.3", (), ["3.5.35", "3.6.16"]),
-        ("3.6.1", "3.7.3", (), ["3.6.16"]),
-        ("3.5.26", "3.6.16", (), []),
-        ("3.5.18", "3.6.16", ("3.5.26",), ["3.5.26"]),
+        ("3.5.18", ETCD_3_6, (), [ETCD_3_5]),
+        ("3.5.18", ETCD_3_7, (), [ETCD_3_5, ETCD_3_6]),
+        ("3.6.1", ETCD_3_7, (), [ETCD_3_6]),
+        ("3.5.26", ETCD_3_6, (), []),
+        ("3.5.18", ETCD_3_6, ("3.5.26",), ["3.5.26"]),
         # a mirror has a selection
-        ("3.4.45", "3.7.3", ("3.6.14", "3.5.30", "3.5.33"), ["3.5.33", "3.6.14"]),
-        ("3.4.45", "3.7.3", ("3.6.14",), ["3.5.35", "3.6.14"]),
-        ("3.4.45", "3.7.3", ("3.5.1", "3.6.14"), ["3.5.1", "3.6.14"]),
-        ("3.5.35", "3.9.0", (), ["3.6.16", "3.7.3"]),
+        ("3.4.45", ETCD_3_7, ("3.6.14", "3.5.30", "3.5.33"), ["3.5.33", "3.6.14"]),
+        ("3.4.45", ETCD_3_7, ("3.6.14",), [ETCD_3_5, "3.6.14"]),
+        ("3.4.45", ETCD_3_7, ("3.5.1", "3.6.14"), ["3.5.1", "3.6.14"]),
+        (ETCD_3_5, "3.9.0", (), [ETCD_3_6, ETCD_3_7]),
     ],
 )
 def test_an_upgrade_goes_through_each_minor_version(

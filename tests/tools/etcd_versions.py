@@ -1,0 +1,27 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Name the etcd releases that the tests run. Use these constants instead of version numbers in tests with real servers.
+
+The tools in this directory run without PyYAML, so this module finds the recommended releases with a pattern.
+"""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+_DATA_FILE = Path(__file__).resolve().parents[2] / "plugins/plugin_utils/_desired/releases/etcd_releases.yml"
+RECOMMENDED = {
+    line: release for release, line in re.findall(r"(?m)^ +recommended: ((\d+\.\d+)\.\d+)", _DATA_FILE.read_text())
+}
+
+# The Go module proxy cannot serve etcd 3.4, so the tests use the package of Debian 12.
+ETCD_3_4 = "3.4.23"
+ETCD_3_5 = RECOMMENDED["3.5"]
+ETCD_3_6 = RECOMMENDED["3.6"]
+ETCD_3_7 = RECOMMENDED["3.7"]
+
+# Tests that change the patch release only need another version number, so this release is a renumbered ETCD_3_6.
+EARLIER_ETCD_3_6 = "3.6.14"

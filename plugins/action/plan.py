@@ -49,8 +49,8 @@ class ActionModule(Action):
         answers = collect_release_answers(_find_continued_result(arguments, variables), variables["hostvars"])
         run = self._build_run(arguments, variables)._replace(release_answers=answers)
         if arguments["client_installed"]:
-            installations = variables[arguments["plans"]]["changes"]
-            run = run._replace(clusters_with_new_client=tuple(change["cluster"] for change in installations))
+            clusters = variables[arguments["plans"]].get("clusters_with_new_client", ())
+            run = run._replace(clusters_with_new_client=tuple(clusters))
         result = plan_run(
             run,
             previous,

@@ -93,6 +93,12 @@ RETURN:
     returned: if hosts have looked for releases
     type: dict
     sample: {"etcd1": {"3.7.5": "missing", "3.7.3": "available"}}
+  clusters_with_new_client:
+    description: The clusters on whose hosts this run installs the gRPC client library.
+    returned: if the plans are postponed
+    type: list
+    elements: str
+    sample: [etcd]
   users_fallbacks:
     description:
       - The hosts that must be observed again to read their cluster's users. Nothing else is planned yet.

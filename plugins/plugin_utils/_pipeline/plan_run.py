@@ -52,7 +52,13 @@ def plan_run(
     client_urls = dict(previous["client_urls"]) if previous is not None else {}
     endpoints = dict(previous.get("endpoints", {})) if previous is not None else {}
     waiting = {host: previous_parts.get(host, {}) for host in run.variables["ansible_play_batch"]}
-    postponed = {"hosts": waiting, "client_urls": client_urls, "endpoints": endpoints, "changes": []}
+    postponed = {
+        "hosts": waiting,
+        "client_urls": client_urls,
+        "endpoints": endpoints,
+        "changes": [],
+        "clusters_with_new_client": list(run.clusters_with_new_client),
+    }
     if not client_installed and any(host.client_missing for host in run.hosts):
         return {**postponed, "tasks": [{"tasks": "install_client"}], **_announce_clients(clusters)}
     rounds = _count_rounds(clusters, previous)
@@ -95,14 +101,15 @@ def plan_run(
 
 
 def _announce_clients(clusters: t.Mapping[str, t.Sequence[PlayHost]]) -> dict[str, t.Any]:
-    """Return the ``msg`` and the ``changes`` for the installation of the gRPC client library."""
-    texts, changes = [], []
+    """Return the part of the result that announces the installation of the gRPC client library."""
+    texts, changes, names = [], [], []
     for name, members in clusters.items():
         installations = merge_hosts(list_client_installations(members))
         if installations:
             texts.append(plan_text(Plan(name, CONVERGE), changes=installations))
             changes += encode_changes(name, installations)
-    return {"msg": "\n".join(texts), "changes": changes}
+            names.append(name)
+    return {"msg": "\n".join(texts), "changes": changes, "clusters_with_new_client": names}
 
 
 def fail_all_hosts(error: QuorumError, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

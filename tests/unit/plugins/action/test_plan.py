@@ -45,7 +45,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import client_tls_options, desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters, plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters, plan_cluster, plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
@@ -1051,6 +1051,18 @@ def test_a_missing_library_comes_before_the_plans() -> None:
     # In check mode, nothing is installed, and the hosts are not observed again.
     second = act(HOSTS, {**known, "__etcd_plans": first}, client_installed=True)
     assert (second["hosts"]["etcd2"]["kind"], second["number"]) == ("bootstrap", 1)
+
+
+def test_an_installed_library_is_not_forgotten_while_the_users_are_read() -> None:
+    known = variables(hostvars(observe(world())))
+    known["hostvars"]["etcd2"]["__etcd_observed"]["client_missing"] = True
+    known["__etcd_plans"] = act(HOSTS, known)
+    with mock.patch.object(plan_run, "choose_users_fallback", return_value={"etcd2": {}}):
+        known["__etcd_plans"] = act(HOSTS, known, client_installed=True)
+    assert known["__etcd_plans"]["tasks"] == [{"tasks": "read_users"}]
+    with mock.patch.object(plan_run, "plan_cluster", wraps=plan_cluster.plan_cluster) as planning:
+        act(HOSTS, known, client_installed=True, users_read=True)
+    assert planning.call_args.args[1].clusters_with_new_client == ("etcd",)
 
 
 # --- in a real play -----------------------------------------------------------------------------------------------

@@ -40,6 +40,7 @@ _AUTOMATIC_WORKERS = str(CORES_PER_STAGE if CORES_PER_STAGE > 1 else 0)
 # With the maximum of 19, a stage would almost stand still on a busy machine.
 _LOW_PRIORITY_NICENESS = 10
 _SHOWN_LOG_LINES = 60
+_SUMMARIZED_FAILURES = 5
 _NAME_WIDTH = 19
 _FAILED_IN_PYTEST = ("FAILED ", "ERROR ")
 _SKIPPED_BY_PYTEST = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)$", re.MULTILINE)
@@ -78,6 +79,8 @@ class Outcome:
     """The CPU time of the stage's processes, without the processes on test hosts."""
     skipped_tests: t.Mapping[str, int] = dataclasses.field(default_factory=dict)
     """The number of tests that pytest has skipped, by reason."""
+    failed_tests: tuple[str, ...] = ()
+    """The lines in which pytest names the failed tests."""
 
 
 class Runner:
@@ -158,6 +161,7 @@ class Runner:
             time.monotonic() - start,
             cpu_seconds=cpu_seconds,
             skipped_tests=_count_skipped_tests(_read_log(stage)),
+            failed_tests=_find_failed_tests(_read_log(stage)) if has_failed else (),
         )
 
     def _run_command(self, command: Command, log: t.BinaryIO, has_low_priority: bool) -> tuple[int, float]:
@@ -203,8 +207,8 @@ class Runner:
 
 def _explain_failure(stage: Stage) -> list[str]:
     """Return the relevant lines of a stage's log. Failed tests come first, because CI services cut long output."""
-    lines = _read_log(stage).splitlines()
-    failed_tests = [line for line in lines if line.startswith(_FAILED_IN_PYTEST)]
+    log = _read_log(stage)
+    lines, failed_tests = log.splitlines(), _find_failed_tests(log)
     details = [line for line in lines if line.startswith(stage.error_prefixes)] or lines
     details = [line for line in details if line not in failed_tests]
     return [*failed_tests[:_SHOWN_LOG_LINES], *details[-_SHOWN_LOG_LINES:], f"whole log: {stage.log}"]
@@ -228,6 +232,10 @@ def _lower_session_priority(session_id: int) -> None:
 
 def _read_log(stage: Stage) -> str:
     return stage.log.read_text(errors="replace")
+
+
+def _find_failed_tests(log: str) -> tuple[str, ...]:
+    return tuple(line for line in log.splitlines() if line.startswith(_FAILED_IN_PYTEST))
 
 
 def _count_skipped_tests(log: str) -> dict[str, int]:
@@ -255,7 +263,7 @@ def run_in_foreground(stage: Stage) -> int:
 
 
 def format_summary(outcomes: t.Mapping[str, Outcome], seconds: float) -> str:
-    """Return a table of the stages, the reasons for skipped tests, and a line with the totals."""
+    """Return a table of the stages, the reasons for skipped tests, the failed tests, and a line with the totals."""
     lines = ["", f"{'stage':{_NAME_WIDTH}}{'seconds':>9}{'processor':>11}  result"]
     for name, outcome in sorted(outcomes.items(), key=lambda item: -item[1].seconds):
         result = f"{outcome.status}: {outcome.reason}" if outcome.reason else outcome.status
@@ -269,6 +277,10 @@ def format_summary(outcomes: t.Mapping[str, Outcome], seconds: float) -> str:
     ]
     if skipped_tests:
         lines += [f"{'not run in':{_NAME_WIDTH}}{'tests':>9}  reason", *skipped_tests, ""]
+
+    failed_tests = [line for outcome in outcomes.values() for line in outcome.failed_tests[:_SUMMARIZED_FAILURES]]
+    if failed_tests:
+        lines += [*failed_tests, ""]
 
     counts = collections.Counter(outcome.status for outcome in outcomes.values())
     skipped_stages = f", {counts[SKIPPED]} skipped" if counts[SKIPPED] else ""

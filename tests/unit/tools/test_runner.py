@@ -103,6 +103,12 @@ def test_a_stage_in_the_foreground_is_skipped(capfd: pytest.CaptureFixture[str])
     assert "no ptrace\nskipped machines" in capfd.readouterr().out
 
 
+def test_the_summary_names_failed_tests() -> None:
+    failed_test = "FAILED tests/a.py::test_b - OSError"
+    outcomes = Runner([Stage("unit", (("sh", "-c", f"echo {failed_test}; exit 1"),))]).run()
+    assert failed_test in runner.format_summary(outcomes, 0).splitlines()
+
+
 def test_a_skip_does_not_hide_an_earlier_failure() -> None:
     stage = Stage("machines", (FAIL, SKIP))
     assert run_stages(stage) == {"machines": FAILED}

@@ -112,9 +112,10 @@ def read_units() -> dict[str, str]:
 
 
 def find_etcd_processes() -> t.Iterator[Path]:
+    """Yield etcd's processes, except for the temporary servers with which the backup schedule verifies snapshots."""
     for process in Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            if (process / "comm").read_text() == "etcd\n":
+            if (process / "comm").read_text() == "etcd\n" and "/etcd-backup" not in (process / "cgroup").read_text():
                 yield process
 
 

@@ -154,6 +154,7 @@ PARTS = (
             "containers",
             "database_size",
             "disks",
+            "docker_stops",
             "findings",
             "neighbouring_inventories",
         ],

@@ -53,6 +53,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "dns",
     "dns_networks",
     "dnsmasq",
+    "docker_stops",
     "firewall",
     "first_start",
     "linearizable",

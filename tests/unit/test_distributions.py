@@ -102,13 +102,13 @@ NEWER = {
 }
 KNOWN = """
     AccuracySec After AmbientCapabilities Before CapabilityBoundingSet Delegate Description Documentation DynamicUser
-    Environment EnvironmentFile ExecReload ExecStart ExecStartPre ExecStop Group IOSchedulingClass KillMode KillSignal
-    LimitMEMLOCK LimitNOFILE LockPersonality MemoryDenyWriteExecute Nice NoNewPrivileges NotifyAccess OnCalendar PIDFile
-    PrivateDevices PrivateTmp ProtectControlGroups ProtectHome ProtectKernelModules ProtectKernelTunables ProtectSystem
-    ReadWritePaths Requires Restart RestartForceExitStatus RestartSec RestrictAddressFamilies RestrictNamespaces
-    RestrictRealtime RestrictSUIDSGID StartLimitIntervalSec StateDirectory StateDirectoryMode SuccessExitStatus
-    SystemCallArchitectures SystemCallFilter TimeoutStartSec TimeoutStopSec Type Type=forking Type=notify Type=oneshot
-    UMask UnsetEnvironment User WantedBy Wants
+    Environment EnvironmentFile ExecReload ExecStart ExecStartPre ExecStop ExecStopPost Group IOSchedulingClass KillMode
+    KillSignal LimitMEMLOCK LimitNOFILE LockPersonality MemoryDenyWriteExecute Nice NoNewPrivileges NotifyAccess
+    OnCalendar PIDFile PrivateDevices PrivateTmp ProtectControlGroups ProtectHome ProtectKernelModules
+    ProtectKernelTunables ProtectSystem ReadWritePaths Requires Restart RestartForceExitStatus RestartSec
+    RestrictAddressFamilies RestrictNamespaces RestrictRealtime RestrictSUIDSGID StartLimitIntervalSec StateDirectory
+    StateDirectoryMode SuccessExitStatus SystemCallArchitectures SystemCallFilter TimeoutStartSec TimeoutStopSec Type
+    Type=forking Type=notify Type=oneshot UMask UnsetEnvironment User WantedBy Wants
 """
 
 

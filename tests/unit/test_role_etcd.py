@@ -19,6 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
@@ -180,6 +181,7 @@ def test_released_units_stay_the_same(deployment: str, settings: dict[str, t.Any
     """A changed unit restarts the members of existing clusters, unless the digest ignores the changed lines."""
     lines = unit_of(deployment, **settings)
     later = [line for line in lines if line.startswith("RestartForceExitStatus=")]
+    later += render_template("resume.conf", service="etcd").splitlines()
     assert digest("\n".join(lines)) == digest("\n".join(line for line in lines if line not in later))
     text = re.sub(r"if find .*; exit; fi; ", "", "\n".join(line for line in lines if line not in later))
     assert digest(text) == digest("\n".join(lines))

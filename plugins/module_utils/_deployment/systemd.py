@@ -38,6 +38,10 @@ class SystemdService(Service):
 
     If the unit runs a container engine's client, the container's main process is reported as the main process. If the
     unit runs a shell or a script, the etcd process that it has started is reported.
+
+    When Docker stops a server, the server's unit starts the transient unit ``NAME-resume.service``, which starts the
+    server once Docker runs again. Such a server counts as ``activating``, so that every caller that needs the server to
+    stay down calls ``stop``.
     """
 
     _PROPERTIES = (
@@ -65,6 +69,7 @@ class SystemdService(Service):
         self.path = os.path.join(root, "etc/systemd/system", f"{name}.service")
         self._unit = f"{name}.service"
         self._start_mark = os.path.join(root, "run/systemd/units", f"invocation:{self._unit}")
+        self._resume_unit = f"{name}-resume.service"
         self._run = run
         self._manager_runs = os.path.isdir(os.path.join(root, "run/systemd/system"))
         self._images: dict[int, str] = {}
@@ -82,6 +87,7 @@ class SystemdService(Service):
             return ObservedService(
                 name=self.name, exists=os.path.exists(self.path), defined=modification_time(self.path)
             )
+        will_resume = self._will_resume()  # read first, because that unit ends once it has started the server
         shown = self._show()
         main_pid, state = int(shown.get("MainPID") or 0), shown.get("ActiveState", "inactive")
         queued_behind = self._queued_behind(shown)
@@ -93,6 +99,8 @@ class SystemdService(Service):
             main_pid = self._find_server_pid(engine, main_pid)
         elif (main_pid or state == "active") and not _process.is_etcd(main_pid):
             main_pid = _find_wrapped_server(self._unit, main_pid) or main_pid
+        if will_resume and state in ("inactive", "failed"):
+            state = "activating"
         return ObservedService(
             name=self.name,
             exists=shown.get("LoadState", "not-found") != "not-found",
@@ -107,6 +115,17 @@ class SystemdService(Service):
             queued_behind=queued_behind or (),
             fenced=read_wait_reason(self.name, shown.get("InvocationID", ""), self._root) if is_checking else "",
         )
+
+    def _will_resume(self) -> bool:
+        """Return whether a transient unit is waiting for Docker in order to start the server."""
+        return os.path.lexists(os.path.join(self._root, "run/systemd/transient", self._resume_unit))
+
+    def _cancel_resume(self) -> bool:
+        """Stop the unit that waits for Docker, and return whether there was such a unit."""
+        if not self._will_resume():
+            return False
+        self._run(["systemctl", "stop", self._resume_unit])  # fails if the unit has just ended
+        return True
 
     def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:
         """Return the units that a queued start waits for, or ``None`` if no start is queued.
@@ -233,7 +252,7 @@ class SystemdService(Service):
         self._queue_job("restart")
 
     def stop(self) -> None:
-        """Record the running dependents, stop the unit, and wait until it has stopped.
+        """Record the running dependents, stop the unit, and wait until it has stopped. Docker will not start it.
 
         :raises ServiceError: the unit or its container does not stop.
         """
@@ -241,6 +260,8 @@ class SystemdService(Service):
             return
         self.dependents.record(self._show())
         code, _out, problem = self._run(["systemctl", "stop", self._unit])
+        if self._cancel_resume():  # not earlier, because a stop while Docker is stopping creates that unit
+            code, _out, problem = self._run(["systemctl", "stop", self._unit])
         if code:
             observed = self.observed()
             if observed.exists and (observed.main_pid or observed.state not in {"inactive", "failed"}):
@@ -300,6 +321,7 @@ class SystemdService(Service):
         The failure counter is reset first, because systemd refuses to start a unit after several crashes in a row.
         """
         self._require_manager()
+        self._cancel_resume()
         self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
         if verb == "restart":  # systemd restarts the dependents, but only if the server starts
             self.dependents.record(self._show())

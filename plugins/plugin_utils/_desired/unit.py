@@ -229,6 +229,7 @@ def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shut
         engine=f"/usr/bin/{spec.deployment}",
         options="".join(f"  {line} \\\n" for line in lines),
         endpoint=_etcdctl_endpoint(spec),
+        resume=render_template("resume.conf", service=spec.service) if spec.deployment == "docker" else "",
         fence=fence,
         shutdown=shutdown,
     )

@@ -21,6 +21,8 @@ from .surroundings import parse_directives
 DIGEST = "QUORUM_CONFIG_DIGEST"
 
 _MANAGED_PREFIXES = ("ETCD_", "QUORUM_")
+# The comment and the command of ``units/resume.conf``.
+_RESUME_LINES = re.compile(r"(?m)^# .*-resume .*\nExecStopPost=(?:.*\\\n)*.*\n")
 # Lines that later versions of the collection added to units. A server that was started without them needs no restart:
 # proxy variables are detected in its environment, it would have failed if it lacked a capability that it needs, and how
 # it is stopped or restarted does not affect the running process.
@@ -33,7 +35,7 @@ _ADDED_LATER = re.compile(
     r"|^(?:CapabilityBoundingSet|AmbientCapabilities)=CAP_DAC_OVERRIDE\n|^  --cap-add=DAC_OVERRIDE \\\n"
 )
 _DIRECTIVE = re.compile(r"([A-Z]\w+)=(.*)")
-_NOT_SHOWN = ("comment", "Environment", "ExecStart", "ExecStartPre", "ExecStartPost", "ExecStop")
+_NOT_SHOWN = ("comment", "Environment", "ExecStart", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost")
 _VOLUME = re.compile(r"--volume=([^:\s]+):([^:\s]+)")
 _HEADER = re.compile(r"# (.*): .*\. Written by quorum\.etcd;")
 _ENVIRONMENT_FILE = re.compile(r"^EnvironmentFile=(/.*)/etcd\.env$", re.MULTILINE)
@@ -58,7 +60,7 @@ def parse_managed_unit(unit: str | None) -> ManagedUnit | None:
 
 
 def digest(unit: str) -> str:
-    """Return a short SHA-256 digest of a unit, ignoring comments and lines that need no restart (``_ADDED_LATER``)."""
+    """Return a short SHA-256 digest of a unit, ignoring comments and lines that need no restart."""
     return hashlib.sha256(_significant_lines(unit).encode()).hexdigest()[:16]
 
 
@@ -90,8 +92,11 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     """
     if not written:
         return (Change("unit", None, "written"),)
-    before, after = _joined_directives(written), _joined_directives(desired)
     changes = []
+    if _RESUME_LINES.search(desired) and not _RESUME_LINES.search(written) and "Requires=docker.service" in written:
+        changes.append(Change("after a stop and a start of Docker", "stays down", "starts again"))
+        desired = _RESUME_LINES.sub("", desired)
+    before, after = _joined_directives(written), _joined_directives(desired)
     for name in dict.fromkeys([*before, *after]):
         if name in _NOT_SHOWN and before.get(name) != after.get(name):
             changes.append(Change("unit", f"present {name}", f"desired {name}"))
@@ -195,6 +200,6 @@ def conflicting_drop_ins(
 
 
 def _significant_lines(unit: str) -> str:
-    """Return the unit without comments and without the lines that do not require a restart (``_ADDED_LATER``)."""
-    lines = _ADDED_LATER.sub("", unit).splitlines()
+    """Return the unit without comments and without the lines that do not require a restart."""
+    lines = _ADDED_LATER.sub("", _RESUME_LINES.sub("", unit)).splitlines()
     return "\n".join(line for line in lines if not line.startswith("#"))

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit im
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.doubt_note import write_wait_reason
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import stop as stop_server
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -92,6 +93,15 @@ def test_observe_with_one_call(root: Path, shown: str, observed: ObservedService
     run = Systemctl(shown)
     assert unit(root, run).observed() == observed
     assert len(run.calls) == 1
+
+
+@pytest.mark.parametrize("shown", ["given up", "Debian's"])
+def test_a_server_that_waits_for_docker_counts_as_starting_until_it_is_stopped(root: Path, shown: str) -> None:
+    (root / "run/systemd/transient").mkdir()
+    (root / "run/systemd/transient/etcd-resume.service").touch()
+    run = Systemctl(shown)
+    assert stop_server(unit(root, run), check_mode=False) == ["stop etcd"]
+    assert run.verbs == ["stop etcd.service", "stop etcd-resume.service", "stop etcd.service"]
 
 
 @pytest.mark.parametrize("step", [-7200, 0, 7200])

@@ -39,7 +39,7 @@ def test_a_wait_at_shutdown_needs_no_restart(deployment: str) -> None:
     release = "/opt/etcd/3.6.16" if deployment == "systemd" else "gcr.io/etcd-development/etcd:v3.6.16"
     spec = dataclasses.replace(member_spec(), deployment=deployment, release=release)
     usual, waits = (desired_member(dataclasses.replace(spec, shutdown_wait=wait)) for wait in (0, 45))
-    assert "ExecStop" not in usual.unit
+    assert "ExecStop=" not in usual.unit
     assert "exec timeout 45 /etc/etcd/away --wait=45'\n" in waits.unit
     assert waits.unit.rindex("TimeoutStopSec=105\n") == waits.unit.rindex("TimeoutStopSec=")
     assert waits.environment == usual.environment

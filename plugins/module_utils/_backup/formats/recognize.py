@@ -36,17 +36,19 @@ class Format(enum.Enum):
 
 
 # The offset and the bytes that identify a format.
-_SIGNATURES = {
-    Format.DATABASE: (16, struct.pack("=I", 0xED0CDAED)),
-    Format.GZIP: (0, b"\x1f\x8b\x08"),
-    Format.XZ: (0, b"\xfd7zXZ\x00"),
-    Format.ZIP: (0, b"PK\x03\x04"),
-}
+_SIGNATURES = (
+    # A database has the byte order of its host, which may differ from the controller's.
+    (Format.DATABASE, 16, struct.pack("<I", 0xED0CDAED)),
+    (Format.DATABASE, 16, struct.pack(">I", 0xED0CDAED)),
+    (Format.GZIP, 0, b"\x1f\x8b\x08"),
+    (Format.XZ, 0, b"\xfd7zXZ\x00"),
+    (Format.ZIP, 0, b"PK\x03\x04"),
+)
 
 
 def recognize(head: bytes) -> Format:
     """Return the format of a file that begins with ``head``, which are its first ``HEAD_BYTES`` bytes."""
-    for candidate, (offset, signature) in _SIGNATURES.items():
+    for candidate, offset, signature in _SIGNATURES:
         if head.startswith(signature, offset):
             return candidate
     try:

@@ -7,15 +7,25 @@
 from __future__ import annotations
 
 import contextlib
+import inspect
 import struct
+import types
+import typing as t
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.recognize import needs_conversion
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import bolt
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database, meta_checksum
 
 SIZE = 512
+
+
+def pack(layout: str, *values: int) -> bytes:
+    """Encode numbers in the machine's byte order, as bbolt does."""
+    return struct.pack(f"={layout}", *values)
 
 
 def leaf(*entries: tuple[bytes, bytes]) -> bytes:
@@ -23,29 +33,29 @@ def leaf(*entries: tuple[bytes, bytes]) -> bytes:
     heads, contents = b"", b""
     for number, (key, value) in enumerate(entries):
         distance = 16 * (len(entries) - number) + len(contents)
-        heads += struct.pack("<IIII", 0, distance, len(key), len(value))
+        heads += pack("IIII", 0, distance, len(key), len(value))
         contents += key + value
     return heads + contents
 
 
 def page(number: int, kind: int, length: int, content: bytes) -> bytes:
-    return struct.pack("<QHHI", number, kind, length, (16 + len(content)) // SIZE) + content
+    return pack("QHHI", number, kind, length, (16 + len(content)) // SIZE) + content
 
 
 def meta(number: int, root: int, transaction: int) -> bytes:
-    fields = struct.pack("<IIIIQQQQQ", 0xED0CDAED, 2, SIZE, 0, root, 0, 0, 9, transaction)
-    return page(number, 4, 0, fields + struct.pack("<Q", meta_checksum(fields)))
+    fields = pack("IIIIQQQQQ", 0xED0CDAED, 2, SIZE, 0, root, 0, 0, 9, transaction)
+    return page(number, 4, 0, fields + pack("Q", meta_checksum(fields)))
 
 
 @pytest.fixture
 def file(tmp_path: Path) -> Path:
     """Write a database with an inline bucket, and a bucket of two leaf pages whose second page overflows."""
-    inline = struct.pack("<QQ", 0, 0) + page(0, 2, 1, leaf((b"x", b"y")))
+    inline = pack("QQ", 0, 0) + page(0, 2, 1, leaf((b"x", b"y")))
     pages = {
         0: meta(0, 8, 6),
         1: meta(1, 2, 7),
-        2: page(2, 2, 2, leaf((b"inline", inline), (b"key", struct.pack("<QQ", 3, 0)))),
-        3: page(3, 1, 2, struct.pack("<IIQIIQ", 0, 0, 4, 0, 0, 5)),
+        2: page(2, 2, 2, leaf((b"inline", inline), (b"key", pack("QQ", 3, 0)))),
+        3: page(3, 1, 2, pack("IIQIIQ", 0, 0, 4, 0, 0, 5)),
         4: page(4, 2, 1, leaf((b"a", b"1"))),
         5: page(5, 2, 2, leaf((b"b", b"2" * 600), (b"c", b""))),
     }
@@ -54,6 +64,34 @@ def file(tmp_path: Path) -> Path:
     with path.open("ab") as stream:
         stream.write(bytes(9 * SIZE - path.stat().st_size))
     return path
+
+
+@pytest.fixture
+def big_endian_reader(monkeypatch: pytest.MonkeyPatch) -> t.Any:
+    """Make ``struct`` behave as on s390x, and return a copy of the module ``bolt`` that was loaded meanwhile."""
+    compile_layout = struct.Struct
+    monkeypatch.setattr(struct, "Struct", lambda layout: compile_layout(layout.replace("=", ">")))
+    monkeypatch.setattr(struct, "pack", lambda layout, *values: struct.Struct(layout).pack(*values))
+    reader = types.ModuleType(bolt.__name__)
+    reader.__package__ = bolt.__package__
+    exec(compile(inspect.getsource(bolt), "bolt.py", "exec"), vars(reader))
+    return reader
+
+
+def test_a_big_endian_machine_reads_its_own_database(big_endian_reader: t.Any, request: pytest.FixtureRequest) -> None:
+    file = request.getfixturevalue("file")
+    assert file.read_bytes()[16:20] == bytes.fromhex("ed0cdaed")
+    with contextlib.closing(big_endian_reader.Database(str(file))) as database:
+        assert [entry.key for entry in database.entries(b"key")] == [b"a", b"b", b"c"]
+        assert [entry.value for entry in database.entries(b"inline")] == [b"y"]
+        assert (database.size, database.count_free_bytes()) == (9 * SIZE, 2 * SIZE)
+
+
+@pytest.mark.parametrize("magic", ["ed0cdaed", "edda0ced"], ids=["big-endian", "little-endian"])
+def test_the_controller_recognizes_a_snapshot_of_either_byte_order(tmp_path: Path, magic: str) -> None:
+    snapshot = tmp_path / "snapshot.db"
+    snapshot.write_bytes((bytes(16) + bytes.fromhex(magic)).ljust(4096 + 32, b"\0"))
+    assert not needs_conversion(str(snapshot))
 
 
 def test_entries_and_free_pages_are_read(file: Path) -> None:
@@ -80,16 +118,16 @@ def test_the_applied_index_and_the_revision_are_read(tmp_path: Path, compacted: 
             2,
             2,
             2,
-            leaf((b"key", struct.pack("<QQ", 3, 0)), (b"meta", struct.pack("<QQ", 0, 0) + page(0, 2, 2, values))),
+            leaf((b"key", pack("QQ", 3, 0)), (b"meta", pack("QQ", 0, 0) + page(0, 2, 2, values))),
         ),
-        page(3, 1, 2, struct.pack("<IIQIIQ", 0, 0, 4, 0, 0, 5)),
+        page(3, 1, 2, pack("IIQIIQ", 0, 0, 4, 0, 0, 5)),
         page(4, 2, 1, leaf((written[0], b""))),
         page(5, 2, 2, leaf((written[1], b""), (written[2], b""))),
     ]
     (tmp_path / "db").write_bytes(b"".join(one.ljust(SIZE, b"\0") for one in pages))
     with contextlib.closing(Database(str(tmp_path / "db"))) as database:
         assert database.read_index_and_revision() == (70, revision)
-    damaged = (tmp_path / "db").read_bytes().replace(struct.pack("<IIQIIQ", 0, 0, 4, 0, 0, 5), bytes(32))
+    damaged = (tmp_path / "db").read_bytes().replace(pack("IIQIIQ", 0, 0, 4, 0, 0, 5), bytes(32))
     (tmp_path / "db").write_bytes(damaged)
     with contextlib.closing(Database(str(tmp_path / "db"))) as database, pytest.raises(DataError, match="is damaged"):
         database.read_index_and_revision()

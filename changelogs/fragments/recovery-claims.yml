@@ -17,7 +17,7 @@ bugfixes:
   - site - refuse the first start of a member whose ``wal-dir`` etcd could not create, and print a value that works.
   - site - intact data no longer counts as damaged if the member has not yet accepted a database from the leader, if it
     was restored with etcd 3.4 and has not started, or on a big-endian machine. A member whose database is ahead of its
-    WAL is started if the quorum needs it and no write can be lost.
+    WAL is started if no write can be lost.
   - site - refuse a host's inventory name in ``etcd_remove_members`` if its member has another name, instead of removing
     nothing.
   - etcd role - the default images of etcd 3.4 fit arm64 and ppc64le.

@@ -79,6 +79,7 @@ from .snapshots.keys import draft_key_restore, draft_usage
 from .snapshots.restore import draft_restore
 from .startup.bootstrap import draft_bootstrap
 from .startup.cold_start import draft_cold_start
+from .startup.lagging_members import admit_lagging_followers
 from .text import members_text, plan_text, step_text
 from .upgrades.downgrade import plan_downgrade_cancellation
 from .upgrades.version_checks import check_join_versions, check_version_changes, warn_of_removal_bug
@@ -148,6 +149,9 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     raise_if_refused(view, check_loopback_names(view))
     messages += check_paths(view)
     raise_if_refused(view, messages)
+    if view.members is not None:
+        view, found = admit_lagging_followers(view, view.members)
+        messages += found
     raise_if_refused(view, check_data(view, exempt=(*view.options.replace, *view.options.remove)))
     view, found = select_proxies(view)
     messages += found

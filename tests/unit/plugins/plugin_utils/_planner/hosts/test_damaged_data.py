@@ -6,6 +6,10 @@
 
 from __future__ import annotations
 
+import dataclasses
+
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, step_of
@@ -40,6 +44,24 @@ def test_a_lagging_member_starts_only_if_the_quorum_needs_it() -> None:
 
     assert started(with_lagging_member()) == ["etcd1", "etcd3"]
     assert started(with_lagging_member(wiped=(3,))) == ["etcd1", "etcd2"]
+
+
+@pytest.mark.parametrize(("index", "is_started"), [(90, True), (89, False)])
+def test_with_a_quorum_a_lagging_member_starts_if_every_possible_leader_has_its_entries(
+    index: int, is_started: bool
+) -> None:
+    lagging = ObservedSalvage("the WAL is older than the database", "database", 4, 90, may_be_lagging=True)
+    scene = damaged(Scene(), lagging, 2)
+    for number, raft_index in ((1, 90), (3, index)):
+        local = scene.observed[f"etcd{number}"].local
+        assert local is not None
+        assert local.status is not None
+        scene.change(number, "local", status=dataclasses.replace(local.status, raft_index=raft_index))
+    if is_started:
+        assert [(step.host, step.action) for turn in scene.plan().turns for step in turn.steps] == [("etcd2", "start")]
+    else:
+        assert "member-data-damaged" in scene.refusal()
+    assert [step.action for turn in scene.plan(replace=("etcd2",)).turns for step in turn.steps] == ["join"]
 
 
 def test_a_lagging_member_never_helps_to_elect_a_leader_without_its_entries() -> None:

@@ -234,3 +234,23 @@ def is_fully_observed(cluster: Cluster) -> bool:
     observed_members = {observed.data.member_id for observed in cluster.observed.values()}
     listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
     return not cluster.absent and listed <= observed_members
+
+
+def warn_of_skipped_clusters(hosts: t.Sequence[PlayHost], *, destroys: bool) -> list[str]:
+    """Return a warning for each cluster that the variables ask to change, although none of its hosts was observed."""
+    planned = {host.known.cluster for host in hosts if host.spec is not None}
+    skipped = [host for host in hosts if host.known.cluster not in planned]
+    if not skipped:
+        return []
+    specs = list(filter(None, map(read_spec, hosts)))
+    planned_names = {host.known.name for host in hosts if host.known.cluster in planned}
+    warnings: dict[str, str] = {}
+    for host in skipped:
+        cluster, name = host.known.cluster, host.known.name
+        why = f"because no host of the cluster {cluster} is in this run: {host.known.host} {host.absent}"
+        if destroys:
+            if any(cluster in spec.destroy for spec in specs):
+                warnings.setdefault(cluster, f"{cluster} (etcd_destroy) is not destroyed, {why}")
+        elif name not in planned_names and any(name in (*spec.remove, *spec.replace) for spec in specs):
+            warnings[name] = f"{name} is neither removed nor replaced, {why}"
+    return list(warnings.values())

@@ -18,11 +18,12 @@ from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
-from .._planner.plan import CONVERGE, Plan
+from .._planner.plan import CONVERGE, DESTROY, Plan
 from .._planner.planned_changes import encode_changes, list_warnings, merge_hosts
 from .._planner.refusals import refusal_headline
 from .._planner.text import plan_text
 from .changes.installations import list_client_installations
+from .gather_clusters import warn_of_skipped_clusters
 from .plan_cluster import Run, plan_cluster
 from .releases.choose_releases import choose_releases
 from .split_by_host import list_task_files
@@ -75,6 +76,8 @@ def plan_run(
     if fallbacks:
         return {**postponed, "tasks": [{"tasks": "read_users"}], "users_fallbacks": fallbacks}
     texts, warnings = _update_controller_directories(run)
+    if not any(rounds.values()) and run.operation in (CONVERGE, DESTROY):
+        warnings += warn_of_skipped_clusters(run.hosts, destroys=run.operation == DESTROY)
     parts = refuse_unlisted_hosts(run.hosts, run.variables)
     changes: list[dict[str, t.Any]] = []
     for name, number in rounds.items():

@@ -237,10 +237,14 @@ Variables:
   host-instead-of-member:
     page: |
       `etcd_remove_members` contains the inventory name of a host whose member has another `etcd_name`.
-    reason: "{subject} (etcd_remove_members) is the name of a host, whose member has the name {name}"
-    remedy: >-
-      To remove that member, use -e etcd_remove_members={name}. To keep the member, remove {subject} from
-      etcd_remove_members.
+    removable:
+      reason: "{subject} (etcd_remove_members) is the name of a host, whose member has the name {name}"
+      remedy: To remove that member, use {option}. To keep the member, remove {subject} from etcd_remove_members.
+    last:
+      reason: >-
+        {subject} (etcd_remove_members) is the name of a host, whose member has the name {name}. Without the named
+        members, the cluster would have no voter
+      remedy: Remove {subject} from etcd_remove_members. To remove the whole cluster, use quorum.etcd.destroy.
 
   member-kept-and-removed:
     page: |

@@ -508,7 +508,7 @@ argument_specs:
             aside.
           - With two data centers, also the names or peer addresses (C(HOST:PORT)) of members that were lost in a
             failover, and that fencing may forget.
-          - Names that match no member are ignored.
+          - A name that matches no member only causes a note, so that the run can be repeated.
         type: list
         elements: str
         default: []

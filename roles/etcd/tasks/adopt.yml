@@ -18,6 +18,15 @@
     client_key: "{{ etcd_connect_client_key | quorum.etcd.typed('text') | default(omit, true) }}"
   register: __etcd_observed
 
+- name: Name the hosts whose only server has another unit than etcd_service
+  quorum.etcd.show:
+    text: >-
+      {{ inventory_hostname }}: no server runs as {{ etcd_service }} (etcd_service), so the inventory describes the
+      host's only server, {{ __etcd_observed.server.service.name }}.
+  when:
+    - etcd_service != 'etcd'
+    - __etcd_observed.server.service.name | default(etcd_service) != etcd_service
+
 # See status.yml for why this is a separate file.
 - name: Write the inventory
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/adopt/write_inventory.yml"

@@ -9,6 +9,15 @@
 - name: Ask for confirmation
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/stop/confirm.yml"
 
+- name: Name the hosts that have no server
+  quorum.etcd.show:
+    text: >-
+      {{ inventory_hostname }}: nothing to stop, because there is no service {{ __etcd_observed.spec.service }}. If the
+      server has another name, set etcd_service.
+  when:
+    - not __etcd_observed.server.service.exists
+    - not __etcd_observed.server.service.main_pid
+
 # Leaders stop last: a stopping leader waits to transfer leadership, even to a member that is also stopping. The last
 # running server stops immediately.
 - name: Stop the followers

@@ -14,6 +14,7 @@
     config_dir: "{{ etcd_config_dir }}"
     data_dir: "{{ __etcd_data_dir }}"
     release_dir: "{{ etcd_release_dir }}"
+    procfile_dir: "{{ etcd_procfile_dir | default(omit, true) }}"
     owner: "{{ etcd_user }}"
     group: "{{ etcd_group }}"
     allow_downtime: "{{ etcd_allow_downtime }}"
@@ -24,3 +25,12 @@
   register: __etcd_returned
   check_mode: "{{ ansible_check_mode or __etcd_only_checks | default(false) }}"
   changed_when: __etcd_returned is changed and not __etcd_only_checks | default(false)
+
+- name: Name the hosts that have no managed server
+  quorum.etcd.show:
+    text: >-
+      {{ inventory_hostname }}: nothing to return, because the collection has no files in {{ etcd_config_dir }}. Unless
+      the server was already returned, correct etcd_service and etcd_config_dir.
+  when:
+    - not __etcd_only_checks | default(false)
+    - __etcd_returned is not changed

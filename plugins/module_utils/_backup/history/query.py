@@ -30,7 +30,7 @@ from ..snapshot.files import PARTIAL, SnapshotError
 from ..wal_archive.candidates import clusters_text
 from ..wal_archive.own_backups import OwnBackups
 from ..wal_archive.pieces import Chain
-from ..wal_archive.stored import ClusterBackups, find_cluster_backups
+from ..wal_archive.stored import ClusterBackups, find_cluster_backups, list_cluster_backups
 from .parts import Part, choose_parts, find_entry_time, measure_coverage, missing_seconds
 from .read import Reader, Wanted
 from .requests import COMPACTIONS, KEYS, KINDS
@@ -144,6 +144,16 @@ def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple
     ]
 
 
+def unknown_cluster_warnings(request: HistoryRequest) -> list[str]:
+    """Return a warning if the option ``cluster_id`` matches no local backups, but other IDs do."""
+    if not request.cluster_id:
+        return []
+    local_ids = [cluster_id for kept in list_cluster_backups(request.path, request.cluster) for cluster_id in kept.ids]
+    if not local_ids or request.cluster_id in local_ids:
+        return []
+    return [f"{request.path} has no backups with the cluster ID {request.cluster_id}, but with {', '.join(local_ids)}"]
+
+
 def iter_backup_sets(
     request: HistoryRequest, ids: tuple[str, ...], repository: OwnBackups | None, directory: str, since: float
 ) -> t.Iterator[ClusterBackups]:
@@ -208,6 +218,10 @@ def read_history(request: HistoryRequest, run: RunCommand) -> Result:
         "changes": [dataclasses.asdict(change) for change in (changes if wanted.oldest else reversed(changes))],
         "more": reader.total > len(changes),
         "gaps": gaps,
-        "warnings": other_cluster_warnings(repository, gaps) if gaps else [],
+        "warnings": [
+            *(f"cluster {request.cluster}: {sentence}" for sentence in reader.describe_unmatched()),
+            *([] if parts else unknown_cluster_warnings(request)),
+            *(other_cluster_warnings(repository, gaps) if gaps else []),
+        ],
         **span,
     }

@@ -23,8 +23,9 @@ import re
 import typing as t
 
 from ..._core.settings.data_directories import DataDirectories
-from ..._core.text import key_text
+from ..._core.text import escape_unprintable, key_text
 from ..._data_directory.bolt import Database
+from ..._data_directory.key_prefixes import describe_unmatched_prefix, has_written_key
 from ..._data_directory.revisions import KeyRevision, revisions
 from ..._data_directory.wal_record import Fields, as_integer
 from ..._data_directory.wal_tail import adapt_for_replay
@@ -221,6 +222,20 @@ class Reader:
         self._reached: dict[str, int] = {}  # the last index by cluster ID, because the WALs of members overlap
         self.changes: collections.deque[Effect] = collections.deque(maxlen=wanted.limit)
         self.total = 0
+        self._users: set[str] = set()
+        self._matched_prefixes = {b""}
+        self._unmatched_prefixes: dict[bytes, str] = {}
+
+    def describe_unmatched(self) -> list[str]:
+        """Return a sentence for each wanted key prefix, and for the wanted user, that the parts do not contain."""
+        if not self._reached or self.is_full:
+            return []
+        sentences = [text for prefix, text in self._unmatched_prefixes.items() if prefix not in self._matched_prefixes]
+        if self._wanted.user and self._wanted.user not in self._users:
+            users = ", ".join(sorted(map(escape_unprintable, filter(None, self._users))))
+            known = f"the users are {users}" if users else "the cluster has no users"
+            sentences.append(f"there is no user {self._wanted.user} in this period; {known}")
+        return sentences
 
     @property
     def is_full(self) -> bool:
@@ -240,6 +255,7 @@ class Reader:
             path = DataDirectories.of(data_dir).database
             reached = self._replay_early_pieces(programs, replay, data_dir, max(read_applied_index(path), 0))
             (index, revision), state, leases = self._read_initial_state(path)
+            self._record_users(state, ())
             while reached < replay.index and not self.is_full:
                 portion = _Portion(part, index, revision)
                 reached = write_next_portion(data_dir, replay.pieces, replay.index, portion.record_and_filter_piece)
@@ -249,11 +265,31 @@ class Reader:
                     self._record_names(portion.names)
                     self._record_database_names(database)
                     before_it, state = state, State.of(database)
+                    self._record_users(state, portion.requests)
                     done = find_applied(portion.requests, before_it, state)
                     events = self._find_events(portion.requests, refusals, done, database, revision, leases)
                     self._collect_matching_events(portion, events, database)
                     index, revision = database.read_index_and_revision()  # perhaps one more than etcd was asked for
+            self._record_prefixes(path)
             self._reached[replay.base.cluster_id] = replay.index
+
+    def _record_users(self, state: State, requests: t.Iterable[Request]) -> None:
+        """Record the users of a state, and the senders of requests, who may only have a certificate."""
+        self._users.update(name.decode("utf-8", "replace") for name in state.access.users)
+        self._users.update(request.by for request in requests)
+
+    def _record_prefixes(self, path: str) -> None:
+        """Record under which wanted prefixes the database at ``path`` has keys, unless that is already known."""
+        unknown = [prefix for prefix in self._wanted.prefixes if prefix not in self._matched_prefixes]
+        if not unknown or not os.path.exists(path):
+            return
+        with contextlib.closing(Database(path)) as database:
+            for prefix in unknown:
+                if has_written_key(database, prefix):
+                    self._matched_prefixes.add(prefix)
+                else:
+                    place = "at the end of this period"
+                    self._unmatched_prefixes[prefix] = describe_unmatched_prefix(database, prefix, place)
 
     def _replay_early_pieces(self, programs: Binaries, replay: Replay, data_dir: str, reached: int) -> int:
         """Replay the pieces from before the wanted time without reading their changes. Return the index reached.
@@ -339,6 +375,8 @@ class Reader:
         for event in events:
             revision = event.write.revision if event.write is not None else revision
             moment = portion.time_of(event.entry)
+            for written in event.write.own if event.write is not None else ():  # a compaction may remove these keys
+                self._matched_prefixes.update(filter(written.key.startswith, self._wanted.prefixes))
             if event.entry > former_part and self._is_wanted(event, moment):
                 self.total += 1
                 if not self.is_full:

@@ -19,6 +19,7 @@ from ..._client.key_range import KeyRange
 from ..._core.errors import InvalidInput, Rejected
 from ..._core.text import key_text, shortened
 from ..._data_directory.bolt import Database
+from ..._data_directory.key_prefixes import describe_unmatched_prefix
 from ..._data_directory.revisions import KeyRevision, latest_revisions, revisions, sort_by_key
 
 # --- Read any number of keys of a cluster in order, in bounded memory ---
@@ -279,13 +280,6 @@ def format_restored(restored: Restored, *, check_mode: bool) -> str:
     return "\n  ".join(lines)
 
 
-def _list_similar_prefixes(prefix: bytes) -> list[bytes]:
-    """Return what a prefix may have meant: the same without wildcards, and with or without a leading slash."""
-    literal = prefix.partition(b"*")[0]
-    candidates = (literal, literal[1:] if literal.startswith(b"/") else b"/" + literal)
-    return [candidate for candidate in candidates if candidate != prefix and candidate.strip(b"/")]
-
-
 class Restorer:
     """A restore of keys from a snapshot's database into a running cluster, with its counts in ``restored``.
 
@@ -320,18 +314,8 @@ class Restorer:
 
     def describe_unmatched(self, prefixes: t.Sequence[bytes]) -> list[str]:
         """Return a sentence for each prefix under which ``run`` has found no key in the snapshot."""
-        sentences = []
-        for prefix in prefixes:
-            if prefix not in self._matched:
-                similar = next(filter(self._has_written_key, _list_similar_prefixes(prefix)), None)
-                advice = f", but some keys begin with {similar.decode()}" if similar else ""
-                advice += " (a prefix has no wildcards)" if b"*" in prefix else ""
-                sentences.append(f"no key in the snapshot begins with {prefix.decode()}{advice}")
-        return sentences
-
-    def _has_written_key(self, prefix: bytes) -> bool:
-        """Return whether the snapshot records any write under a prefix."""
-        return any(revisions(self._database, (prefix,)))
+        unmatched = [prefix for prefix in prefixes if prefix not in self._matched]
+        return [describe_unmatched_prefix(self._database, prefix, "in the snapshot") for prefix in unmatched]
 
     def _noting_prefixes(self, stored: t.Iterable[KeyRevision], prefixes: t.Sequence[bytes]) -> t.Iterator[KeyRevision]:
         """Yield the keys, and remember under which of the sorted, distinct prefixes they are."""

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.text import format_extra_vars_option
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import Step, classify_host
 from ..refusals import Refusal
@@ -105,12 +106,33 @@ def _check_names_of_hosts(
         **{missing.host: members[missing.name] for missing in view.absent if missing.name in members},
         **listed,
     }
-    for name in sorted(set(unmatched) - set(view.options.elsewhere)):
-        member = by_host.get(name)
-        if member is not None:
-            names = {desired.host: desired.name for desired in view.desired}
-            own_name = next((names[host] for host in names if listed.get(host) == member), member.name)
-            yield Refusal.of("host-instead-of-member", name, name=own_name)
+    desired_names = {desired.host: desired.name for desired in view.desired}
+    meant = {name: by_host[name] for name in unmatched if name in by_host and name not in view.options.elsewhere}
+    own_names = {host: desired_names.get(host, member.name) for host, member in meant.items()}
+    corrected = list(dict.fromkeys(own_names.get(name, name) for name in view.options.remove))
+    leaving = [*meant.values(), *(member for host, member in listed.items() if host not in desired_names)]
+    keeps_voter = any(host not in listed for host in desired_names) or any(
+        not member.is_learner and member not in leaving and not {member.id, member.name} & set(corrected)
+        for member in view.known_members
+    )
+    option = format_extra_vars_option("etcd_remove_members", corrected)
+    for host, name in sorted(own_names.items()):
+        code = "host-instead-of-member/removable" if keeps_voter else "host-instead-of-member/last"
+        yield Refusal.of(code, host, name=name, option=option)
+
+
+def note_unmatched_removals(view: ClusterView) -> t.Iterator[Message]:
+    """Note each name in etcd_remove_members that leaves no host out of a new or restored cluster."""
+    names = {desired.host: desired.name for desired in view.desired}
+    names.update({missing.host: missing.name for missing in view.absent})
+    for name in view.options.remove:
+        if name not in (*names.values(), *view.options.elsewhere):
+            advice = (
+                f"the member on that host is {names[name]}"
+                if name in names
+                else f"the names are {', '.join(names.values())}"
+            )
+            yield PlanNote(f"no host has the etcd_name {name} (etcd_remove_members); {advice}")
 
 
 def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Refusal]:

@@ -16,6 +16,7 @@ from ....module_utils._core.lineage import Restore, WantedCluster, choose_token
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ....module_utils._core.version import Version
+from ..changes.removals import note_unmatched_removals
 from ..datacenters.lost_members import find_latest_id
 from ..draft import Draft
 from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
@@ -84,6 +85,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
         Turn((verify,), "verify that all members have the same data"),
     ]
     notes += [PlanNote("as a copy")] if restore.declared == COPY else []
+    notes += note_unmatched_removals(view)
     return Draft(new, RESTORE, turns, [*messages, *notes, PlanNote(f"from {view.options.source}")])
 
 

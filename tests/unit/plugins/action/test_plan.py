@@ -47,6 +47,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters, plan_cluster, plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import warn_of_skipped_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
@@ -390,6 +391,21 @@ def test_destroying_an_unknown_cluster_is_refused() -> None:
         plan_cluster.refuse_unknown_clusters(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
 
     tried("plugin_utils/_pipeline/plan_cluster.py", lambda: destroy("ectd"), lambda: destroy("etcd"))
+
+
+@pytest.mark.parametrize(
+    ("own", "named"),
+    [({"destroy": ["b"]}, ["b"]), ({"destroy": ["etcd"]}, []), ({"replace": ["etcd2"]}, ["etcd2"]), ({}, [])],
+    ids=str,
+)
+def test_a_named_cluster_or_member_without_a_host_in_the_run_is_reported(
+    own: dict[str, t.Any], named: list[str]
+) -> None:
+    known = variables(hostvars(observe(world(formed=True)), **dict.fromkeys(HOSTS, own)))
+    first, second, third = run_of(HOSTS, known).hosts
+    excluded = type(second)(second.known._replace(cluster="b"), absent="is excluded by --limit")
+    warnings = warn_of_skipped_clusters([first, excluded, third], destroys="destroy" in own)
+    assert [warning.split()[0] for warning in warnings] == named
 
 
 def test_a_timer_of_another_tool_is_reported_before_anything_changes() -> None:

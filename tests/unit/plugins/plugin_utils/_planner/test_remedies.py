@@ -786,7 +786,15 @@ CASES: dict[str, Case] = {
         lambda: with_wal_dir(Scene(formed=False), "/mnt/wal", "it is a mount point"),
         {"`/mnt/wal/etcd/wal`": lambda scene: with_wal_dir(scene, "/mnt/wal/etcd/wal", "")},
     ),
-    "host-instead-of-member": Case(
+    "host-instead-of-member/last": Case(
+        lambda: Scene(1).set_desired(1, name="first").relist(1, name="first"),
+        {
+            "from `etcd_remove_members`": lambda _scene: {"remove": ()},
+            "`quorum.etcd.destroy`": lambda _scene: {"destroy": ("etcd",)},
+        },
+        {"remove": ("etcd1",)},
+    ),
+    "host-instead-of-member/removable": Case(
         lambda: Scene(4).set_desired(2, name="second").relist(2, name="second"),
         {
             "`-e etcd_remove_members=second`": lambda _scene: {"remove": ("second",)},

@@ -68,6 +68,16 @@ def test_by_default_the_last_hour_is_read_for_all_changes_but_compactions() -> N
     assert set(KINDS) - set(wanted.kinds) == {"compactions"}
 
 
+def test_a_cluster_id_without_backups_is_named_with_the_ids_that_have_backups(
+    ask: Ask, archived: ArchivedMember
+) -> None:
+    archived.put_times(110)
+    archived.archive(200)
+    assert ask(101, 200)["warnings"] == []
+    (warning,) = ask(101, 200, cluster_id="c9")["warnings"]
+    assert re.findall(r"\bc\d\b", warning) == ["c9", "c1"]
+
+
 def test_named_keys_select_only_changes_of_keys_unless_kinds_are_named() -> None:
     wanted = build_filter(HistoryRequest(keys=("/a",), since="2m", limit=1), 10_000)
     assert (wanted.since, wanted.prefixes, wanted.kinds) == (9880, (b"/a",), ("keys",))

@@ -98,6 +98,29 @@ def test_changes_are_filtered(
     assert (changed_keys(reader), reader.total) == (expected, len(expected))
 
 
+@pytest.mark.parametrize(
+    ("filters", "suggestions"),
+    [
+        ({"prefixes": (b"/app/", b"/gone"), "user": "ann"}, []),
+        ({"prefixes": (b"/app/",), "since": 150}, []),
+        ({"prefixes": (b"/app/", b"/app/*")}, ["/app/ (a prefix has no wildcards)"]),
+        ({"prefixes": (b"app/",)}, ["/app/"]),
+        ({"user": "anne"}, ["ann, bob"]),
+    ],
+    ids=str,
+)
+def test_a_filter_that_matches_nothing_is_named_with_a_suggestion(
+    etcd: FakeEtcd, archived: ArchivedMember, filters: dict[str, t.Any], suggestions: list[str]
+) -> None:
+    archived.append(110, put("/app/1"), "ann")
+    archived.append(120, put("/gone"), "bob")
+    archived.append(130, delete_prefix("/gone"), "bob")
+    archived.archive(200)
+    sentences = read(etcd, archived, **filters).describe_unmatched()
+    assert len(sentences) == len(suggestions)
+    assert all(map(str.endswith, sentences, suggestions))
+
+
 @pytest.mark.parametrize(("oldest", "expected", "servers"), [(True, ["110", "111"], 1), (False, ["131", "132"], 3)])
 def test_the_limit_keeps_the_first_or_the_last_changes(
     etcd: FakeEtcd,

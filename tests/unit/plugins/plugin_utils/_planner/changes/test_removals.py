@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import with_name
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
@@ -146,6 +147,33 @@ def test_an_unknown_name_is_noted() -> None:
     (note,) = made.notes
     assert (made.kind, hosts_in(note)) == ("nothing", ["etcd1", "etcd2", "etcd3"])
     assert "etdc2" in note
+
+
+def test_the_remedy_for_the_name_of_a_host_keeps_the_other_names() -> None:
+    scene = Scene(5)
+    for number, name in ((2, "second"), (3, "third")):
+        scene.set_desired(number, name=name).relist(number, name=name)
+    refusals = scene.refused(remove=("etcd2", "etcd5", "etcd3")).refusals
+    assert [refusal.subject for refusal in refusals] == ["etcd2", "etcd3"]
+    assert all("-e etcd_remove_members=second,etcd5,third." in refusal.remedy for refusal in refusals)
+
+
+def test_the_remedy_for_the_name_of_a_host_never_removes_the_last_voter() -> None:
+    scene = Scene(2).set_desired(2, name="second").relist(2, name="second")
+    refusals = scene.refused(remove=("etcd1", "etcd2")).refusals
+    assert not any("etcd_remove_members=" in refusal.remedy for refusal in refusals)
+
+
+@pytest.mark.parametrize(
+    "options",
+    [{}, {"operation": RESTORE, "source": Source("controller", "a snapshot", "/srv/etcd.db")}],
+    ids=["bootstrap", "restore"],
+)
+def test_a_name_that_leaves_no_host_out_of_a_new_cluster_is_noted(options: dict[str, t.Any]) -> None:
+    scene = Scene(4, formed=False).set_desired(2, name="second")
+    (note,) = [note for note in scene.plan(remove=("etcd2", "etcd4"), **options).notes if "etcd_remove" in note]
+    assert "etcd2" in note
+    assert "second" in note
 
 
 @pytest.mark.parametrize("size", [1, 3])

@@ -24,7 +24,7 @@ class PlainRestic:
     """A fake that replaces restic in all instances of ``Restic``.
 
     ``calls`` records the subcommands that were run. ``clock`` provides the time of new entries. If ``removes`` is
-    false, ``forget`` succeeds without removing anything.
+    false, ``forget`` succeeds without removing anything. ``warnings`` is the stderr of every call.
     """
 
     def __init__(self, directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -33,7 +33,8 @@ class PlainRestic:
         self.calls: list[str] = []
         self.clock: t.Callable[[], float] = time.time
         self.removes = True
-        monkeypatch.setattr(Restic, "_run", lambda _self, *words, **_options: (0, self._answer(*words), ""))
+        self.warnings = ""
+        monkeypatch.setattr(Restic, "_run", lambda _self, *words, **_options: (0, self._answer(*words), self.warnings))
 
     def _answer(self, command: str, *words: str) -> str:
         self.calls.append(command)
@@ -47,9 +48,9 @@ class PlainRestic:
         if command == "backup":
             self._add(arguments, options)
         elif command == "snapshots":
-            tags = set(options["--tag"][0].split(","))
+            filters = [set(tags.split(",")) for tags in options["--tag"]]
             of_host = (entry for entry in self.entries if options["--host"] in ([], [entry["hostname"]]))
-            return json.dumps([entry for entry in of_host if tags <= set(entry["tags"])])
+            return json.dumps([entry for entry in of_host if any(tags <= set(entry["tags"]) for tags in filters)])
         elif command == "dump":
             return (self._directory / arguments[0] / arguments[1].lstrip("/")).read_text()
         elif command == "restore":

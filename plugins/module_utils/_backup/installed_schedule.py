@@ -20,6 +20,7 @@ import contextlib
 import hashlib
 import json
 import os
+import time
 import typing as t
 
 from .._core.backup_schedule import (
@@ -32,7 +33,8 @@ from .._core.backup_schedule import (
 )
 from .._core.model import RunCommand
 from .._deployment.host_tool.installer import HostTool, is_stable_interpreter
-from .._machine.files import read_text
+from .._machine.files import modification_time, read_text
+from .._machine.systemd.properties import show_unit
 from .._machine.trust import find_untrusted
 
 CONFIG = "backup.json"
@@ -163,3 +165,15 @@ class InstalledSchedule:
     def has_failed(self) -> bool:
         """Return whether the last scheduled snapshot has failed, according to systemd."""
         return self._run(["systemctl", "is-failed", f"{self._unit}.service"])[0] == 0
+
+    def read_last_start(self) -> float:
+        """Return when the unit for snapshots was last started, in seconds since the epoch, or 0 if that is unknown."""
+        name = "InactiveExitTimestampMonotonic"
+        microseconds = show_unit(f"{self._unit}.service", [name], self._run).get(name, "")
+        if not microseconds.isdigit() or not int(microseconds):
+            return 0.0
+        return time.time() - time.monotonic() + int(microseconds) / 1e6
+
+    def read_change_time(self) -> float:
+        """Return when the configuration or the secrets were last written, in seconds since the epoch."""
+        return max(modification_time(self._paths[name]) for name in ("config", "environment"))

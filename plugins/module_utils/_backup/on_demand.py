@@ -18,7 +18,7 @@ from .schedule import write_snapshot_metrics
 from .snapshot.binaries import Binaries
 from .snapshot.directory import lock_backup_directory, require_mounted, service_user_name, verify_directory
 from .snapshot.files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, prune, safe_file_name
-from .snapshot.repository import verify_and_record_store
+from .snapshot.repository import record_stored_snapshot, verify_and_record_store
 from .snapshot.restic import Restic
 from .snapshot.scheduled import take_and_prune
 from .snapshot.stored_note import note_path
@@ -96,6 +96,8 @@ def _store_in_repository(
             unpruned = repository.store(snapshot, request.keep_seconds)
     except SnapshotError as error:
         return str(error)
+    if not request.moment:
+        record_stored_snapshot(repository, note, snapshot)
     if unpruned:
         warn(unpruned)
     return ""

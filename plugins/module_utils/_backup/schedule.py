@@ -12,7 +12,7 @@ import os
 import sys
 import typing as t
 
-from .._core.backup_schedule import compute_digests
+from .._core.backup_schedule import compute_digests, describe_schedule, repository_location
 from .._core.errors import Refused, ServiceError
 from .._deployment.host_tool.installer import stable_interpreter_path
 from .._machine.files import read_text, remove_file, write_atomically
@@ -129,6 +129,7 @@ class Schedule(InstalledSchedule):
         if not differences:
             return actions
         if not check_mode:
+            has_new_repository = self._changes_repository(files)
             self._install_tool(service_user)
             # The timer is enabled last, so that the next run completes an interrupted run.
             remove_file(self._enabled)
@@ -144,9 +145,7 @@ class Schedule(InstalledSchedule):
             for name in changed:
                 write_atomically(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
             self._systemctl("daemon-reload")
-            if "log_service" in files:
-                self._restart(self._log_unit)
-                self._systemctl("enable", self._log_unit)
+            self._start_backups(has_archiver="log_service" in files, has_new_repository=has_new_repository)
             for path in self._former:  # only now, because the previous units ran these files
                 remove_file(path)
             if self._tool.is_requested:
@@ -154,6 +153,19 @@ class Schedule(InstalledSchedule):
             self._restart(f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
         return [*actions, f"schedule {self._unit}"]
+
+    def _changes_repository(self, files: t.Mapping[str, str]) -> bool:
+        """Return whether the desired files give an existing schedule a new repository."""
+        location = repository_location(describe_schedule(files).variables)
+        return self.exists and location not in ("", repository_location(self.describe().variables))
+
+    def _start_backups(self, *, has_archiver: bool, has_new_repository: bool) -> None:
+        """Restart the WAL archiver, which gives a new repository a snapshot, or else start a snapshot if needed."""
+        if has_archiver:
+            self._restart(self._log_unit)
+            self._systemctl("enable", self._log_unit)
+        elif has_new_repository:
+            self._systemctl("start", "--no-block", f"{self._unit}.service")
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
         """Stop the timer and the WAL archiver, and remove the schedule's files and metrics. Return the actions.

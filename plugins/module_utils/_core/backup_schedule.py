@@ -48,6 +48,22 @@ class ObservedSchedule:
     expiring: t.Optional[int] = None
 
 
+@dataclasses.dataclass(frozen=True)
+class RepositoryProof:
+    """What a host has seen in the restic repository. See ``server.repository`` in the module ``server_info``."""
+
+    location: str = ""
+    cluster_id: str = ""
+    checked: float = 0.0
+    snapshot_time: float = 0.0
+    restorable_until: float = 0.0
+
+
+def repository_location(variables: t.Mapping[str, str]) -> str:
+    """Return the location of the repository, or the file with the location, from the result of ``mask_variables``."""
+    return variables.get(REPOSITORY) or variables.get(f"{REPOSITORY}_FILE", "")
+
+
 def describe_schedule(files: t.Mapping[str, str]) -> ObservedSchedule:
     """Return the settings in a schedule's files, which any release may have written.
 

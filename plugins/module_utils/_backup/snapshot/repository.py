@@ -19,13 +19,14 @@ import re
 import time
 import typing as t
 
+from ..._core.backup_schedule import RepositoryProof
 from ..._machine.files import read_text, write_atomically
 from .binaries import find_executable
 from .directory import is_safe, make_directory
-from .files import RepositoryMissing, SnapshotError
+from .files import RepositoryMissing, Snapshot, SnapshotError
 from .metrics import Config, remove_metrics, write_gauges
 from .restic import Restic, is_repository_configured
-from .stored_note import StoreOutcome, note_path, read_store_outcome
+from .stored_note import StoreOutcome, note_path, read_store_outcome, write_proof
 
 if t.TYPE_CHECKING:
     from .binaries import Binaries
@@ -70,6 +71,12 @@ def verify_and_record_store(
     _record_outcome(StoreOutcome(time.time()), note, metrics)
     if identity != _read_last_repository_id(note):
         write_atomically(_id_file(note), identity, 0o600)
+
+
+def record_stored_snapshot(repository: Restic, note: str, snapshot: Snapshot) -> None:
+    """Record the proof that the repository has a snapshot, whose upload has just succeeded."""
+    location = repository.configured_location
+    write_proof(note, RepositoryProof(location, snapshot.cluster_id, time.time(), snapshot.time, snapshot.time))
 
 
 def check_new_variables(

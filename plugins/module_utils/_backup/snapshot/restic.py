@@ -28,6 +28,7 @@ import time
 import typing as t
 
 from ..._core.address import without_credentials
+from ..._core.backup_schedule import mask_variables, repository_location
 from ..._core.branches import parse_branches
 from ..._core.duration import DAY_SECONDS, parse_time
 from ..._core.identity import Identity
@@ -55,6 +56,17 @@ _NUMBERS_PATTERN = re.compile(re.escape(_NUMBERS_PREFIX) + r"(\d{1,20}(?:_\d{1,2
 _LOG_REVISION_FIELD = 5  # the place of the revision among the numbers of a WAL archive
 
 Entry = t.Mapping[str, t.Any]
+
+
+class Listing(t.NamedTuple):
+    """The entries of a cluster name: its snapshots, the latest first, and the WAL archives of one member.
+
+    :ivar is_complete: whether restic could read all entries of the repository.
+    """
+
+    snapshots: list[dict[str, t.Any]]
+    logs: list[dict[str, t.Any]]
+    is_complete: bool
 
 
 def tagged_cluster_ids(entry: Entry) -> tuple[str, ...]:
@@ -125,6 +137,7 @@ class Restic:
     _STALE = re.compile(r"\((\d+h|[345]\dm)[^)]* ago\)")  # restic renews its locks every five minutes
     _RETRIED = re.compile("returned error, retrying after [^:]*: (.*)")  # restic retries for 15 minutes
     OTHER_KEY = re.compile("config or key ([0-9a-f]+) is damaged")  # until the key of another host is removed
+    _SKIPPED_ENTRY = re.compile("could not load snapshot|^Ignoring ", re.MULTILINE)  # restic still exits with 0
     _INIT_WAIT_SECONDS = 5.0  # on idle machines, concurrent runs of restic init have ended after this time
     _SECRET = re.compile("(PASSWORD|SECRET|KEY|TOKEN|SAS)$")
     _IN_URL = re.compile("(//[^/:]*:)[^/]+@")  # a user name may contain "@", and a password "@" and ":"
@@ -178,6 +191,11 @@ class Restic:
         """The location for messages: a URL has no user name and no password."""
         location = self._read_location()
         return without_credentials(location) if has_ambiguous_password(location) else re.sub("//[^/]*@", "//", location)
+
+    @property
+    def configured_location(self) -> str:
+        """The location as the observation of a schedule with the same variables reports it."""
+        return repository_location(mask_variables(self._environment))
 
     def identify(self) -> str:
         """Return the ID of the repository, which is read from its configuration without a lock.
@@ -258,7 +276,7 @@ class Restic:
         """
         listed = self._list_snapshot_entries()
         # Entries from a clock that was ahead stay, and must not count as today's entries.
-        entries = [entry for entry in listed if _snapshot_time(entry) <= newest.time + CLOCK_SKEW_SECONDS]
+        entries = [entry for entry in listed if snapshot_time(entry) <= newest.time + CLOCK_SKEW_SECONDS]
         until = newest.time - keep
         own_ids = {newest.cluster_id}
         if newest.former_ids or newest.branches or any(tagged_cluster_ids(entry)[1:] for entry in entries):
@@ -269,7 +287,7 @@ class Restic:
         days = {int(stored.time // DAY_SECONDS) for stored in own[:2]}
         if not own or own[-1].time >= until - min(keep, DAY_SECONDS) or (len(own) > 1 and len(days) == 1):
             return None
-        described = (self._snapshot_with_ids(entry, _snapshot_time(entry) < until) for entry in entries)
+        described = (self._snapshot_with_ids(entry, snapshot_time(entry) < until) for entry in entries)
         own = [each for each in described if not own_ids.isdisjoint(each.ids[:1])]
         least = minimum_to_keep([stored.time for stored in own], keep, newest.time, least)
         old = [stored.path for stored in own[least:] if stored.time < until]
@@ -311,6 +329,22 @@ class Restic:
         """
         return self._list_entries("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
 
+    def list_for_upload(self, member: str) -> Listing:
+        """List the snapshots under this cluster name, and the WAL archives of the member with this ID.
+
+        This needs no more requests than ``list_logs``, because restic reads all entries before it filters them.
+
+        :raises SnapshotError: there is no repository yet, or restic failed.
+        """
+        filters = (*self._named, "--tag", f"{self._LOG},{member}")
+        out, warnings = self._run_until_unlocked("snapshots", "--json", "--no-lock", *filters)
+        entries = parse_json_output(out) or []
+        return Listing(
+            sorted((entry for entry in entries if self._TAG in entry["tags"]), key=snapshot_time, reverse=True),
+            [entry for entry in entries if self._LOG in entry["tags"]],
+            is_complete=not self._SKIPPED_ENTRY.search(warnings),
+        )
+
     def forget_logs(self, entry_ids: t.Sequence[str]) -> None:
         """Forget entries with WAL archives. restic's exit code is ignored, and a locked repository is not waited for.
 
@@ -336,7 +370,7 @@ class Restic:
         now = time.time()
         untagged: dict[str, list[Entry]] = {}
         latest: dict[str, Entry] = {}
-        for entry in sorted(latest_first, key=lambda each: is_in_future(_snapshot_time(each), now)):
+        for entry in sorted(latest_first, key=lambda each: is_in_future(snapshot_time(each), now)):
             ids = tagged_cluster_ids(entry)
             if ids:
                 latest.setdefault(ids[0], entry)
@@ -361,7 +395,7 @@ class Restic:
     def _list_snapshot_entries(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
         """List the snapshot entries with this cluster name, or with ``of_all`` any name, the latest first."""
         return sorted(
-            self._list_entries(*(("--tag", self._TAG) if of_all else self._named)), key=_snapshot_time, reverse=True
+            self._list_entries(*(("--tag", self._TAG) if of_all else self._named)), key=snapshot_time, reverse=True
         )
 
     def _list_entries(self, *of: str) -> list[dict[str, t.Any]]:
@@ -382,7 +416,7 @@ class Restic:
             "",
             "",
             revision,
-            _snapshot_time(entry) + 1,
+            snapshot_time(entry) + 1,
             0,
             former_ids=tagged_cluster_ids(entry),
             branches=tagged_branches(entry),
@@ -438,12 +472,16 @@ class Restic:
         return next(iter(self.OTHER_KEY.findall(self._read_config()[2])), "")
 
     def _run_with_lock_retries(self, *words: str) -> str:
-        """Run restic and return its stdout. While the repository is locked, retry, and remove abandoned locks."""
+        """Return the stdout of ``_run_until_unlocked``."""
+        return self._run_until_unlocked(*words)[0]
+
+    def _run_until_unlocked(self, *words: str) -> tuple[str, str]:
+        """Run restic, and return stdout and stderr. While the repository is locked, retry, and remove stale locks."""
         waiting: Waiting | None = None
         while True:
             code, out, problem = self._run(*words)
             if not code:
-                return out
+                return out, problem
             holder = self._HOLDER.search(problem)
             if holder and (waiting is None or waiting.awaited != holder.group(3)):
                 waiting = Waiting(holder.group(3), time.monotonic(), self._patience)
@@ -541,7 +579,7 @@ def _lock_hostname(pid: object) -> str:
     return f"{socket.gethostname()[:30]}-{identity.hexdigest()[:12]}-{pid}"
 
 
-def _snapshot_time(entry: t.Mapping[str, t.Any]) -> float:
+def snapshot_time(entry: t.Mapping[str, t.Any]) -> float:
     """Return when an entry's snapshot was taken, in seconds since the epoch, from its file name; 0 if that is unknown.
 
     The entry's own time is not used, because it is in the time zone of the host.

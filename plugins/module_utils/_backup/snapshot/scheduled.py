@@ -21,7 +21,7 @@ from ..._machine.files import modification_time
 from .binaries import Binaries, scheduled_binaries
 from .files import Snapshot, SnapshotError, list_local_snapshots, prune
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
-from .repository import verify_and_record_store
+from .repository import record_stored_snapshot, verify_and_record_store
 from .restic import Restic, is_repository_configured
 from .stored_note import note_path
 from .unprivileged import set_user_and_parent_death_signal
@@ -128,7 +128,7 @@ def take_snapshot_if_own_turn(config: t.Mapping[str, t.Any], programs: Binaries)
     # The timer fires ``offset`` seconds after the start of a period. Rounding allows for clocks that differ a little.
     if not seen.is_own_turn(round((time.time() - config["offset"]) / config["every"])):
         return None
-    return _take_with_retention(config, programs, seen.voters)
+    return take_with_retention(config, programs, seen.voters)
 
 
 def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> str:
@@ -137,7 +137,7 @@ def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> s
     :param voters: the number of voters, which share the snapshots that must be kept whatever their age.
     :raises SnapshotError: the snapshot could not be taken or stored.
     """
-    snapshot = _take_with_retention(config, programs, voters)
+    snapshot = take_with_retention(config, programs, voters)
     store(config, programs, snapshot)
     return _describe_snapshot(snapshot)
 
@@ -153,10 +153,11 @@ def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot,
     cluster, keep = config["cluster"], 0 if is_late else config["keep"]
     if is_repository_configured(os.environ):
         repository = Restic(cluster, os.environ)
-        with verify_and_record_store(
-            repository, programs, note_path(config["directory"], cluster, config["config_dir"]), metrics=config
-        ):
+        note = note_path(config["directory"], cluster, config["config_dir"])
+        with verify_and_record_store(repository, programs, note, metrics=config):
             unpruned = repository.store(snapshot, keep, _retained_periods(config))
+        if not is_late:
+            record_stored_snapshot(repository, note, snapshot)
         if unpruned is not None:
             write_gauges(config, "repository_pruning", {"failed": bool(unpruned)}, snapshot.cluster_id)
         if unpruned:
@@ -165,7 +166,7 @@ def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot,
         write_metrics(config, snapshot)
 
 
-def _take_with_retention(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> Snapshot:
+def take_with_retention(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> Snapshot:
     """Take a snapshot, and prune old snapshots by the schedule's retention.
 
     Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are

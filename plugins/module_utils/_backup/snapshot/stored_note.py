@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the note in which a host records when it last stored a backup in the restic repository."""
+"""Keep the notes in which a host records its last upload, and what the restic repository holds."""
 
 from __future__ import annotations
 
@@ -11,6 +11,9 @@ import json
 import os
 import typing as t
 
+from ..._core.backup_schedule import RepositoryProof
+from ..._core.model import decode, encode
+from ..._machine.files import read_text, write_atomically
 from .files import safe_file_name
 
 
@@ -38,3 +41,21 @@ def read_store_outcome(note: str) -> StoreOutcome:
     with contextlib.suppress(OSError, ValueError, TypeError), open(note, encoding="utf-8") as file:
         return StoreOutcome(*json.load(file))
     return StoreOutcome()
+
+
+def read_proof(note: str) -> RepositoryProof | None:
+    """Read the proof that belongs to the file ``note``, or return ``None`` if the proof is missing or not valid."""
+    with contextlib.suppress(ValueError, TypeError):
+        return decode(RepositoryProof, json.loads(read_text(_proof_path(note))))
+    return None
+
+
+def write_proof(note: str, proof: RepositoryProof) -> None:
+    """Replace the proof that belongs to the file ``note``."""
+    write_atomically(_proof_path(note), json.dumps(encode(proof)), 0o600)
+
+
+def _proof_path(note: str) -> str:
+    """Return the path of the proof. The proof has its own file, because earlier releases reject a longer note."""
+    directory, name = os.path.split(note)
+    return os.path.join(directory, f".{name}.proof")

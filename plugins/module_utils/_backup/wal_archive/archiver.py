@@ -19,6 +19,7 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import errno
+import functools
 import itertools
 import json
 import math
@@ -45,13 +46,13 @@ from ..._data_directory.wal_tail import (
 )
 from ..._machine.files import list_directory, modification_time, remove_file, require_free_space, write_atomically
 from ..._machine.owner_files import read_file
-from ..snapshot.binaries import read_variables, scheduled_binaries
+from ..snapshot.binaries import Binaries, read_variables, scheduled_binaries
 from ..snapshot.directory import NotMounted, make_directory, require_mounted
 from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_local_snapshots
 from ..snapshot.metrics import write_gauges
 from ..snapshot.repository import verify_and_record_store
 from ..snapshot.restic import Restic, is_repository_configured
-from ..snapshot.scheduled import back_up, host_tool_command
+from ..snapshot.scheduled import back_up, host_tool_command, take_with_retention
 from ..snapshot.scheduled import main as take_snapshot
 from ..snapshot.stored_note import note_path
 from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
@@ -73,6 +74,7 @@ from .pieces import (
     restorable_spans,
     write_piece,
 )
+from .stored_base import ensure_stored_base, record_proof
 from .stored_logs import store_archive
 from .timeline import find_present_chain
 
@@ -549,18 +551,49 @@ def maintain_archive(config: Config, member_id: str) -> str:
         return ""
     done = back_up(config.values, programs, seen.voters) if needs_base else ""
     if repository:
-        directory = archive_directory(backups, cluster)
-        note = note_path(backups, cluster, config.values["config_dir"])
         expired_before = _expired_before(config, now) if turn % _FORGET_INTERVAL_PERIODS == 0 else None
-        with verify_and_record_store(repository, programs, note, metrics=config.values):
-            message = store_archive(
-                repository, directory, own, seen.ids, branches=seen.branches, expired_before=expired_before
-            )
+        message = _upload(config, repository, programs, seen, own, expired_before)
         done = "\n".join(filter(None, (done, message)))
-        write_atomically(
-            os.path.join(directory, _STORED_MARKER_PREFIX + member_id), "", 0o644
-        )  # the metrics report its modification time
     return done
+
+
+def _upload(
+    config: Config,
+    repository: Restic,
+    programs: Binaries,
+    seen: Cluster,
+    own: t.Sequence[Chain],
+    expired_before: float | None,
+) -> str:
+    """Store the member's WAL archive and any missing base snapshot, record the proof, and return a message.
+
+    An incomplete listing of the repository proves nothing, so only the WAL archive is stored then.
+
+    :param own: the chains of the member, with the current chain last.
+    """
+    cluster, backups, chain = config.values["cluster"], config.values["directory"], own[-1]
+    directory, note = archive_directory(backups, cluster), note_path(backups, cluster, config.values["config_dir"])
+    list_local = functools.partial(list_local_snapshots, backups, cluster)
+    take = functools.partial(take_with_retention, config.values, programs, seen.voters)
+    with verify_and_record_store(repository, programs, note, metrics=config.values):
+        listing = repository.list_for_upload(chain.member_id)
+        is_provable = listing.is_complete and chain.cluster_id == seen.ids[0]
+        base = ensure_stored_base(repository, note, listing, chain, list_local, take) if is_provable else None
+        message = store_archive(
+            repository,
+            directory,
+            own,
+            seen.ids,
+            branches=seen.branches,
+            expired_before=expired_before,
+            entries=listing.logs,
+        )
+    if base is not None:
+        record_proof(repository, note, base, chain)
+    # The metrics report the modification time of this file.
+    write_atomically(os.path.join(directory, _STORED_MARKER_PREFIX + chain.member_id), "", 0o644)
+    unread = "" if listing.is_complete else "restic could not read all entries, so the repository was not checked."
+    return "\n".join(filter(None, (message, unread)))
 
 
 def _expired_before(config: Config, now: float) -> float:

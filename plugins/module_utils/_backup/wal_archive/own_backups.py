@@ -187,9 +187,16 @@ class OwnBackups(Restic):
         newest = next(listed, None)
         if newest is None:
             when = " from before that time" if before else ""
-            found = self._describe(self._history.current_clusters())
+            with_snapshots = {trace.cluster_id for trace in self.read_traces(self._entries, ())}
+            found = [
+                cluster
+                for cluster in self._describe(self._history.current_clusters())
+                if not with_snapshots.isdisjoint(self._history.own_periods(cluster.cluster_id))
+            ]
             others = [other for other in found if before is None or other.first <= before]
             text = f"The restic repository has no snapshot of the cluster {self._cluster}{when}."
+            if self._log_entries and not self._entries:
+                text += " It only has WAL archives, which cannot be restored without a snapshot."
             text += f" It has snapshots of {clusters_text(others, time.time())}." if others else ""
             raise SnapshotError(text, remedy=self.remedy if others else "")
         if before is None:

@@ -123,6 +123,7 @@ def store_archive(
     *,
     branches: t.Sequence[str] = (),
     expired_before: float | None = None,
+    entries: t.Sequence[Entry] | None = None,
 ) -> str:
     """Store the WAL archive in ``directory`` in the repository, and return a message if its timeline is a new branch.
 
@@ -131,10 +132,11 @@ def store_archive(
     :param branches: the restores that led to the cluster.
     :param expired_before: if set, forget up to ``_MAX_FORGOTTEN`` entries: the member's replaced entries, and the
         cluster's entries that end before this time (seconds since the epoch).
+    :param entries: the member's entries with WAL archives, if the caller has already listed them.
     :raises SnapshotError: restic failed, or the last piece is damaged.
     """
     present = own[-1]
-    stored = [parse_log(entry) for entry in repository.list_logs(present.member_id)]
+    stored = [parse_log(entry) for entry in (repository.list_logs(present.member_id) if entries is None else entries)]
     last = last_entries(stored, time.time())
     continued = max((log for log in last if _is_contained(log, own)), key=lambda log: bool(log.end), default=None)
     if continued is not None:

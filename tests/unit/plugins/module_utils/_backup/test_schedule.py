@@ -495,3 +495,17 @@ def test_the_link_to_the_host_tool_is_repaired(tmp_path: Path, systemd: Systemd,
 
 def test_no_repository_is_tested_for_a_schedule_that_is_removed(installed: Schedule) -> None:
     assert find_repository_problem(installed, {}, check_mode=False) == ""
+
+
+@pytest.mark.parametrize(
+    ("location", "archiver", "starts"),
+    [("/new", {}, True), ("/old", {}, False), ("/new", {"log_service": UNIT}, False)],
+)
+def test_a_new_repository_gets_a_snapshot_without_an_archiver(
+    tmp_path: Path, systemd: Systemd, location: str, archiver: dict[str, str], starts: bool
+) -> None:
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    schedule.write({**FILES, "environment": "RESTIC_REPOSITORY=/old\n"}, check_mode=False)
+    environment = f"RESTIC_REPOSITORY={location}\nRESTIC_PASSWORD=other\n"
+    schedule.write({**FILES, **archiver, "environment": environment}, check_mode=False)
+    assert systemd.calls.count("start") == starts

@@ -31,6 +31,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     SnapshotError,
     list_local_snapshots,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_path, read_proof
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import (
@@ -55,6 +57,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     read_piece,
     replaced_pieces,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import RepositoryProof
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     STATE,
@@ -890,8 +893,88 @@ def test_a_stored_archive_is_marked_and_replaced_entries_are_forgotten_once_in_6
     archived.upload_archive()
     clock.now = now
     maintain_archive(maintained, "1f")
-    assert len(restic.entries) == entries
+    assert len(Restic("etcd", os.environ).list_logs()) == entries
     assert (archived.backups / "etcd.log/stored-1f").exists()
+
+
+def upload(config: Config, clock: FakeClock, monkeypatch: pytest.MonkeyPatch) -> RepositoryProof | None:
+    """Run the member's turn to upload its archive, and return the proof that the host has afterwards."""
+    monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
+    clock.now = 300
+    maintain_archive(config, "1f")
+    return read_recorded_proof(config)
+
+
+def read_recorded_proof(config: Config) -> RepositoryProof | None:
+    return read_proof(note_path(config.values["directory"], "etcd", config.values["config_dir"]))
+
+
+def list_stored_files(restic: PlainRestic) -> list[str]:
+    return [os.path.basename(entry["paths"][0]) for entry in restic.entries]
+
+
+@pytest.mark.parametrize("has_namesake", [False, True])
+def test_a_new_repository_gets_a_snapshot_before_the_archive(
+    maintained: Config,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
+    tmp_path: Path,
+    has_namesake: bool,
+) -> None:
+    if has_namesake:
+        ArchivedMember(tmp_path / "other", cluster_id="c2").upload_snapshot(120)
+    snapshot = archived.save_snapshot(110)
+    archived.put_times(200)
+    archived.archive(250)
+    assert upload(maintained, clock, monkeypatch) == RepositoryProof("plain", "c1", 300, 110, 250)
+    assert list_stored_files(restic)[-2:] == [os.path.basename(snapshot.path), "etcd.log"]
+
+
+def test_the_proof_needs_no_further_call_of_restic(
+    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    archived.upload_snapshot(110)
+    archived.archive(250)
+    del restic.calls[1:]
+    assert upload(maintained, clock, monkeypatch) == RepositoryProof("plain", "c1", 300, 110, 250)
+    assert restic.calls[1:] == ["cat", "snapshots", "backup"]
+
+
+def test_an_incomplete_listing_proves_nothing(
+    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    archived.upload_snapshot(110)
+    restic.warnings = 'Ignoring "0a1b", could not load snapshot: 403 Forbidden\n'
+    assert upload(maintained, clock, monkeypatch) is None
+    assert list_stored_files(restic)[1:] == ["etcd.log"]
+
+
+def test_a_repository_that_rejects_the_snapshot_is_recorded_as_empty(
+    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    snapshot = archived.save_snapshot(110)
+    monkeypatch.setattr(Restic, "store", mock.Mock(side_effect=SnapshotError("Access Denied")))
+    with pytest.raises(SnapshotError, match="Access Denied"):
+        upload(maintained, clock, monkeypatch)
+    assert read_recorded_proof(maintained) == RepositoryProof("plain", "c1", 300, 0, 0)
+    assert [each.path for each in list_local_snapshots(str(archived.backups))] == [snapshot.path]
+    assert not restic.entries
+
+
+def test_a_stored_snapshot_from_before_the_archive_is_no_base(
+    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    archived.upload_snapshot(110)
+    archived.put_times(120, 130)
+    archived.archive(140, raft_snapshot=True)
+    os.unlink(archived.chain.pieces[0].path)
+    archived.put_times(145)
+    archived.archive(150, raft_snapshot=True)
+    archived.save_snapshot(150)
+    proof = upload(maintained, clock, monkeypatch)
+    assert (proof, len(restic.entries)) == (RepositoryProof("plain", "c1", 300, 150, 150), 3)
 
 
 def test_maintenance_removes_outdated_and_replaced_pieces_with_their_directories(member: Member) -> None:

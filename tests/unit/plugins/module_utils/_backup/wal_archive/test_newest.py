@@ -583,3 +583,13 @@ def test_snapshots_of_early_releases_are_ordered_by_the_revisions_in_their_descr
         entry["tags"] = entry["tags"][:1]
     assert own_backups().find_own_cluster().cluster_id == "c1"
     assert fetched(tmp_path).revision == 9
+
+
+def test_wal_archives_are_not_offered_as_snapshots(
+    archived: ArchivedMember, restic: PlainRestic, tmp_path: Path
+) -> None:
+    archived.archive(110, raft_snapshot=True)
+    archived.upload_archive()
+    with pytest.raises(SnapshotError, match="only has WAL archives") as caught:
+        OwnBackups(WantedCluster(("c1",)), "etcd", ENVIRONMENT).fetch(str(tmp_path / "fetched"))
+    assert (len(restic.entries), caught.value.remedy) == (1, "")
